@@ -14,8 +14,13 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks the formatting of every Java file, or fixes it with {@code apply}. Files must follow google-java-format, have sorted imports and no unused ones, and start with the license header. Maven runs this from the repository root, and fails the build if it leaves a list of bad files.
- * <p>Correct files are cached by size and timestamp, so unchanged files are not read again. */
+/**
+ * Checks the formatting of every Java file, or fixes it with {@code apply}. Files must follow
+ * google-java-format, have sorted imports and no unused ones, and start with the license header.
+ * Maven runs this from the repository root, and fails the build if it leaves a list of bad files.
+ *
+ * <p>Correct files are cached by size and timestamp, so unchanged files are not read again.
+ */
 final class Format {
   private static final Path CACHE = Path.of("target", "formatter", "good-files");
   private static final Path BAD = Path.of("target", "formatter", "bad-files");

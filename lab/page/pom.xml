@@ -135,7 +135,7 @@
             </goals>
             <configuration>
               <targetType>WEBASSEMBLY_GC</targetType>
-              <mainClass>io.quorate.browser.Stages</mainClass>
+              <mainClass>io.quorate.browser.LabApi</mainClass>
               <targetDirectory>${web}</targetDirectory>
               <targetFileName>lab.wasm</targetFileName>
               <runtimeFileName>lab-runtime.js</runtimeFileName>
@@ -153,7 +153,7 @@
             </goals>
             <configuration>
               <targetType>JAVASCRIPT</targetType>
-              <mainClass>io.quorate.browser.Stages</mainClass>
+              <mainClass>io.quorate.browser.LabApi</mainClass>
               <targetDirectory>${web}</targetDirectory>
               <targetFileName>lab-plain.js</targetFileName>
               <jsModuleType>UMD</jsModuleType>

@@ -21,14 +21,14 @@ case "${1:-}" in
     ;;
   tools)
     "$here/tools/install.sh"
-    tests=EverydayToolsTest
+    tests=S3ClientToolsTest
     ;;
   s3proxy)
     # S3Proxy has its own pom, so that its libraries stay off our class path.
     mvn -q -f "$here/stock/s3proxy.xml" \
       org.apache.maven.plugins:maven-dependency-plugin:3.11.0:copy-dependencies \
       -DincludeScope=runtime -DoutputDirectory="$here/target/stock/s3proxy"
-    tests=StockServersTest
+    tests=S3ProxyProbeTest
     ;;
   *)
     echo "usage: $0 ceph|tools|s3proxy [MAVEN OPTION]..." >&2

@@ -86,7 +86,7 @@ UnderWay(n) == Applied(n) + 1 .. replica[n].next - 1
 Mine(n, slot) == replica[n].mine[slot - Applied(n)]
 
 -----------------------------------------------------------------------------
-(* Leadership, Pipeline *)
+(* LeaderState, AppendPipeline *)
 
 OnSubmitted(n) ==
   /\ Leads(n) /\ commands < MaxCommands
@@ -156,7 +156,7 @@ ServeRead(n) ==
   /\ UNCHANGED <<root, slots, sent, log, acknowledged, denied, budgets>>
 
 -----------------------------------------------------------------------------
-(* Publisher, Deletions *)
+(* SnapshotPublisher, DeletionQueue *)
 
 Deletes(r, from, to) ==
   {[kind |-> "delete", epoch |-> EpochOf(r, slot), slot |-> slot] : slot \in from..to}
@@ -192,7 +192,7 @@ ExecuteDelete(request) ==
   /\ UNCHANGED <<root, sent, replica, log, ghosts, budgets>>
 
 -----------------------------------------------------------------------------
-(* Following, Puller, SnapshotDownload *)
+(* FollowerState, LogFetcher, SnapshotDownload *)
 
 ReadRoot(n) ==
   /\ replica[n].role = "following" /\ replica[n].view # <<root>>
@@ -214,7 +214,7 @@ TakeEntry(n) ==
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
 -----------------------------------------------------------------------------
-(* Claim, SealVolley *)
+(* TakeoverAttempt, EpochSealer *)
 
 BeginClaim(n) ==
   /\ replica[n].role = "following" /\ replica[n].view # <<>> /\ root.epoch < MaxEpoch

@@ -79,7 +79,7 @@ Denies(offer, op, v) ==
   /\ ~Holds(offer, op, v)
   /\ ~(op <= offer.here /\ offer.log[op] = v) \/ ~Keeps("Never deny a damaged op")
 
-(* LogChoice.choose: the longest log of the latest normal view, without the suffix that is *)
+(* LogSelector.choose: longest log of the latest normal view, without the suffix that is   *)
 (* provably uncommitted.                                                                   *)
 Longest(given) ==
   LET latest == Max({o.lastNormal : o \in given})

@@ -104,11 +104,11 @@ final class ProtoGenerator {
     StringBuilder out = new StringBuilder();
     out.append("package io.quorate.browser.heads.").append(protocol).append(";\n\n");
     out.append("import io.quorate.browser.parts.*;\nimport java.util.*;\n\n");
-    out.append("public final class ").append(name).append(" extends Head {\n");
+    out.append("public final class ").append(name).append(" extends ProtoMessage {\n");
     out.append("  private static final ").append(name).append(" NONE = new ").append(name);
     out.append("();\n");
     if (hasKind) {
-      out.append("  private int kind;\n  private Head inKind;\n");
+      out.append("  private int kind;\n  private ProtoMessage inKind;\n");
     }
     for (Field field : fields) {
       if (!field.inKind()) {
@@ -178,7 +178,7 @@ final class ProtoGenerator {
   }
 
   private static void writer(StringBuilder out, List<Field> fields) {
-    line(out, "  @Override protected void write(HeadWriter out) {");
+    line(out, "  @Override protected void write(ProtoWriter out) {");
     boolean kindWritten = false;
     for (Field field : fields) {
       if (field.inKind()) {
@@ -200,8 +200,8 @@ final class ProtoGenerator {
   private static void reader(StringBuilder out, String name, List<Field> fields) {
     String thrown = "throws InvalidProtocolBufferException";
     line(out, "  public static %s parseFrom(byte[] bytes) %s {", name, thrown);
-    line(out, "    return read(new HeadReader(bytes));\n  }");
-    line(out, "  static %s read(HeadReader in) %s {", name, thrown);
+    line(out, "    return read(new ProtoReader(bytes));\n  }");
+    line(out, "  static %s read(ProtoReader in) %s {", name, thrown);
     line(out, "    %s head = new %s();", name, name);
     line(
         out,

@@ -7,13 +7,13 @@ const TERMINOLOGY = {
   paxos: {name: 'Multi-Paxos', short: 'Paxos', epoch: 'ballot'},
   s3: {name: 'S3: the log in a bucket', short: 'S3', epoch: 'epoch'},
 };
-const VOTES = /^(PreVote|RequestVote|VoteReply|StartView|DoViewChange|RequestStartView|TimeoutNow|HandOver|Prepare\[ballot|Promise|Outbid|TakeOver)/;
-const HEARTBEATS = /^(Heartbeat|Commit\b|CommitOk|PushCredit|Ping|Pong|Alive)/;
+const VOTES = /^(PreVote|RequestVote|VoteReply|StartView|DoViewChange|RequestStartView|TimeoutNow|HandOver|Prepare\[ballot|Promise|Nack|TakeOver)/;
+const HEARTBEATS = /^(Heartbeat|Commit\b|CommitOk|PushCredit|Ping|Pong)/;
 // Maps each message to the equivalent Paxos step, as in docs/compare.md.
 const PAXOS = [
   [/^(RequestVote|StartViewChange)/, 'prepare'],
   [/^(VoteReply|DoViewChange)/, 'promise'],
-  [/^(Append|Prepare)\b|^#\d+ create log/, 'accept'],
+  [/^(AppendEntries|Prepare)\b|^#\d+ create log/, 'accept'],
   [/^(AppendOk|PrepareOk)/, 'accepted'],
   [/^(Push|Commit)\b|^Heartbeat/, 'learn'],
 ];

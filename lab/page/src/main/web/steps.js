@@ -17,7 +17,7 @@ const STEPS = [
     paxos: ['leader of a ballot', /^leader,/], s3: ['leader of an epoch', /^leader,/],
   }],
   ['accept (2a)', 'The leader proposes an entry.', {
-    raft: ['Append', /^Append\b/], vsr: ['Prepare', /^Prepare\b/],
+    raft: ['AppendEntries', /^AppendEntries\b/], vsr: ['Prepare', /^Prepare\b/],
     paxos: ['Accept', /^Accept\b/], s3: ['create if absent', /^#\d+ create log\S* \(data/],
   }],
   ['accepted (2b)', 'The entry is durable on disk or in the bucket.', {

@@ -110,12 +110,12 @@ public record PaxosConfig(
       long uncommittedBytesMax,
       long logWindowBytes) {
     /** Keeps the hard state small enough for storage to hold a second copy outside the log. */
-    private static final int AHEAD_MOST = 24 << 10;
+    private static final int AHEAD_BYTES_MAX = 24 << 10;
 
     /** Validates that the limits are in range. */
     public Pipeline {
       CHECK.atLeast(acceptBytesMax, 1, "accept-size-max");
-      CHECK.between(aheadBytesMax, 0, AHEAD_MOST, "out-of-order-bytes-max");
+      CHECK.between(aheadBytesMax, 0, AHEAD_BYTES_MAX, "out-of-order-bytes-max");
       CHECK.between(batchesInFlightMax, 1, 65536, "batches-in-flight-max");
       CHECK.atLeast(uncommittedBytesMax, 1, "uncommitted-bytes-max");
       CHECK.atLeast(logWindowBytes, 1, "log-window");
@@ -126,7 +126,7 @@ public record PaxosConfig(
      * and a 4 MiB log window.
      */
     public static Pipeline defaults() {
-      return new Pipeline(1 << 20, AHEAD_MOST, 32, 16L << 20, 4L << 20);
+      return new Pipeline(1 << 20, AHEAD_BYTES_MAX, 32, 16L << 20, 4L << 20);
     }
   }
 

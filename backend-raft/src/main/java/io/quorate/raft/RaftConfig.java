@@ -44,7 +44,7 @@ public record RaftConfig(
       CHECK.positive(diskStallTimeout, "disk-stall-timeout");
       CHECK.electionTimeout(
           electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "candidates");
-      CHECK.upTo(rest, Quiescence.LONGEST, "idle-heartbeat-delay");
+      CHECK.upTo(rest, Quiescence.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */

@@ -18,7 +18,7 @@ class RaftConfigTest {
   }
 
   @Test
-  void defaultsAreThoseOfTheManual() {
+  void defaultsMatchDocumentation() {
     RaftConfig config = RaftConfig.defaults();
     assertThat(config.timing())
         .isEqualTo(new Timing(ms(150), ms(300), ms(50), Duration.ofSeconds(2)));
@@ -35,7 +35,7 @@ class RaftConfigTest {
   }
 
   @Test
-  void refusalsNameTheKey() {
+  void validationErrorsIncludeTheKey() {
     assertThatThrownBy(() -> new Timing(ms(150), ms(300), ms(51), ms(1)))
         .hasMessageContaining("quorate.raft.heartbeat-interval");
     assertThatThrownBy(() -> new Timing(ms(150), ms(150), ms(50), ms(1)))

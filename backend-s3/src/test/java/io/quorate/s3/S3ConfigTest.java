@@ -29,7 +29,7 @@ final class S3ConfigTest {
   }
 
   @Test
-  void defaultsAreThoseOfTheManual() {
+  void defaultsMatchTheDocumentation() {
     S3Config config = S3Config.defaults();
     assertThat(config.prefix()).isEmpty();
     assertThat(config.timing())
@@ -48,21 +48,21 @@ final class S3ConfigTest {
    * within 3 s.
    */
   @Test
-  void defaultsFindAFailureInTime() {
+  void defaultsDetectLeaderFailureInTime() {
     Duration detected = TIMING.failureTimeout().plus(TIMING.rankStagger().multipliedBy(2));
     assertThat(detected).isLessThanOrEqualTo(s(2));
     assertThat(TIMING.tailQuiet()).isLessThanOrEqualTo(TIMING.failureTimeout());
   }
 
   @Test
-  void whoTakesOverWaitsLongerThanTheLeaseByTheDrift() {
+  void leaseWaitAllowsForClockDrift() {
     S3Config config = S3Config.defaults().with(new Reads(ms(5_000), 0.01, ReadBarrier.SENT));
     assertThat(config.leaseWaitNanos(5_000)).isEqualTo(ms(5_050).toNanos());
     assertThat(config.leaseWaitNanos(0)).isZero();
   }
 
   @Test
-  void refusalsNameTheKey() {
+  void validationErrorsNameTheKey() {
     refuses("heartbeat-interval", () -> new Timing(ms(501), ms(1_500), ms(1), ms(0), ms(1), ms(1)));
     refuses("takeover-stagger", () -> new Timing(ms(1), ms(3), ms(0), ms(0), ms(1), ms(1)));
     refuses("log-idle-timeout", () -> new Timing(ms(1), ms(3), ms(1), ms(-1), ms(1), ms(1)));
@@ -111,7 +111,7 @@ final class S3ConfigTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"/prod", "prod/", "a//b", "a b", "ä", "a/../b c"})
-  void aPrefixIsAPlainPath(String prefix) {
+  void rejectsInvalidPrefix(String prefix) {
     refuses("prefix", () -> S3Config.defaults().with(prefix));
   }
 }

@@ -44,7 +44,7 @@ public record VsrConfig(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
           "must be at most a sixth of the view-change-timeout");
-      CHECK.upTo(rest, Quiescence.LONGEST, "idle-heartbeat-delay");
+      CHECK.upTo(rest, Quiescence.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */

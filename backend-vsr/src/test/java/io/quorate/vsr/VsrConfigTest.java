@@ -18,7 +18,7 @@ final class VsrConfigTest {
   }
 
   @Test
-  void defaultsAreThoseOfTheManual() {
+  void defaultsMatchDocumentation() {
     VsrConfig config = VsrConfig.defaults();
     assertThat(config.timing()).isEqualTo(new Timing(ms(300), ms(50), Duration.ofSeconds(2)));
     assertThat(config.safeguards()).isEqualTo(new Safeguards(false, 0.01, ms(500), 0, 0));
@@ -27,7 +27,7 @@ final class VsrConfigTest {
   }
 
   @Test
-  void patienceIsBetweenHalfTheTimeoutAndAllOfIt() {
+  void timeoutRangesFromHalfToFullValue() {
     VsrConfig config = VsrConfig.defaults().with(new Safeguards(true, 0.1, ms(500), 0, 0));
     assertThat(config.patienceMinNanos()).isEqualTo(ms(150).toNanos());
     assertThat(config.patienceMaxNanos()).isEqualTo(ms(300).toNanos());
@@ -35,7 +35,7 @@ final class VsrConfigTest {
   }
 
   @Test
-  void refusalsNameTheKey() {
+  void validationErrorsIncludeTheKey() {
     assertThatThrownBy(() -> new Timing(ms(300), ms(51), ms(1)))
         .hasMessageContaining("quorate.vsr.heartbeat-interval");
     assertThatThrownBy(() -> new Timing(ms(0), ms(50), ms(1)))

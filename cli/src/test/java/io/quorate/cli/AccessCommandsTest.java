@@ -46,45 +46,45 @@ class AccessCommandsTest {
     group.close();
   }
 
-  private static CommandRun run(String token, String... command) {
+  private static CommandResult run(String token, String... command) {
     List<String> all = new ArrayList<>(List.of(command));
     all.addAll(List.of("--config", group.config(), "--timeout", "60s"));
     if (!token.isEmpty()) {
       all.addAll(List.of("--token-file", shared.resolve(token).toString()));
     }
-    return CommandRun.of(all.toArray(new String[0]));
+    return CommandResult.of(all.toArray(new String[0]));
   }
 
   @Test
-  void aWriterWritesAndDoesNotOperate() {
+  void writerCannotRunAdminCommands() {
     assertThat(run("shop.token", "kv", "put", "greeting", "hello").out()).startsWith("ok");
     assertThat(run("shop.token", "status").code()).isZero();
-    CommandRun transfer = run("shop.token", "admin", "transfer");
+    CommandResult transfer = run("shop.token", "admin", "transfer");
     assertThat(transfer.code()).isEqualTo(1);
     assertThat(transfer.err())
         .isEqualTo(
             "quorate: shop may not operate group orders. Add this name to quorate.access.operate"
                 + " (it was not applied)\n");
-    CommandRun backup =
+    CommandResult backup =
         run("shop.token", "admin", "backup", "--to", shared.resolve("backups").toString());
     assertThat(backup.code()).isEqualTo(1);
     assertThat(backup.err()).contains("shop may not operate group orders");
   }
 
   @Test
-  void anOperatorMayDoAll() {
+  void operatorCanRunAllCommands() {
     assertThat(run("ann.token", "kv", "put", "key", "value").code()).isZero();
     assertThat(run("ann.token", "admin", "snapshot").code()).isZero();
   }
 
   @Test
-  void whoHasNoTokenIsToldSoAtOnce() {
-    CommandRun put = run("", "kv", "put", "greeting", "hello");
+  void rejectsClientWithoutTokenImmediately() {
+    CommandResult put = run("", "kv", "put", "greeting", "hello");
     assertThat(put.code()).isEqualTo(1);
     assertThat(put.err())
         .startsWith("quorate: a client without a token may not write to group orders. Pass a token")
         .endsWith("(it was not applied)\n");
-    CommandRun status = run("", "status");
+    CommandResult status = run("", "status");
     assertThat(status.code()).isEqualTo(1);
     assertThat(status.out()).contains("refused: a client without a token may not read from group");
     assertThat(run("", "admin", "transfer").err())

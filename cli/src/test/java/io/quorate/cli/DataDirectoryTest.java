@@ -26,17 +26,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DataDirectoryTest {
   private static final NodeId N1 = NodeId.of("n1");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private String kind = "auto";
   private final int port = FreePorts.one();
 
   @Test
   void filesOfAnotherGroupAreRefused() throws IOException {
     writeSome("orders");
-    Files.createDirectories(folder.resolve("data/other"));
+    Files.createDirectories(tempDir.resolve("data/other"));
     Files.move(directory("orders"), directory("other"));
 
-    CommandRun run = serve("other");
+    CommandResult run = serve("other");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err())
@@ -47,7 +47,7 @@ class DataDirectoryTest {
   @Test
   void filesInUseAreRefused() throws IOException {
     try (QuorateNode node = start("orders")) {
-      CommandRun run = serve("orders");
+      CommandResult run = serve("orders");
 
       assertThat(node.config().node()).isEqualTo(N1);
       assertThat(run.code()).isEqualTo(2);
@@ -57,13 +57,13 @@ class DataDirectoryTest {
 
   @ParameterizedTest
   @CsvSource({"rocksdb, .log, the tail of the log was lost", "segments, .segment, damaged: "})
-  void damagedFilesAreFoundByInspect(String log, String ending, String found) throws IOException {
+  void damagedFilesAreFoundByInspect(String log, String suffix, String found) throws IOException {
     kind = log;
     writeSome("orders");
-    CommandRun before = CommandRun.of("admin", "inspect", directory("orders").toString());
-    damage(directory("orders"), ending);
+    CommandResult before = CommandResult.of("admin", "inspect", directory("orders").toString());
+    damage(directory("orders"), suffix);
 
-    CommandRun after = CommandRun.of("admin", "inspect", directory("orders").toString());
+    CommandResult after = CommandResult.of("admin", "inspect", directory("orders").toString());
 
     assertThat(before.err()).isEmpty();
     assertThat(before.code()).isZero();
@@ -73,10 +73,10 @@ class DataDirectoryTest {
   }
 
   /** Corrupts bytes in the middle of the log, which has already been synced. */
-  private static void damage(Path directory, String ending) throws IOException {
+  private static void damage(Path directory, String suffix) throws IOException {
     List<Path> logs;
     try (Stream<Path> all = Files.walk(directory)) {
-      logs = all.filter(file -> file.toString().endsWith(ending)).toList();
+      logs = all.filter(file -> file.toString().endsWith(suffix)).toList();
     }
     assertThat(logs).hasSize(1);
     byte[] bytes = Files.readAllBytes(logs.get(0));
@@ -99,17 +99,17 @@ class DataDirectoryTest {
     return QuorateNode.start(QuorateConfig.load(config(group), N1), new KvStateMachine());
   }
 
-  private CommandRun serve(String group) throws IOException {
-    return CommandRun.of("serve", "--config", config(group).toString(), "--node", "n1");
+  private CommandResult serve(String group) throws IOException {
+    return CommandResult.of("serve", "--config", config(group).toString(), "--node", "n1");
   }
 
   private Path directory(String group) {
-    return folder.resolve("data").resolve(group).resolve("n1");
+    return tempDir.resolve("data").resolve(group).resolve("n1");
   }
 
   private Path config(String group) throws IOException {
     return Files.writeString(
-        folder.resolve(group + ".conf"),
+        tempDir.resolve(group + ".conf"),
         """
         quorate {
           group = %s
@@ -119,6 +119,6 @@ class DataDirectoryTest {
           rocksdb.log = %s
         }
         """
-            .formatted(group, port, folder.resolve("data"), kind));
+            .formatted(group, port, tempDir.resolve("data"), kind));
   }
 }

@@ -36,11 +36,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class LauncherTest {
   /** The time limit for one run of the launcher. */
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private static final Instant BUILT = Instant.parse("2026-01-01T00:00:00Z");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private Path tree;
   private Path home;
 
@@ -51,11 +51,11 @@ final class LauncherTest {
 
   /** Creates the source tree under a path that contains a space. */
   @BeforeEach
-  void aTree() throws IOException {
-    folder = folder.toRealPath();
-    tree = Files.createDirectories(folder.resolve("source tree"));
-    home = Files.createDirectories(folder.resolve("home"));
-    bin = Files.createDirectories(folder.resolve("bin"));
+  void createSourceTree() throws IOException {
+    tempDir = tempDir.toRealPath();
+    tree = Files.createDirectories(tempDir.resolve("source tree"));
+    home = Files.createDirectories(tempDir.resolve("home"));
+    bin = Files.createDirectories(tempDir.resolve("bin"));
     Path root = Path.of(System.getProperty("quorate.root"));
     Files.copy(root.resolve("quorate"), tree.resolve("quorate"));
     Files.createDirectories(tree.resolve("build"));
@@ -81,7 +81,7 @@ final class LauncherTest {
 
   /** Creates a fake JDK that prints its name and then its arguments, one per line. */
   private Path jdk(String name, String version) throws IOException {
-    Path jdk = folder.resolve(name);
+    Path jdk = tempDir.resolve(name);
     Files.createDirectories(jdk.resolve("bin"));
     executable(
         jdk.resolve("bin/java"),
@@ -103,7 +103,7 @@ final class LauncherTest {
   void buildsAgainAfterAChange(String changed) throws Exception {
     environment.put("JAVA_HOME", jdk("jdk 21", "21.0.4").toString());
     environment.remove("QUORATE_BUILD");
-    Path built = folder.resolve("built");
+    Path built = tempDir.resolve("built");
     executable(bin.resolve("mvn"), "#!/bin/sh\ntouch '" + built + "'\n");
     run(tree, "./quorate");
     assertThat(built).doesNotExist();
@@ -127,22 +127,23 @@ final class LauncherTest {
   }
 
   /** The exit status and output of the launcher. */
-  private record Run(int code, List<String> out, List<String> err) {
+  private record LauncherResult(int code, List<String> out, List<String> err) {
     /** Returns the arguments after the main class. */
     List<String> arguments() {
       return out.subList(out.indexOf("io.quorate.cli.Main") + 1, out.size());
     }
   }
 
-  private Run quorate(String... arguments) throws IOException {
-    return run(folder, tree.resolve("quorate").toString(), arguments);
+  private LauncherResult quorate(String... arguments) throws IOException {
+    return run(tempDir, tree.resolve("quorate").toString(), arguments);
   }
 
-  private Run run(Path directory, String script, String... arguments) throws IOException {
+  private LauncherResult run(Path directory, String script, String... arguments)
+      throws IOException {
     List<String> command = new ArrayList<>(List.of(script));
     command.addAll(List.of(arguments));
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
+    Path out = tempDir.resolve("out");
+    Path err = tempDir.resolve("err");
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .directory(directory.toFile())
@@ -153,18 +154,19 @@ final class LauncherTest {
     builder.environment().putAll(environment);
     Process process = builder.start();
     try {
-      assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
       process.destroyForcibly();
     }
-    return new Run(process.exitValue(), Files.readAllLines(out), Files.readAllLines(err));
+    return new LauncherResult(
+        process.exitValue(), Files.readAllLines(out), Files.readAllLines(err));
   }
 
   @Test
-  void withoutAJdkItSaysSoInOneSentence() throws IOException {
-    Run run = quorate("--version");
+  void reportsMissingJdk() throws IOException {
+    LauncherResult run = quorate("--version");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out()).isEmpty();
@@ -176,7 +178,7 @@ final class LauncherTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"17.0.9", "1.8.0_402", "20.0.2", "nonsense"})
-  void aJavaHomeThatIsTooOldIsPassedOver(String version) throws IOException {
+  void skipsOutdatedJavaHome(String version) throws IOException {
     environment.put("JAVA_HOME", jdk("old", version).toString());
     jdk("home/.jdks/a", "21.0.2");
     jdk("home/.jdks/b", "25-ea");
@@ -186,7 +188,7 @@ final class LauncherTest {
   }
 
   @Test
-  void javaHomeGoesBeforeThePathAndThePathBeforeTheRest() throws IOException {
+  void prefersJavaHomeThenPath() throws IOException {
     jdk("home/.jdks/a", "26");
     onPath(jdk("path", "21"));
 
@@ -194,7 +196,7 @@ final class LauncherTest {
     environment.put("JAVA_HOME", jdk("java home", "23").toString());
     assertThat(quorate().out()).first().isEqualTo("java home");
     // A JRE is skipped, because it cannot compile the sources.
-    Files.delete(folder.resolve("java home/bin/javac"));
+    Files.delete(tempDir.resolve("java home/bin/javac"));
     assertThat(quorate().out()).first().isEqualTo("path");
   }
 
@@ -206,8 +208,7 @@ final class LauncherTest {
     "'', de_DE.UTF-8, ''",
     "fr_FR.UTF-8, C, fr_FR.UTF-8"
   })
-  void whereThereIsNoLanguageItIsOneThatKnowsAllLetters(String all, String lang, String found)
-      throws IOException {
+  void defaultsToUtf8Locale(String all, String lang, String found) throws IOException {
     Path jdk = jdk("path", "21");
     executable(jdk.resolve("bin/java"), "#!/bin/sh\nprintf '%s\\n' \"$LC_ALL\"\n");
     onPath(jdk);
@@ -220,12 +221,12 @@ final class LauncherTest {
 
   /** Some containers and services do not set HOME. */
   @Test
-  void withoutAHomeItStillLooks() throws IOException {
+  void searchesWithoutHomeVariable() throws IOException {
     Path search = Path.of(System.getProperty("quorate.root"), "build/jdk.sh");
 
-    Run run =
+    LauncherResult run =
         run(
-            folder,
+            tempDir,
             "/usr/bin/env",
             "-u",
             "HOME",
@@ -259,7 +260,7 @@ final class LauncherTest {
 
   @ParameterizedTest
   @CsvSource({"21, false", "22, true", "25, true"})
-  void aReplicaIsStartedToBeSmall(String version, boolean trims) throws IOException {
+  void serveUsesLowMemoryFlags(String version, boolean trims) throws IOException {
     onPath(jdk("path", version));
     Path archive = Files.createFile(distribution().resolve("classes-" + version + ".jsa"));
 
@@ -286,12 +287,12 @@ final class LauncherTest {
   }
 
   @Test
-  void argumentsArriveWhole() throws IOException {
+  void passesArgumentsUnchanged() throws IOException {
     onPath(jdk("path", "25"));
     environment.put("QUORATE_OPTS", "-Xmx64m -Dsome=thing");
     String[] arguments = {"kv", "put", "a key", "", "*", "two  blanks", "\"$HOME\" `id` \\", "ä"};
 
-    Run run = quorate(arguments);
+    LauncherResult run = quorate(arguments);
 
     assertThat(run.arguments()).containsExactly(arguments);
     assertThat(run.out()).contains("-Xmx64m", "-Dsome=thing");
@@ -299,17 +300,17 @@ final class LauncherTest {
   }
 
   @Test
-  void itFindsItsTreeFromEverywhere() throws IOException {
+  void findsSourceTreeFromAnyDirectory() throws IOException {
     onPath(jdk("path", "25"));
-    Path elsewhere = Files.createDirectories(folder.resolve("elsewhere/deep"));
+    Path elsewhere = Files.createDirectories(tempDir.resolve("elsewhere/deep"));
     Path absolute = elsewhere.resolve("absolute");
     Files.createSymbolicLink(absolute, tree.resolve("quorate"));
-    Path relative = folder.resolve("relative");
+    Path relative = tempDir.resolve("relative");
     Files.createSymbolicLink(relative, Path.of("elsewhere/deep/absolute"));
     Files.createSymbolicLink(bin.resolve("on-the-path"), Path.of("../relative"));
-    environment.put("CDPATH", folder.toString());
+    environment.put("CDPATH", tempDir.toString());
 
-    for (Run run :
+    for (LauncherResult run :
         List.of(
             run(elsewhere, "../../source tree/quorate"),
             run(elsewhere, absolute.toString()),
@@ -318,7 +319,7 @@ final class LauncherTest {
             run(elsewhere, "/usr/bin/env", "on-the-path"),
             run(tree, "./quorate"),
             run(tree, "bash", "quorate"),
-            run(folder, "bash", "source tree/quorate"))) {
+            run(tempDir, "bash", "source tree/quorate"))) {
       assertThat(run.err()).isEmpty();
       assertThat(run.out())
           .contains("-Dquorate.root=" + tree, distribution().resolve("lib") + "/*");
@@ -327,7 +328,7 @@ final class LauncherTest {
 
   /** Uses the real JDK and the classes under test. */
   @Test
-  void theVersionIsToldThroughALinkFromAnotherDirectory() throws IOException {
+  void printsVersionThroughSymlink() throws IOException {
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     manifest
@@ -341,10 +342,10 @@ final class LauncherTest {
       new JarOutputStream(out, manifest).close();
     }
     environment.put("JAVA_HOME", System.getProperty("java.home"));
-    Path elsewhere = Files.createDirectories(folder.resolve("elsewhere"));
+    Path elsewhere = Files.createDirectories(tempDir.resolve("elsewhere"));
     Files.createSymbolicLink(elsewhere.resolve("link"), Path.of("../source tree/quorate"));
 
-    Run run = run(elsewhere, "./link", "--version");
+    LauncherResult run = run(elsewhere, "./link", "--version");
 
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();
@@ -353,7 +354,7 @@ final class LauncherTest {
   }
 
   @Test
-  void onlyAPlainComparisonWritesTheArchiveOfClasses() throws IOException {
+  void onlyPlainCompareWritesCdsArchive() throws IOException {
     onPath(jdk("path", "25"));
     Path archive = distribution().resolve("classes-25.jsa");
     String written = "-XX:ArchiveClassesAtExit=" + archive;
@@ -385,7 +386,7 @@ final class LauncherTest {
   @Test
   void extraClassPathFollowsTheDistribution() throws IOException {
     onPath(jdk("path", "25"));
-    Path jar = Files.createFile(folder.resolve("my backend.jar"));
+    Path jar = Files.createFile(tempDir.resolve("my backend.jar"));
     environment.put("QUORATE_CLASSPATH", jar + "::home/*");
 
     assertThat(quorate("bench").out())
@@ -399,7 +400,7 @@ final class LauncherTest {
     onPath(jdk("path", "25"));
     environment.put("QUORATE_CLASSPATH", "missing.jar");
 
-    Run run = quorate("bench");
+    LauncherResult run = quorate("bench");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err())
@@ -416,7 +417,7 @@ final class LauncherTest {
 
   @Test
   void anUnpackedArchiveNeedsNeitherSourcesNorACompiler() throws IOException {
-    Path lib = Files.createDirectories(folder.resolve("opt/quorate/lib"));
+    Path lib = Files.createDirectories(tempDir.resolve("opt/quorate/lib"));
     Path script = Files.copy(tree.resolve("quorate"), lib.resolveSibling("quorate"));
     Files.copy(tree.resolve("build/jdk.sh"), lib.resolve("jdk.sh"));
     Path jar = Files.createFile(lib.resolve("quorate-cli-0.jar"));
@@ -425,7 +426,7 @@ final class LauncherTest {
     environment.put("JAVA_HOME", jre.toString());
     environment.remove("QUORATE_BUILD");
 
-    Run run = run(home, script.toString(), "status");
+    LauncherResult run = run(home, script.toString(), "status");
 
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).startsWith("jre").contains(lib + "/*");
@@ -435,11 +436,11 @@ final class LauncherTest {
   }
 
   @Test
-  void whatIsNotBuiltAndMustNotBeIsToldSo() throws IOException {
+  void reportsMissingBuildWhenBuildIsOff() throws IOException {
     onPath(jdk("path", "25"));
     Files.delete(jar());
 
-    Run run = quorate("--version");
+    LauncherResult run = quorate("--version");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err())

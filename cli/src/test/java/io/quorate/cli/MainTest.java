@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests help, version and the position of {@code --config}. */
 class MainTest {
-  private static CommandRun run(String line) {
-    return CommandRun.of(line.strip().split(" "));
+  private static CommandResult run(String line) {
+    return CommandResult.of(line.strip().split(" "));
   }
 
   @ParameterizedTest
   @CsvSource({"''", "status", "bench", "admin", "admin effects list"})
   void helpCommandMatchesTheHelpOption(String command) {
-    CommandRun help = run("help " + command);
+    CommandResult help = run("help " + command);
 
     assertThat(help.out()).contains("Usage: quorate " + command);
     assertThat(help)
@@ -61,7 +61,7 @@ class MainTest {
     "help admin missing, unknown command"
   })
   void reportsUsageErrors(String line, String message) {
-    CommandRun run = run(line);
+    CommandResult run = run(line);
 
     assertThat(run.err()).contains(message);
     assertThat(run.code()).isEqualTo(2);
@@ -72,7 +72,7 @@ class MainTest {
     String config = new SingleReplica(directory, "raft").config();
     String[] args = {"--config", config, "serve", "--node", "n1", "--print-config"};
 
-    assertThat(CommandRun.of(args).out()).contains("group = orders");
+    assertThat(CommandResult.of(args).out()).contains("group = orders");
     assertThat(LeadingConfigOption.commandName(args)).isEqualTo("serve");
   }
 
@@ -80,8 +80,8 @@ class MainTest {
   void onlyServeSuggestsJoinForAnUnknownNode(@TempDir Path directory) throws IOException {
     String config = "--config=" + new SingleReplica(directory, "raft").config();
 
-    assertThat(CommandRun.of("serve", config, "--node", "n9").err()).contains("--join");
-    assertThat(CommandRun.of("admin", "repair", config, "--node", "n9").err())
+    assertThat(CommandResult.of("serve", config, "--node", "n9").err()).contains("--join");
+    assertThat(CommandResult.of("admin", "repair", config, "--node", "n9").err())
         .contains("n9 is not one of the members")
         .doesNotContain("--join");
   }

@@ -27,12 +27,12 @@ public final class RunningGroup implements AutoCloseable {
   private final Path config;
   private final SortedMap<NodeId, QuorateNode> nodes = new TreeMap<>();
 
-  public RunningGroup(Path folder) throws IOException {
-    this(folder, "raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }");
+  public RunningGroup(Path directory) throws IOException {
+    this(directory, "raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }");
   }
 
   /** Starts a group from a backend's configuration section, such as {@code vsr {}}. */
-  public RunningGroup(Path folder, String settings) throws IOException {
+  public RunningGroup(Path directory, String settings) throws IOException {
     List<ServerSocket> sockets = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       sockets.add(new ServerSocket(0));
@@ -42,7 +42,7 @@ public final class RunningGroup implements AutoCloseable {
     }
     config =
         Files.writeString(
-            folder.resolve("quorate.conf"),
+            directory.resolve("quorate.conf"),
             """
             quorate {
               group = orders
@@ -57,7 +57,7 @@ public final class RunningGroup implements AutoCloseable {
                     sockets.get(0).getLocalPort(),
                     sockets.get(1).getLocalPort(),
                     sockets.get(2).getLocalPort(),
-                    folder.resolve("data"),
+                    directory.resolve("data"),
                     settings));
     for (String name : List.of("n1", "n2", "n3")) {
       start(NodeId.of(name));

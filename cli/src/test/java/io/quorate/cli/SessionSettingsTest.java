@@ -27,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the {@code sessions} settings on a real replica. */
 @Timeout(60)
 class SessionSettingsTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private Path config(String sessions) throws IOException {
     int port = FreePorts.one();
     return Files.writeString(
-        folder.resolve("quorate.conf"),
+        tempDir.resolve("quorate.conf"),
         """
         quorate {
           group = orders, backend = raft, data-dir = "%s"
@@ -40,7 +40,7 @@ class SessionSettingsTest {
           sessions { %s }
         }
         """
-            .formatted(folder.resolve("data"), port, sessions));
+            .formatted(tempDir.resolve("data"), port, sessions));
   }
 
   private static QuorateNode start(Path config) {
@@ -48,13 +48,14 @@ class SessionSettingsTest {
   }
 
   @Test
-  void aFullGroupIsSaidAtOnce() throws Exception {
+  void reportsSessionLimitImmediately() throws Exception {
     Path config = config("max = 1");
     try (QuorateNode node = start(config)) {
       Session only = node.log().openSession().get(30, TimeUnit.SECONDS);
 
-      CommandRun put =
-          CommandRun.of("kv", "put", "k", "1", "--config", config.toString(), "--timeout", "10m");
+      CommandResult put =
+          CommandResult.of(
+              "kv", "put", "k", "1", "--config", config.toString(), "--timeout", "10m");
       assertThat(put.code()).isEqualTo(1);
       assertThat(put.err())
           .isEqualTo(
@@ -71,7 +72,7 @@ class SessionSettingsTest {
   }
 
   @Test
-  void aSessionWhoseClientDoesNotChooseExpiresAsConfigured() throws Exception {
+  void sessionUsesConfiguredDefaultExpiry() throws Exception {
     try (QuorateNode node = start(config("expire-after = 1 s"))) {
       Await.until("a leader is elected", () -> node.status().protocol().leader() != null);
       SessionOptions longer =

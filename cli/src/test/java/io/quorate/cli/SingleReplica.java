@@ -20,10 +20,10 @@ public final class SingleReplica {
 
   private final Path config;
 
-  public SingleReplica(Path folder, String backend) throws IOException {
+  public SingleReplica(Path directory, String backend) throws IOException {
     config =
         Files.writeString(
-            folder.resolve("quorate.conf"),
+            directory.resolve("quorate.conf"),
             """
             # A comment.
             quorate {
@@ -38,8 +38,8 @@ public final class SingleReplica {
                 .formatted(
                     backend,
                     FreePorts.address(),
-                    folder.resolve("data"),
-                    folder.resolve("bucket")));
+                    directory.resolve("data"),
+                    directory.resolve("bucket")));
   }
 
   public String config() {

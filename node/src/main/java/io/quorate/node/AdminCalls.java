@@ -9,8 +9,8 @@ import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
 import io.quorate.api.error.ReadRefused;
-import io.quorate.core.client.Answer;
 import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
@@ -45,24 +45,24 @@ final class AdminCalls {
 
   private <T> CompletableFuture<T> send(
       Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
-    Answer<T> answer = new Answer<>(ClientOptions.DEFAULT.callbacks());
+    ResponseFuture<T> response = new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
     request.accept(
         new Gateway.ReplySink() {
           @Override
           public void done(long tag, long index, long epoch, byte[] result) {
-            answer.done(decode.apply(result));
+            response.done(decode.apply(result));
           }
 
           @Override
           public void refused(long tag, Refusal refusal) {
-            answer.failed(failure(refusal));
+            response.failed(failure(refusal));
           }
 
           @Override
           public void flush() {}
         });
     gateway.flush();
-    return answer;
+    return response;
   }
 
   private static ConsensusException failure(Refusal refusal) {

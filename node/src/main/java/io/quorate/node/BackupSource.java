@@ -9,7 +9,7 @@ import io.quorate.core.outbox.EffectPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.snapshot.SnapshotLoan;
+import io.quorate.core.snapshot.SnapshotDownload;
 import io.quorate.node.backup.LentSnapshot;
 import io.quorate.node.backup.Waits;
 import java.io.IOException;
@@ -25,8 +25,8 @@ import java.util.concurrent.ExecutionException;
 
 /** Selects the replicas to back up from, and requests a snapshot from one of them. */
 final class BackupSource {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
-  private static final Duration PAUSE = Duration.ofMillis(100);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(10);
 
   /** Long enough to write several terabytes to a slow disk. */
@@ -46,14 +46,17 @@ final class BackupSource {
    * @throws IOException if no replica with a usable state is reachable
    */
   static BackupSource of(QuorateClient client) throws IOException {
-    client.findMembers(ANSWER_MAX); // the configured members may be outdated
+    client.findMembers(RESPONSE_TIMEOUT); // the configured members may be outdated
     SortedMap<NodeId, CompletableFuture<ReplicaReport>> asked = new TreeMap<>();
-    client.members().keySet().forEach(node -> asked.put(node, client.report(node, ANSWER_MAX)));
+    client
+        .members()
+        .keySet()
+        .forEach(node -> asked.put(node, client.report(node, RESPONSE_TIMEOUT)));
     List<ReplicaReport> usable = new ArrayList<>();
     List<String> others = new ArrayList<>();
     for (var each : asked.entrySet()) {
       try {
-        ReplicaReport report = Waits.on(each.getValue(), ANSWER_MAX.multipliedBy(2));
+        ReplicaReport report = Waits.on(each.getValue(), RESPONSE_TIMEOUT.multipliedBy(2));
         Role role = report.protocol().role();
         if (role == Role.HALTED || role == Role.RECOVERING) {
           others.add(each.getKey() + " is excluded from the quorum: " + report.health());
@@ -95,11 +98,11 @@ final class BackupSource {
             node.value(), client.gateway(node), new SecureRandom().nextLong());
       } catch (ExecutionException e) {
         Throwable why = Waits.cause(e);
-        boolean busy = SnapshotLoan.UNDER_WAY.equals(why.getMessage());
+        boolean busy = SnapshotDownload.IN_PROGRESS.equals(why.getMessage());
         if (!busy || System.nanoTime() > deadline) {
           throw new IOException(node + " failed to take a snapshot: " + why.getMessage(), e);
         }
-        Waits.pause(PAUSE); // an earlier snapshot is still being written
+        Waits.pause(RETRY_DELAY); // an earlier snapshot is still being written
       }
     }
   }
@@ -126,7 +129,7 @@ final class BackupSource {
                   + Waits.cause(e).getMessage(),
               e);
         }
-        Waits.pause(PAUSE);
+        Waits.pause(RETRY_DELAY);
       }
     }
   }

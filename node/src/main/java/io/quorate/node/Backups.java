@@ -10,7 +10,7 @@ import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.snapshot.SnapshotSection;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
@@ -83,7 +83,7 @@ public final class Backups {
 
   /** Performs a dry run of {@link #take}. */
   public Intent intend(QuorateClient client, String to) throws IOException {
-    BackupPlaces.Named named = named(to);
+    BackupLocations.BackupAddress named = named(to);
     try (BackupStore store = place(named).open()) {
       requireFree(store, named.name());
       ReplicaReport from = BackupSource.of(client).candidates().getFirst();
@@ -108,7 +108,7 @@ public final class Backups {
    */
   public BackupManifest take(QuorateClient client, String to, BackupProgress progress)
       throws IOException {
-    BackupPlaces.Named named = named(to);
+    BackupLocations.BackupAddress named = named(to);
     try (BackupStore store = place(named).open()) {
       return take(client, GroupIdentity.UNKNOWN, store, named.name(), progress);
     }
@@ -198,7 +198,7 @@ public final class Backups {
 
   /** Returns the manifest of a backup without reading its content. */
   public BackupManifest describe(String from) throws IOException {
-    BackupPlaces.Named named = named(from);
+    BackupLocations.BackupAddress named = named(from);
     try (BackupStore store = place(named).open()) {
       return manifest(store, named.name());
     }
@@ -218,7 +218,7 @@ public final class Backups {
    * @throws DamagedBackup if the backup is corrupt
    */
   public BackupManifest verify(String from, BackupProgress progress) throws IOException {
-    BackupPlaces.Named named = named(from);
+    BackupLocations.BackupAddress named = named(from);
     try (BackupStore store = place(named).open()) {
       BackupManifest manifest = manifest(store, named.name());
       String place = store.describe(named.name());
@@ -227,7 +227,7 @@ public final class Backups {
             new CheckedContent(place, in, manifest.sizeBytes(), manifest.sha256(), progress);
         try {
           read(manifest, content);
-        } catch (SnapshotMismatch e) { // either corrupt or written by a later release
+        } catch (SnapshotMismatchException e) { // either corrupt or written by a later release
           content.prove();
           throw e;
         }
@@ -274,7 +274,7 @@ public final class Backups {
       Optional<NodeId> node,
       OptionalLong restore)
       throws IOException {
-    BackupPlaces.Named named = named(from);
+    BackupLocations.BackupAddress named = named(from);
     BackupPlugin.Place place = place(named);
     try (BackupStore store = place.open()) {
       return RestorePlan.of(
@@ -288,18 +288,18 @@ public final class Backups {
     }
   }
 
-  private static BackupPlaces.Named named(String address) {
+  private static BackupLocations.BackupAddress named(String address) {
     try {
-      return BackupPlaces.Named.of(address);
+      return BackupLocations.BackupAddress.of(address);
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }
   }
 
-  private BackupPlugin.Place place(BackupPlaces.Named named) {
+  private BackupPlugin.Place place(BackupLocations.BackupAddress named) {
     BackupPlugin.Place place;
     try {
-      place = BackupPlaces.configure(named.place(), settings.section(ConfigSource.ROOT));
+      place = BackupLocations.configure(named.place(), settings.section(ConfigSource.ROOT));
     } catch (IllegalArgumentException e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }

@@ -82,7 +82,7 @@ public final class ConfigBuilder {
    * @throws ConfigurationException if the configuration is invalid
    */
   public QuorateConfig joining(String node, String address) {
-    return new ConfigReader(values()).newcomer(NodeId.of(node), Endpoint.parse(address));
+    return new ConfigReader(values()).joiningNode(NodeId.of(node), Endpoint.parse(address));
   }
 
   /**

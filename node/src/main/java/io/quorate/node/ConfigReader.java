@@ -72,7 +72,7 @@ final class ConfigReader {
    *
    * @param address the listen address, or null to take it from {@code members}
    */
-  QuorateConfig newcomer(NodeId node, @Nullable Endpoint address) {
+  QuorateConfig joiningNode(NodeId node, @Nullable Endpoint address) {
     return read(node, true, address);
   }
 
@@ -238,11 +238,12 @@ final class ConfigReader {
    * Accepts an unlisted node that has a data directory: it may have joined later, and then its
    * address is stored there.
    */
-  private NodeId node(@Nullable NodeId wanted, SortedMap<NodeId, Endpoint> members, Path ofGroup) {
+  private NodeId node(
+      @Nullable NodeId wanted, SortedMap<NodeId, Endpoint> members, Path groupDirectory) {
     if (wanted != null
         && !members.isEmpty()
         && !members.containsKey(wanted)
-        && !Files.isDirectory(ofGroup.resolve(wanted.value()))) {
+        && !Files.isDirectory(groupDirectory.resolve(wanted.value()))) {
       List<String> names = members.keySet().stream().map(NodeId::value).toList();
       document.problem(
           "node "
@@ -353,19 +354,19 @@ final class ConfigReader {
         section.duration(
             "every", Duration.ofHours(24), Duration.ofSeconds(1), Duration.ofDays(365));
     int keep = section.number("keep", 7, 1, 10_000);
-    BackupPlaces.schemes().stream()
+    BackupLocations.schemes().stream()
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
       return null; // a missing key is already reported
     }
-    if (client && to.contains("://") && BackupPlaces.schemes().isEmpty()) {
+    if (client && to.contains("://") && BackupLocations.schemes().isEmpty()) {
       skip("backup");
       return null;
     }
     try {
       return new BackupSchedule(
-          new BackupSettings(to, every, keep), BackupPlaces.configure(to, root));
+          new BackupSettings(to, every, keep), BackupLocations.configure(to, root));
     } catch (IllegalArgumentException e) {
       section.problem("to", "is not a valid backup location: " + e.getMessage());
       return null;

@@ -88,12 +88,12 @@ final class ConfigSource {
     try {
       text = TextFiles.read(file);
     } catch (ConfigurationException e) {
-      return parseForeign(file, e);
+      return parseNonUtf8(file, e);
     } catch (IOException e) {
       throw new ConfigurationException("the configuration file " + file + " cannot be read");
     }
     try {
-      if (Files.isRegularFile(file) && isAsTheLibraryReads(file, text)) {
+      if (Files.isRegularFile(file) && isPlainUtf8(file, text)) {
         return ConfigFactory.parseFile(file.toFile(), OPTIONS); // resolves relative includes
       }
       if (INCLUDE.matcher(text).find()) {
@@ -112,19 +112,19 @@ final class ConfigSource {
    * Parses a file that is not valid UTF-8. For compatibility, invalid bytes are accepted in
    * comments, but not in values.
    */
-  private static Config parseForeign(Path file, ConfigurationException foreign) {
+  private static Config parseNonUtf8(Path file, ConfigurationException encodingError) {
     try {
       Config parsed = ConfigFactory.parseFile(file.toFile(), OPTIONS);
       if (parsed.root().render(ConfigRenderOptions.concise()).indexOf('\uFFFD') < 0) {
         return parsed;
       }
     } catch (ConfigException e) {
-      throw foreign;
+      throw encodingError;
     }
-    throw foreign;
+    throw encodingError;
   }
 
-  private static boolean isAsTheLibraryReads(Path file, String text) throws IOException {
+  private static boolean isPlainUtf8(Path file, String text) throws IOException {
     String read = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
     return read.replace("\uFEFF", "").replace("\r\n", "\n").equals(text);
   }
@@ -163,10 +163,10 @@ final class ConfigSource {
 
   private static ConfigurationException syntax(String name, String text, ConfigException e) {
     int line = e.origin() == null ? -1 : e.origin().lineNumber();
-    HoconSlips.Found slip = HoconSlips.find(text, line);
-    if (slip != null) {
+    HoconSyntaxHints.SyntaxHint hint = HoconSyntaxHints.find(text, line);
+    if (hint != null) {
       return new ConfigurationException(
-          name + ", line " + slip.line() + " is not valid HOCON: " + slip.sentence());
+          name + ", line " + hint.line() + " is not valid HOCON: " + hint.message());
     }
     return new ConfigurationException(
         name + (line > 0 ? ", line " + line : "") + " is not valid HOCON: " + firstSentence(e));

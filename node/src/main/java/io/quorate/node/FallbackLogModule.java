@@ -27,7 +27,7 @@ final class FallbackLogModule extends AbstractModule {
           if (!constant.isEmpty()) {
             throw new IllegalArgumentException("no ReplicatedLog is bound with this annotation");
           }
-          return new LentLog(() -> node.get().runningLog());
+          return new NonClosingLog(() -> node.get().runningLog());
         });
   }
 }

@@ -7,7 +7,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
-import io.quorate.core.recovery.ForcedStart;
+import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
@@ -28,11 +28,11 @@ import java.util.List;
 public final class LastSurvivor implements AutoCloseable {
   private final StorageEngine.Opened files;
   private final Membership membership;
-  private final ForcedStart start;
+  private final ForcedRecovery start;
   private final long second;
 
   private LastSurvivor(
-      StorageEngine.Opened files, Membership membership, ForcedStart start, long second) {
+      StorageEngine.Opened files, Membership membership, ForcedRecovery start, long second) {
     this.files = files;
     this.membership = membership;
     this.start = start;
@@ -54,7 +54,7 @@ public final class LastSurvivor implements AutoCloseable {
     if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {
       throw new StartException(directory + " contains no replica data");
     }
-    NodeId running = Neighbours.running(config);
+    NodeId running = PeerProbe.findRunningMember(config);
     if (running != null) {
       throw new StartException(
           running
@@ -91,8 +91,8 @@ public final class LastSurvivor implements AutoCloseable {
     Membership membership =
         Membership.read(record, config.node(), List.copyOf(config.members().keySet()), 0);
     long second = RecoveryClock.nextSecond();
-    ForcedStart start =
-        ForcedStart.plan(
+    ForcedRecovery start =
+        ForcedRecovery.plan(
             backend, config.node(), membership, files.log(), files.snapshots(), second);
     return new LastSurvivor(files, membership, start, second);
   }
@@ -120,7 +120,7 @@ public final class LastSurvivor implements AutoCloseable {
   /** Makes this replica the only member. Other replicas must join as new members. Blocks. */
   public void goOnAlone() {
     RecoveryClock.await(second);
-    start.carryOut(new SecureRandom().nextLong() | 1);
+    start.execute(new SecureRandom().nextLong() | 1);
   }
 
   /** Closes the replica's files. */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * are asked for its address, because the configured one may be outdated.
  */
 final class MemberDirectory implements GatewayDirectory {
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
   private final GroupId group;
   private final SortedMap<NodeId, Endpoint> members;
@@ -38,12 +38,13 @@ final class MemberDirectory implements GatewayDirectory {
   private final @Nullable NodeId self;
   private final ConcurrentSkipListMap<NodeId, RemoteReplica> remotes =
       new ConcurrentSkipListMap<>();
-  private final ConcurrentSkipListMap<NodeId, Gateway> doors = new ConcurrentSkipListMap<>();
+  private final ConcurrentSkipListMap<NodeId, Gateway> gateways = new ConcurrentSkipListMap<>();
   private final SortedMap<NodeId, Endpoint> addresses = new TreeMap<>(); // guarded by this
-  private final AtomicLong lookedNanos = new AtomicLong(System.nanoTime());
-  private final AtomicLong askedNanos = new AtomicLong(System.nanoTime() - ANSWER_MAX.toNanos());
-  private volatile long askedSelfNanos = System.nanoTime() - ANSWER_MAX.toNanos();
-  private SortedMap<NodeId, Endpoint> told = new TreeMap<>(); // guarded by this
+  private final AtomicLong lastRefreshNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong askedNanos =
+      new AtomicLong(System.nanoTime() - RESPONSE_TIMEOUT.toNanos());
+  private volatile long askedSelfNanos = System.nanoTime() - RESPONSE_TIMEOUT.toNanos();
+  private SortedMap<NodeId, Endpoint> reported = new TreeMap<>(); // guarded by this
   private boolean closed; // guarded by this
 
   /**
@@ -57,9 +58,9 @@ final class MemberDirectory implements GatewayDirectory {
       SortedMap<NodeId, Endpoint> members,
       Network network,
       NodeId self,
-      Gateway door) {
+      Gateway gateway) {
     this(group, members, network, self);
-    doors.put(self, door);
+    gateways.put(self, gateway);
   }
 
   /** Creates a directory for a remote client. */
@@ -90,7 +91,7 @@ final class MemberDirectory implements GatewayDirectory {
     }
     RemoteReplica remote = network.connect(group, address);
     addresses.put(node, address);
-    doors.put(node, remote.gateway());
+    gateways.put(node, remote.gateway());
     RemoteReplica before = remotes.put(node, remote);
     if (before != null) {
       before.close();
@@ -109,11 +110,11 @@ final class MemberDirectory implements GatewayDirectory {
 
   @Override
   public Gateway gateway(NodeId node) {
-    Gateway door = doors.get(node);
-    if (door == null) {
+    Gateway gateway = gateways.get(node);
+    if (gateway == null) {
       throw new IllegalArgumentException(node + " is not a member of this group");
     }
-    return door;
+    return gateway;
   }
 
   /**
@@ -123,8 +124,8 @@ final class MemberDirectory implements GatewayDirectory {
   @Override
   public void lookAround() {
     long now = System.nanoTime();
-    long before = lookedNanos.get();
-    if (now - before < ANSWER_MAX.toNanos() || !lookedNanos.compareAndSet(before, now)) {
+    long before = lastRefreshNanos.get();
+    if (now - before < RESPONSE_TIMEOUT.toNanos() || !lastRefreshNanos.compareAndSet(before, now)) {
       return;
     }
     for (RemoteReplica remote : remotes.values()) {
@@ -138,9 +139,9 @@ final class MemberDirectory implements GatewayDirectory {
     long now = System.nanoTime();
     if (self == null) {
       lookAround();
-      return Math.max(1, lookedNanos.get() + ANSWER_MAX.toNanos() - now);
+      return Math.max(1, lastRefreshNanos.get() + RESPONSE_TIMEOUT.toNanos() - now);
     }
-    if (now - askedSelfNanos >= ANSWER_MAX.toNanos()) {
+    if (now - askedSelfNanos >= RESPONSE_TIMEOUT.toNanos()) {
       askedSelfNanos = now;
       askForMembers(gateway(self));
     }
@@ -153,14 +154,14 @@ final class MemberDirectory implements GatewayDirectory {
             .members()
             .handle((view, failure) -> {
               if (view != null) {
-                meet(view.configuration().members());
+                addMembers(view.configuration().members());
               }
               return null;
             });
   }
 
   /** Connects to new members. Only members that joined later have an address in the log. */
-  private synchronized void meet(List<Member> members) {
+  private synchronized void addMembers(List<Member> members) {
     for (Member member : members) {
       NodeId node = member.node();
       if (!member.address().isEmpty() && !nodes.contains(node) && !node.equals(self)) {
@@ -174,44 +175,44 @@ final class MemberDirectory implements GatewayDirectory {
   public void unreachable(NodeId node) {
     long now = System.nanoTime();
     long before = askedNanos.get();
-    if (now - before < ANSWER_MAX.toNanos() || !askedNanos.compareAndSet(before, now)) {
+    if (now - before < RESPONSE_TIMEOUT.toNanos() || !askedNanos.compareAndSet(before, now)) {
       return;
     }
-    List<CompletableFuture<SortedMap<NodeId, Endpoint>>> answers = new ArrayList<>();
+    List<CompletableFuture<SortedMap<NodeId, Endpoint>>> responses = new ArrayList<>();
     remotes.forEach((other, remote) -> {
       if (!other.equals(node)) {
-        answers.add(
+        responses.add(
             remote
-                .introduction(ANSWER_MAX.toNanos())
+                .introduction(RESPONSE_TIMEOUT.toNanos())
                 .handle((known, failure) -> known == null ? new TreeMap<>() : known.members()));
       }
     });
     CompletableFuture<Void> unused =
-        CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> learn(node, answers.stream().map(CompletableFuture::join).toList()));
+        CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
+            .thenRun(() -> learn(node, responses.stream().map(CompletableFuture::join).toList()));
   }
 
   /**
    * Merges the member lists that other replicas returned. Adds unknown members, and removes the
    * unreachable member if there were responses and none of them lists it.
    */
-  synchronized void learn(NodeId missing, List<SortedMap<NodeId, Endpoint>> told) {
+  synchronized void learn(NodeId missing, List<SortedMap<NodeId, Endpoint>> reported) {
     SortedMap<NodeId, Endpoint> named = new TreeMap<>();
-    for (SortedMap<NodeId, Endpoint> each : told) {
+    for (SortedMap<NodeId, Endpoint> each : reported) {
       named.putAll(each);
     }
-    take(named);
+    updateMembers(named);
     if (nodes.contains(missing) && !missing.equals(self)) {
       if (named.isEmpty() || named.containsKey(missing)) {
-        tryNext(missing, told.stream().map(m -> m.get(missing)).filter(Objects::nonNull));
+        tryNext(missing, reported.stream().map(m -> m.get(missing)).filter(Objects::nonNull));
       } else {
         nodes.remove(missing);
       }
     }
   }
 
-  private synchronized void take(SortedMap<NodeId, Endpoint> named) {
-    told = named;
+  private synchronized void updateMembers(SortedMap<NodeId, Endpoint> named) {
+    reported = named;
     named.forEach((node, address) -> {
       if (!nodes.contains(node) && !node.equals(self)) {
         connect(node, address);
@@ -225,9 +226,9 @@ final class MemberDirectory implements GatewayDirectory {
    * newer or reachable only from their network. Keeps the current address if the member responds
    * there, because then it was just not ready.
    */
-  synchronized void tryNext(NodeId node, Stream<Endpoint> told) {
+  synchronized void tryNext(NodeId node, Stream<Endpoint> reported) {
     Stream<Endpoint> configured = Stream.ofNullable(members.get(node));
-    List<Endpoint> known = Stream.concat(configured, told).distinct().toList();
+    List<Endpoint> known = Stream.concat(configured, reported).distinct().toList();
     RemoteReplica present = remotes.get(node);
     if (known.isEmpty() || present == null) {
       return;
@@ -238,7 +239,7 @@ final class MemberDirectory implements GatewayDirectory {
     }
     CompletableFuture<Void> unused =
         present
-            .introduction(ANSWER_MAX.toNanos())
+            .introduction(RESPONSE_TIMEOUT.toNanos())
             .handle((there, failure) -> {
               if (there == null || !there.node().equals(node)) {
                 move(node, present, next);
@@ -254,8 +255,8 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /** Reconnects at the address that other replicas report. Returns false if there is no new one. */
-  synchronized boolean tryAsTold(NodeId node) {
-    Endpoint elsewhere = told.get(node);
+  synchronized boolean tryReportedAddress(NodeId node) {
+    Endpoint elsewhere = reported.get(node);
     if (elsewhere == null || elsewhere.equals(addresses.get(node)) || !remotes.containsKey(node)) {
       return false;
     }
@@ -277,9 +278,9 @@ final class MemberDirectory implements GatewayDirectory {
   /** Replaces the member list with that of the first replica to respond. Blocks. */
   void find(Duration timeout) {
     CompletableFuture<SortedMap<NodeId, Endpoint>> first = new CompletableFuture<>();
-    List<CompletableFuture<Void>> answers = new ArrayList<>();
+    List<CompletableFuture<Void>> responses = new ArrayList<>();
     remotes.forEach((node, remote) ->
-        answers.add(
+        responses.add(
             remote
                 .introduction(timeout.toNanos())
                 .handle((known, failure) -> {
@@ -289,10 +290,10 @@ final class MemberDirectory implements GatewayDirectory {
                   return null;
                 })));
     CompletableFuture<Void> all =
-        CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new));
+        CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new));
     CompletableFuture.anyOf(first, all).join();
     if (first.isDone()) {
-      take(first.join());
+      updateMembers(first.join());
       synchronized (this) {
         nodes.removeIf(node -> !first.join().containsKey(node) && !node.equals(self));
       }

@@ -12,9 +12,9 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.runtime.SystemClock;
-import io.quorate.core.runtime.callback.EffectThreads;
-import io.quorate.core.runtime.callback.EffectThreads.Registered;
 import io.quorate.core.runtime.callback.RoleNotifier;
+import io.quorate.core.runtime.callback.VirtualThreadEffectHost;
+import io.quorate.core.runtime.callback.VirtualThreadEffectHost.Registration;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeBuilder {
   private final QuorateConfig config;
   private final StateMachine stateMachine;
-  private final Map<String, Registered> effects = new TreeMap<>();
+  private final Map<String, Registration> effects = new TreeMap<>();
   private final List<Consumer<RoleChange>> listeners = new ArrayList<>();
   private final List<Lead.Duty> duties = new ArrayList<>();
   private @Nullable CommandTracer tracer;
@@ -74,8 +74,8 @@ public final class NodeBuilder {
    */
   public NodeBuilder effects(String type, EffectHandler handler, EffectOptions options) {
     Effect unused = Effect.of(type, new byte[0]); // validates the type
-    Registered registered =
-        new Registered(
+    Registration registered =
+        new Registration(
             Objects.requireNonNull(handler, "handler"), Objects.requireNonNull(options, "options"));
     if (effects.putIfAbsent(type, registered) != null) {
       throw new IllegalArgumentException("effects of type " + type + " already have a handler");
@@ -111,8 +111,8 @@ public final class NodeBuilder {
    * Sets the tracer for commands that this replica applies and for those submitted through {@link
    * QuorateNode#log}. Other clients set a tracer in their {@link ClientSettings}.
    */
-  public NodeBuilder tracer(CommandTracer told) {
-    tracer = Objects.requireNonNull(told, "tracer");
+  public NodeBuilder tracer(CommandTracer commandTracer) {
+    tracer = Objects.requireNonNull(commandTracer, "tracer");
     return this;
   }
 
@@ -121,25 +121,25 @@ public final class NodeBuilder {
     return start(UnaryOperator.identity(), UnaryOperator.identity());
   }
 
-  QuorateNode start(UnaryOperator<StorageEngine> disk, UnaryOperator<Network> wires) {
+  QuorateNode start(UnaryOperator<StorageEngine> disk, UnaryOperator<Network> networkDecorator) {
     Plugins configured = Plugins.of(config);
     Plugins plugins =
         new Plugins(
             configured.backend(),
             disk.apply(configured.storage()),
             configured.objects(),
-            wires.apply(configured.network()));
-    Application application = application();
+            networkDecorator.apply(configured.network()));
+    ApplicationComponents application = application();
     QuorateNode node = new QuorateNode(config, plugins, new SystemClock(), () -> application);
     node.start();
     return node;
   }
 
-  Application application() {
-    return new Application(
+  ApplicationComponents application() {
+    return new ApplicationComponents(
         stateMachine,
-        new EffectThreads(effects),
-        new RoleNotifier.Users(listeners, duties),
+        new VirtualThreadEffectHost(effects),
+        new RoleNotifier.Callbacks(listeners, duties),
         tracer);
   }
 }

@@ -5,9 +5,9 @@ package io.quorate.node;
 import com.google.inject.Module;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
-import io.quorate.core.client.Answer;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.client.ResponseFuture;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.outbox.EffectPage;
@@ -49,7 +49,7 @@ import java.util.concurrent.ExecutionException;
  * <p>This class is thread-safe. It connects on demand and reconnects automatically.
  */
 public final class QuorateClient implements AutoCloseable {
-  private static final Duration INTRODUCTION_LEAST = Duration.ofSeconds(3);
+  private static final Duration DISCOVERY_TIMEOUT_MIN = Duration.ofSeconds(3);
   private static final Duration GROUP_CHECK_MAX = Duration.ofSeconds(1);
 
   private final GroupConfig group;
@@ -129,7 +129,7 @@ public final class QuorateClient implements AutoCloseable {
     Module transport = ConfigReader.transport(connections);
     Network network = network(transport);
     return new QuorateClient(
-        learn(endpoints, network, transport, options), network, new SystemClock(), options);
+        discover(endpoints, network, transport, options), network, new SystemClock(), options);
   }
 
   /**
@@ -143,31 +143,34 @@ public final class QuorateClient implements AutoCloseable {
     return connect(endpoints, settings, new ClientSettings(options));
   }
 
-  private static GroupConfig learn(
+  private static GroupConfig discover(
       List<Endpoint> endpoints, Network network, Module transport, ClientOptions options) {
     Duration share = options.timeout().dividedBy(3);
-    Duration patience = share.compareTo(INTRODUCTION_LEAST) < 0 ? INTRODUCTION_LEAST : share;
+    Duration timeout = share.compareTo(DISCOVERY_TIMEOUT_MIN) < 0 ? DISCOVERY_TIMEOUT_MIN : share;
     List<RemoteReplica> asked = new ArrayList<>();
-    List<CompletableFuture<Introduction>> answers = new ArrayList<>();
+    List<CompletableFuture<Introduction>> responses = new ArrayList<>();
     for (Endpoint endpoint : endpoints) {
       RemoteReplica remote = network.connect(null, endpoint);
       asked.add(remote);
-      answers.add(remote.introduction(patience.toNanos()));
+      responses.add(remote.introduction(timeout.toNanos()));
     }
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     SortedMap<NodeId, Endpoint> reached = new TreeMap<>();
     List<String> failures = new ArrayList<>();
     Introduction first = null;
-    for (int i = 0; i < answers.size(); i++) {
+    for (int i = 0; i < responses.size(); i++) {
       try {
-        Introduction answer = answers.get(i).get();
-        if (first != null && !answer.group().equals(first.group())) {
+        Introduction response = responses.get(i).get();
+        if (first != null && !response.group().equals(first.group())) {
           throw new StartException(
-              "the replicas belong to different groups: " + first.group() + ", " + answer.group());
+              "the replicas belong to different groups: "
+                  + first.group()
+                  + ", "
+                  + response.group());
         }
-        first = first == null ? answer : first;
-        members.putAll(answer.members());
-        reached.put(answer.node(), endpoints.get(i));
+        first = first == null ? response : first;
+        members.putAll(response.members());
+        reached.put(response.node(), endpoints.get(i));
       } catch (ExecutionException e) {
         failures.add(endpoints.get(i) + ": " + Waits.cause(e).getMessage());
       } catch (InterruptedException e) {
@@ -193,36 +196,36 @@ public final class QuorateClient implements AutoCloseable {
   public void requireGroup() {
     CompletableFuture<Void> found = new CompletableFuture<>();
     List<RemoteReplica> asked = new ArrayList<>();
-    List<CompletableFuture<Void>> answers = new ArrayList<>();
-    List<String> strangers = Collections.synchronizedList(new ArrayList<>());
+    List<CompletableFuture<Void>> responses = new ArrayList<>();
+    List<String> mismatches = Collections.synchronizedList(new ArrayList<>());
     group
         .members()
         .forEach((node, address) -> {
           RemoteReplica remote = network.connect(null, address);
           asked.add(remote);
-          answers.add(
+          responses.add(
               remote
                   .introduction(GROUP_CHECK_MAX.toNanos())
-                  .handle((answer, failure) -> {
-                    if (answer != null && answer.group().equals(group.group())) {
+                  .handle((response, failure) -> {
+                    if (response != null && response.group().equals(group.group())) {
                       found.complete(null);
-                    } else if (answer != null) {
-                      strangers.add(
+                    } else if (response != null) {
+                      mismatches.add(
                           "node %s at %s belongs to group %s"
-                              .formatted(answer.node(), address, answer.group()));
+                              .formatted(response.node(), address, response.group()));
                     }
                     return null;
                   }));
         });
     CompletableFuture<Void> all =
-        CompletableFuture.allOf(answers.toArray(new CompletableFuture<?>[0]));
+        CompletableFuture.allOf(responses.toArray(new CompletableFuture<?>[0]));
     CompletableFuture.anyOf(found, all).join();
     asked.forEach(RemoteReplica::close);
-    if (!found.isDone() && !strangers.isEmpty()) {
-      Collections.sort(strangers); // responses arrive in any order
+    if (!found.isDone() && !mismatches.isEmpty()) {
+      Collections.sort(mismatches); // responses arrive in any order
       throw new StartException(
           "the configuration is for group %s, but %s; correct the group or the addresses"
-              .formatted(group.group(), String.join(", ", strangers)));
+              .formatted(group.group(), String.join(", ", mismatches)));
     }
   }
 
@@ -282,22 +285,23 @@ public final class QuorateClient implements AutoCloseable {
    *     time
    */
   public CompletableFuture<ReplicaReport> report(NodeId node, Duration timeout) {
-    Answer<ReplicaReport> answer = new Answer<>(ClientOptions.DEFAULT.callbacks());
+    ResponseFuture<ReplicaReport> response =
+        new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
     CompletableFuture<ReplicaReport> unused =
         remote(node)
             .report(timeout.toNanos())
             .exceptionallyCompose(failure ->
-                directory.tryAsTold(node)
+                directory.tryReportedAddress(node)
                     ? remote(node).report(timeout.toNanos())
                     : CompletableFuture.failedFuture(failure))
             .whenComplete((report, failure) -> {
               if (failure == null) {
-                answer.done(report);
+                response.done(report);
               } else {
-                answer.failed(failure);
+                response.failed(failure);
               }
             });
-    return answer;
+    return response;
   }
 
   /**

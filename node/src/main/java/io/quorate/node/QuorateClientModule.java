@@ -35,10 +35,10 @@ public final class QuorateClientModule extends PrivateModule {
   private final GroupConfig group;
   private final GroupKeys keys;
   private final ClientSettings settings;
-  private final @Nullable Typed typed;
+  private final @Nullable TypedLogBinding typed;
 
   /** The class of a state machine, with its codecs if they can be derived without an instance. */
-  private record Typed(Class<?> machine, Optional<? extends Codecs<?, ?, ?>> codecs) {}
+  private record TypedLogBinding(Class<?> machine, Optional<? extends Codecs<?, ?, ?>> codecs) {}
 
   private QuorateClientModule(Builder builder) {
     this.group = builder.group;
@@ -67,7 +67,7 @@ public final class QuorateClientModule extends PrivateModule {
 
     Provider<QuorateClient> client = getProvider(keys.of(QuorateClient.class));
     keys.expose(binder(), ReplicatedLog.class)
-        .toProvider(() -> LentLog.of(client.get().log()))
+        .toProvider(() -> NonClosingLog.of(client.get().log()))
         .in(Scopes.SINGLETON);
     if (typed != null) {
       exposeTypedLog(typed.machine(), typed.codecs());
@@ -83,7 +83,8 @@ public final class QuorateClientModule extends PrivateModule {
     Codecs<?, ?, ?> codecs =
         derived.isPresent()
             ? derived.get()
-            : TypedLogs.codecsOf(Component.of(Key.get(machine)).bind(binder(), "state machine"));
+            : TypedLogs.codecsOf(
+                InjectableComponent.of(Key.get(machine)).bind(binder(), "state machine"));
     TypedLogs.expose(binder(), keys, key.get(), codecs);
   }
 
@@ -92,7 +93,7 @@ public final class QuorateClientModule extends PrivateModule {
     private final GroupConfig group;
     private GroupKeys keys = GroupKeys.UNANNOTATED;
     private ClientSettings settings = ClientSettings.DEFAULT;
-    private @Nullable Typed typed;
+    private @Nullable TypedLogBinding typed;
 
     private Builder(GroupConfig group) {
       this.group = group;
@@ -108,7 +109,7 @@ public final class QuorateClientModule extends PrivateModule {
       if (typed != null) {
         throw new IllegalStateException("the state machine is already set");
       }
-      typed = new Typed(type, Codecs.derive(type));
+      typed = new TypedLogBinding(type, Codecs.derive(type));
       return this;
     }
 

@@ -96,7 +96,7 @@ public final class QuorateConfig {
    */
   public static QuorateConfig joining(
       Path file, NodeId node, Optional<Endpoint> address, Map<String, String> overrides) {
-    return following(file, overrides).newcomer(node, address.orElse(null));
+    return following(file, overrides).joiningNode(node, address.orElse(null));
   }
 
   private static ConfigReader following(Path file, Map<String, String> overrides) {

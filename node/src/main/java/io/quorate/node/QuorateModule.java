@@ -125,7 +125,7 @@ public final class QuorateModule implements Module {
     private final List<Extension<?>> extensions = new ArrayList<>();
     private final Set<String> effectTypes = new HashSet<>();
     private GroupKeys keys = GroupKeys.UNANNOTATED;
-    private @Nullable Component<StateMachine> stateMachine;
+    private @Nullable InjectableComponent<StateMachine> stateMachine;
     private boolean traced;
 
     private Builder(Function<@Nullable String, QuorateConfig> configReader) {
@@ -142,7 +142,7 @@ public final class QuorateModule implements Module {
 
     /** Like {@link #stateMachine(Class)}, for the state machine that is bound to a key. */
     public Builder stateMachine(Key<? extends StateMachine> key) {
-      setStateMachine(Component.of(key));
+      setStateMachine(InjectableComponent.of(key));
       return this;
     }
 
@@ -151,7 +151,7 @@ public final class QuorateModule implements Module {
      * injected.
      */
     public Builder stateMachine(StateMachine instance) {
-      setStateMachine(Component.ofInstance(instance));
+      setStateMachine(InjectableComponent.ofInstance(instance));
       return this;
     }
 
@@ -179,7 +179,7 @@ public final class QuorateModule implements Module {
     /** Adds the handler that is bound to a key. */
     public Builder effect(
         String type, Key<? extends EffectHandler> handler, EffectOptions options) {
-      return addEffect(type, Component.of(handler), options);
+      return addEffect(type, InjectableComponent.of(handler), options);
     }
 
     /** Like {@link #effect(String, EffectHandler, EffectOptions)}, with the default options. */
@@ -189,7 +189,7 @@ public final class QuorateModule implements Module {
 
     /** Adds an existing handler. Its members are not injected. */
     public Builder effect(String type, EffectHandler handler, EffectOptions options) {
-      return addEffect(type, Component.ofInstance(handler), options);
+      return addEffect(type, InjectableComponent.ofInstance(handler), options);
     }
 
     /** Adds a listener for role changes, see {@link NodeBuilder#onRole}. */
@@ -199,13 +199,13 @@ public final class QuorateModule implements Module {
 
     /** Like {@link #onRole(Class)}, for the listener that is bound to a key. */
     public Builder onRole(Key<? extends Consumer<RoleChange>> key) {
-      addListener(Component.of(key));
+      addListener(InjectableComponent.of(key));
       return this;
     }
 
     /** Like {@link #onRole(Class)}, for an existing listener. Its members are not injected. */
     public Builder onRole(Consumer<RoleChange> instance) {
-      addListener(Component.ofInstance(instance));
+      addListener(InjectableComponent.ofInstance(instance));
       return this;
     }
 
@@ -216,13 +216,13 @@ public final class QuorateModule implements Module {
 
     /** Like {@link #whileLeading(Class)}, for the task that is bound to a key. */
     public Builder whileLeading(Key<? extends Lead.Duty> key) {
-      addTask(Component.of(key));
+      addTask(InjectableComponent.of(key));
       return this;
     }
 
     /** Like {@link #whileLeading(Class)}, for an existing task. Its members are not injected. */
     public Builder whileLeading(Lead.Duty instance) {
-      addTask(Component.ofInstance(instance));
+      addTask(InjectableComponent.ofInstance(instance));
       return this;
     }
 
@@ -233,13 +233,13 @@ public final class QuorateModule implements Module {
 
     /** Like {@link #tracer(Class)}, for the tracer that is bound to a key. */
     public Builder tracer(Key<? extends CommandTracer> key) {
-      setTracer(Component.of(key));
+      setTracer(InjectableComponent.of(key));
       return this;
     }
 
     /** Like {@link #tracer(Class)}, for an existing tracer. Its members are not injected. */
     public Builder tracer(CommandTracer instance) {
-      setTracer(Component.ofInstance(instance));
+      setTracer(InjectableComponent.ofInstance(instance));
       return this;
     }
 
@@ -273,7 +273,7 @@ public final class QuorateModule implements Module {
       return new ReplicaBindings(configReader, keys, stateMachine, extensions, bindsLogsAndClock);
     }
 
-    private void setStateMachine(Component<StateMachine> machine) {
+    private void setStateMachine(InjectableComponent<StateMachine> machine) {
       if (stateMachine != null) {
         throw new IllegalStateException("the state machine is already set");
       }
@@ -281,7 +281,7 @@ public final class QuorateModule implements Module {
     }
 
     private Builder addEffect(
-        String type, Component<EffectHandler> handler, EffectOptions options) {
+        String type, InjectableComponent<EffectHandler> handler, EffectOptions options) {
       Effect unused = Effect.of(type, new byte[0]); // validates the type
       Objects.requireNonNull(options, "options");
       if (!effectTypes.add(type)) {
@@ -302,15 +302,15 @@ public final class QuorateModule implements Module {
       };
     }
 
-    private void addListener(Component<Consumer<RoleChange>> listener) {
+    private void addListener(InjectableComponent<Consumer<RoleChange>> listener) {
       extensions.add(new Extension<>(listener, (builder, each, node) -> builder.onRole(each)));
     }
 
-    private void addTask(Component<Lead.Duty> task) {
+    private void addTask(InjectableComponent<Lead.Duty> task) {
       extensions.add(new Extension<>(task, (builder, each, node) -> builder.whileLeading(each)));
     }
 
-    private void setTracer(Component<CommandTracer> tracer) {
+    private void setTracer(InjectableComponent<CommandTracer> tracer) {
       if (traced) {
         throw new IllegalStateException("the tracer is already set");
       }

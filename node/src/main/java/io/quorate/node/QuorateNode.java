@@ -27,7 +27,7 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.LoggingObserver;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
@@ -80,7 +80,7 @@ public final class QuorateNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(QuorateNode.class);
 
   /** How long {@link #close()} waits for another replica to take over. */
-  private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long shutdown waits for a majority to confirm the last results. */
   private static final Duration SAVE_RESULTS_MAX = Duration.ofSeconds(1);
@@ -94,16 +94,16 @@ public final class QuorateNode implements AutoCloseable {
   private final ObjectStorage objects;
   private final Network network;
   private final Clock clock;
-  private final Supplier<Application> application;
+  private final Supplier<ApplicationComponents> application;
   private final BackupHealth backups = new BackupHealth();
   private volatile CountDownLatch starting = new CountDownLatch(0);
-  private volatile @Nullable Running running;
+  private volatile @Nullable RunningReplica running;
   private volatile @Nullable Endpoint address;
   private volatile SortedMap<NodeId, Endpoint> members = Collections.emptySortedMap();
   private volatile @Nullable Membership membership;
 
   /** Everything that exists only while the replica runs. */
-  private record Running(
+  private record RunningReplica(
       StorageEngine.Opened storage,
       ObjectStore objects,
       Network.ReplicaEnd network,
@@ -116,7 +116,10 @@ public final class QuorateNode implements AutoCloseable {
       Set<LogClient> clients) {}
 
   QuorateNode(
-      QuorateConfig config, Plugins plugins, Clock clock, Supplier<Application> application) {
+      QuorateConfig config,
+      Plugins plugins,
+      Clock clock,
+      Supplier<ApplicationComponents> application) {
     this.config = config;
     this.backend = plugins.backend();
     this.storage = plugins.storage();
@@ -159,8 +162,8 @@ public final class QuorateNode implements AutoCloseable {
       QuorateConfig config,
       StateMachine stateMachine,
       UnaryOperator<StorageEngine> disk,
-      UnaryOperator<Network> wires) {
-    return new NodeBuilder(config, stateMachine).start(disk, wires);
+      UnaryOperator<Network> networkDecorator) {
+    return new NodeBuilder(config, stateMachine).start(disk, networkDecorator);
   }
 
   /**
@@ -173,8 +176,8 @@ public final class QuorateNode implements AutoCloseable {
     if (running != null) {
       throw new IllegalStateException(config.node() + " is already started");
     }
-    Application app = application.get();
-    RoleNotifier.Users roles = withBackups(app.roles());
+    ApplicationComponents app = application.get();
+    RoleNotifier.Callbacks roles = withBackups(app.roles());
     @Nullable CommandTracer tracer = app.tracer();
     StorageEngine.Opened opened =
         storage.open(config.dataDirectory(), config.group(), config.node(), backend.name());
@@ -198,17 +201,18 @@ public final class QuorateNode implements AutoCloseable {
                   config.settingsAgreement(),
                   new PeerCodec(backend.codec())));
       ActorHost host = new ThreadHost(clock);
-      Observer observer = new LoggingObserver(config.group(), config.node());
+      ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
       @Nullable RoleNotifier watch = roles.isEmpty() ? null : new RoleNotifier(roles, observer);
       ConsensusMetrics metrics = new ConsensusMetrics(backups);
-      Observer told = watch == null ? observer : watch;
-      Replica replica = Replica.start(parts(app, opened, store, end, host, metrics, members, told));
-      end.serve(replica.door());
+      ReplicaObserver replicaObserver = watch == null ? observer : watch;
+      Replica replica =
+          Replica.start(parts(app, opened, store, end, host, metrics, members, replicaObserver));
+      end.serve(replica.gateway());
       ClientOptions options =
           tracer == null ? ClientOptions.DEFAULT : ClientOptions.DEFAULT.withTracer(tracer);
       LogClient log = client(replica, host, options);
       running =
-          new Running(
+          new RunningReplica(
               opened,
               store,
               end,
@@ -216,11 +220,11 @@ public final class QuorateNode implements AutoCloseable {
               metrics,
               replica,
               log,
-              new AdminCalls(replica.door()),
+              new AdminCalls(replica.gateway()),
               watch,
               new HashSet<>());
       if (watch != null) {
-        watch.begin(replica, LentLog.of(log));
+        watch.begin(replica, NonClosingLog.of(log));
       }
       compareMembers(members);
     } catch (StorageFault e) {
@@ -245,15 +249,15 @@ public final class QuorateNode implements AutoCloseable {
     starting.await();
   }
 
-  private RoleNotifier.Users withBackups(RoleNotifier.Users roles) {
+  private RoleNotifier.Callbacks withBackups(RoleNotifier.Callbacks roles) {
     if (config.backupSchedule().isEmpty()) {
       return roles;
     }
     List<Lead.Duty> duties = new ArrayList<>(roles.duties());
     duties.add(
-        new BackupDuty(
+        new ScheduledBackupTask(
             config.groupConfig(), config.backupSchedule().get(), backups, this::groupId));
-    return new RoleNotifier.Users(roles.listeners(), duties);
+    return new RoleNotifier.Callbacks(roles.listeners(), duties);
   }
 
   private GroupIdentity groupId() {
@@ -263,7 +267,7 @@ public final class QuorateNode implements AutoCloseable {
 
   private LogClient client(Replica replica, ActorHost host, ClientOptions options) {
     return LogClient.start(
-        new MemberDirectory(config.group(), members, network, config.node(), replica.door()),
+        new MemberDirectory(config.group(), members, network, config.node(), replica.gateway()),
         clock,
         host,
         options,
@@ -287,9 +291,9 @@ public final class QuorateNode implements AutoCloseable {
             config.joins() ? List.of() : List.copyOf(config.members().keySet()),
             startId);
     if (members.isNew() && !config.joins()) {
-      Neighbours.refuseToFound(config, network);
+      PeerProbe.checkBootstrap(config, network);
     } else if (members.isMember() && members.configuredAt() == 0) {
-      Neighbours.refuseBeside(config, network, members.configuration());
+      PeerProbe.checkNoConflictingGroup(config, network, members.configuration());
     }
     return members;
   }
@@ -304,8 +308,9 @@ public final class QuorateNode implements AutoCloseable {
       known.keySet().removeIf(node -> !members.configuration().has(node));
     }
     for (Member member : members.configuration().members()) {
-      boolean told = member.node().equals(config.node()) && known.containsKey(member.node());
-      if (!member.address().isEmpty() && !told) {
+      boolean ownAddressConfigured =
+          member.node().equals(config.node()) && known.containsKey(member.node());
+      if (!member.address().isEmpty() && !ownAddressConfigured) {
         known.put(member.node(), Endpoint.parse(member.address()));
       }
     }
@@ -332,36 +337,36 @@ public final class QuorateNode implements AutoCloseable {
         && !config.joins()
         && !group.isEmpty()
         && !group.equals(configured)) {
-      LOG.warn(Membership.otherMembers("its own log", group, configured));
+      LOG.warn(Membership.mismatchMessage("its own log", group, configured));
     }
   }
 
   /** Returns the initial voters, which apply until the log changes them. */
-  private List<NodeId> founders(Membership members) {
+  private List<NodeId> initialMembers(Membership members) {
     // Object store backends and some storage engines do not store the members.
-    boolean remembers = !members.configuration().members().isEmpty();
-    return backend.needs().objects() || (!remembers && !config.joins())
+    boolean hasStoredMembers = !members.configuration().members().isEmpty();
+    return backend.needs().objects() || (!hasStoredMembers && !config.joins())
         ? List.copyOf(config.members().keySet())
         : members.configuration().voters();
   }
 
-  private Replica.Parts parts(
-      Application app,
+  private Replica.Components parts(
+      ApplicationComponents app,
       StorageEngine.Opened opened,
       ObjectStore store,
       Network.ReplicaEnd end,
       ActorHost host,
       ConsensusMetrics metrics,
       Membership members,
-      Observer observer) {
+      ReplicaObserver observer) {
     Seat seat =
         new Seat(
             config.group(),
             config.node(),
-            founders(members),
+            initialMembers(members),
             address().toString(),
             new SplittableRandom(new SecureRandom().nextLong()));
-    return new Replica.Parts(
+    return new Replica.Components(
         seat,
         backend,
         DeterminismAudit.ifAskedFor(app.stateMachine()),
@@ -436,7 +441,7 @@ public final class QuorateNode implements AutoCloseable {
    * callers and closed with this node, so {@link ReplicatedLog#close} does nothing.
    */
   public ReplicatedLog log() {
-    return LentLog.of(runningLog());
+    return NonClosingLog.of(runningLog());
   }
 
   /** Returns the log itself, or throws {@link Closed} if the replica is not running. */
@@ -459,7 +464,7 @@ public final class QuorateNode implements AutoCloseable {
    */
   @Deprecated
   public synchronized ReplicatedLog newClient(ClientOptions options) {
-    Running present = running();
+    RunningReplica present = running();
     present.clients().removeIf(LogClient::isClosed);
     LogClient client = client(present.replica(), present.host(), options);
     present.clients().add(client);
@@ -471,7 +476,7 @@ public final class QuorateNode implements AutoCloseable {
    * {@link io.quorate.api.ReplicaSummary} methods of the result; the rest is for tools.
    */
   public ReplicaReport status() {
-    return running().replica().door().report();
+    return running().replica().gateway().report();
   }
 
   /** Returns a live view of this replica's counters and latencies. */
@@ -505,15 +510,15 @@ public final class QuorateNode implements AutoCloseable {
    */
   @Override
   public synchronized void close() {
-    Running ending = running;
-    if (ending == null) {
+    RunningReplica stopping = running;
+    if (stopping == null) {
       return;
     }
-    saveResults(ending);
-    handOver(ending);
-    leave(ending);
-    ending.network().stopServing();
-    stop(ending);
+    saveResults(stopping);
+    handOver(stopping);
+    leave(stopping);
+    stopping.network().stopServing();
+    stop(stopping);
   }
 
   /**
@@ -521,29 +526,29 @@ public final class QuorateNode implements AutoCloseable {
    * benchmarks. Applications should use {@link #close()}.
    */
   public synchronized void abort() {
-    Running ending = running;
-    if (ending != null) {
-      ending.network().close();
-      stop(ending);
+    RunningReplica stopping = running;
+    if (stopping != null) {
+      stopping.network().close();
+      stop(stopping);
     }
   }
 
-  private void stop(Running ending) {
-    if (ending.roles() != null) {
-      ending.roles().close();
+  private void stop(RunningReplica stopping) {
+    if (stopping.roles() != null) {
+      stopping.roles().close();
     }
-    ending.clients().forEach(LogClient::close);
-    ending.log().close();
-    ending.replica().close();
-    ending.network().close();
-    ending.objects().close();
-    ending.storage().close();
+    stopping.clients().forEach(LogClient::close);
+    stopping.log().close();
+    stopping.replica().close();
+    stopping.network().close();
+    stopping.objects().close();
+    stopping.storage().close();
     running = null;
   }
 
-  private static void saveResults(Running ending) {
+  private static void saveResults(RunningReplica stopping) {
     CountDownLatch saved = new CountDownLatch(1);
-    ending.replica().saveResults(saved::countDown);
+    stopping.replica().saveResults(saved::countDown);
     try {
       if (!saved.await(SAVE_RESULTS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
         LOG.debug("the last results were not verified before the shutdown");
@@ -553,34 +558,37 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  private void handOver(Running ending) {
-    if (ending.replica().haltReason() != null
+  private void handOver(RunningReplica stopping) {
+    if (stopping.replica().haltReason() != null
         || (membership != null && membership.configuration().voters().size() == 1)
-        || ending.replica().door().report().protocol().role() != Role.LEADER) {
+        || stopping.replica().gateway().report().protocol().role() != Role.LEADER) {
       return;
     }
     try {
-      ending
+      stopping
           .admin()
           .call(new AdminCommand.TransferLeadership(null))
-          .get(HAND_OVER_MAX.toNanos(), TimeUnit.NANOSECONDS);
+          .get(TRANSFER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       LOG.info("leadership transfer before shutdown failed: {}", cause.getMessage());
     } catch (TimeoutException e) {
-      LOG.info("leadership transfer before shutdown timed out after {}", HAND_OVER_MAX);
+      LOG.info("leadership transfer before shutdown timed out after {}", TRANSFER_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
   /** Deregisters this replica, if the group lists its running replicas in an object store. */
-  private void leave(Running ending) {
-    if (!backend.needs().objects() || ending.replica().haltReason() != null) {
+  private void leave(RunningReplica stopping) {
+    if (!backend.needs().objects() || stopping.replica().haltReason() != null) {
       return;
     }
     try {
-      ending.admin().call(new AdminCommand.Leave()).get(LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
+      stopping
+          .admin()
+          .call(new AdminCommand.Leave())
+          .get(LEAVE_MAX.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("could not deregister this replica; its peers will detect the shutdown", e);
     } catch (InterruptedException e) {
@@ -588,8 +596,8 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  private Running running() {
-    Running present = running;
+  private RunningReplica running() {
+    RunningReplica present = running;
     if (present == null) {
       throw new Closed("replica " + config.node() + " is not running");
     }

@@ -7,8 +7,9 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Gives each recovery a second of its own, as {@link io.quorate.core.log.Numbering} requires: a
- * recovery takes the next whole second, and does not finish before that second has begun.
+ * Gives each recovery a second of its own, as {@link io.quorate.core.log.RecoveryNumbering}
+ * requires: a recovery takes the next whole second, and does not finish before that second has
+ * begun.
  */
 final class RecoveryClock {
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);

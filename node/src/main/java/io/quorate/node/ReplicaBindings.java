@@ -28,12 +28,12 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaBindings extends PrivateModule {
   private final Function<@Nullable String, QuorateConfig> configReader;
   private final GroupKeys keys;
-  private final Component<StateMachine> stateMachine;
+  private final InjectableComponent<StateMachine> stateMachine;
   private final List<Extension<?>> extensions;
   private final boolean bindsLogsAndClock;
 
   /** An effect handler, listener, task or tracer, and how to add it to the node. */
-  record Extension<T>(Component<T> component, Registration<T> registration) {
+  record Extension<T>(InjectableComponent<T> component, Registration<T> registration) {
     BiConsumer<NodeBuilder, Provider<QuorateNode>> bind(Binder binder, int number) {
       Provider<T> provider = component.bind(binder, "extension " + number);
       return (builder, node) -> registration.add(builder, provider.get(), node);
@@ -47,7 +47,7 @@ final class ReplicaBindings extends PrivateModule {
   ReplicaBindings(
       Function<@Nullable String, QuorateConfig> configReader,
       GroupKeys keys,
-      Component<StateMachine> stateMachine,
+      InjectableComponent<StateMachine> stateMachine,
       List<Extension<?>> extensions,
       boolean bindsLogsAndClock) {
     this.configReader = configReader;
@@ -66,7 +66,7 @@ final class ReplicaBindings extends PrivateModule {
     Provider<Plugins> plugins = bindPlugins(config);
     Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
     Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
-    Provider<Application> application = bindApplication(config, machine, node);
+    Provider<ApplicationComponents> application = bindApplication(config, machine, node);
     Provider<Clock> clock = bindsLogsAndClock ? bindClock() : SystemClock::new;
 
     // The node asks for the application only when it starts. Therefore handlers, listeners and
@@ -78,7 +78,7 @@ final class ReplicaBindings extends PrivateModule {
 
     if (bindsLogsAndClock) {
       keys.expose(binder(), ReplicatedLog.class)
-          .toProvider(() -> new LentLog(node.get()::runningLog))
+          .toProvider(() -> new NonClosingLog(node.get()::runningLog))
           .in(Scopes.SINGLETON);
       TypedLogs.key(keys, stateMachine.key().getTypeLiteral())
           .ifPresent(key -> TypedLogs.expose(binder(), keys, key, TypedLogs.codecsOf(machine)));
@@ -113,7 +113,7 @@ final class ReplicaBindings extends PrivateModule {
     };
   }
 
-  private Provider<Application> bindApplication(
+  private Provider<ApplicationComponents> bindApplication(
       Provider<QuorateConfig> config, Provider<StateMachine> machine, Provider<QuorateNode> node) {
     keys.expose(binder(), StateMachineOwner.class)
         .toProvider(() -> new StateMachineOwner(config.get(), machine.get()))
@@ -125,7 +125,7 @@ final class ReplicaBindings extends PrivateModule {
       bound.add(extension.bind(binder(), bound.size() + 1));
     }
     // Eager in every stage, so that creating the injector reports any error in the wiring.
-    bind(privateKey(Application.class))
+    bind(privateKey(ApplicationComponents.class))
         .toProvider(() -> {
           // Must not create the node: a provision listener may start it, which needs this object.
           owner.get().requireExclusive(injector.get());
@@ -134,7 +134,7 @@ final class ReplicaBindings extends PrivateModule {
           return builder.application();
         })
         .asEagerSingleton();
-    return getProvider(privateKey(Application.class));
+    return getProvider(privateKey(ApplicationComponents.class));
   }
 
   private <T> Provider<T> bindPrivately(Class<T> type, Provider<T> provider) {

@@ -5,16 +5,16 @@ package io.quorate.node;
 import com.typesafe.config.Config;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.Numbering;
+import io.quorate.core.log.RecoveryNumbering;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.recovery.RestoredStart;
+import io.quorate.core.recovery.RestoreBootstrap;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.node.backup.BackupManifest;
 import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.CheckedContent;
@@ -54,8 +54,8 @@ public final class RestorePlan {
   private final String name;
   private final String from;
   private final BackupManifest manifest;
-  private final RestoredStart start;
-  private final SortedMap<NodeId, QuorateConfig> here;
+  private final RestoreBootstrap start;
+  private final SortedMap<NodeId, QuorateConfig> localMembers;
   private final List<NodeId> elsewhere;
   private final QuorateConfig group;
   private final Backend backend;
@@ -68,7 +68,7 @@ public final class RestorePlan {
       String from,
       BackupManifest manifest,
       long restore,
-      SortedMap<NodeId, QuorateConfig> here,
+      SortedMap<NodeId, QuorateConfig> localMembers,
       List<NodeId> elsewhere,
       QuorateConfig group) {
     this.place = place;
@@ -76,10 +76,10 @@ public final class RestorePlan {
     this.from = from;
     this.manifest = manifest;
     long floor =
-        Numbering.floor(
+        RecoveryNumbering.floor(
             restore, manifest.taken().getEpochSecond(), manifest.epoch(), manifest.index());
-    this.start = new RestoredStart(group.group(), restore, floor);
-    this.here = here;
+    this.start = new RestoreBootstrap(group.group(), restore, floor);
+    this.localMembers = localMembers;
     this.elsewhere = elsewhere;
     this.group = group;
     Plugins plugins = Plugins.of(group);
@@ -98,7 +98,7 @@ public final class RestorePlan {
       OptionalLong restore)
       throws IOException {
     long given = restore.orElse(0);
-    if (given < 0 || given > Numbering.SECOND_MAX) {
+    if (given < 0 || given > RecoveryNumbering.SECOND_MAX) {
       throw new ConfigurationException(
           "the restore number must be a time in seconds since 1970, was "
               + given
@@ -108,13 +108,13 @@ public final class RestorePlan {
         node.isPresent()
             ? new ConfigReader(config).node(node.get())
             : new ConfigReader(config).anyNode();
-    SortedMap<NodeId, QuorateConfig> here = new TreeMap<>();
+    SortedMap<NodeId, QuorateConfig> localMembers = new TreeMap<>();
     List<NodeId> elsewhere = new ArrayList<>();
     group
         .members()
         .forEach((member, address) -> {
-          if (node.isPresent() ? member.equals(node.get()) : isHere(address)) {
-            here.put(member, new ConfigReader(config).node(member));
+          if (node.isPresent() ? member.equals(node.get()) : isLocal(address)) {
+            localMembers.put(member, new ConfigReader(config).node(member));
           } else {
             elsewhere.add(member);
           }
@@ -126,11 +126,11 @@ public final class RestorePlan {
             from,
             manifest,
             restore.orElseGet(RecoveryClock::nextSecond),
-            here,
+            localMembers,
             elsewhere,
             group);
-    plan.requireRoom();
-    plan.requireNobodyThere();
+    plan.requireEmptyTarget();
+    plan.requireGroupStopped();
     return plan;
   }
 
@@ -138,8 +138,8 @@ public final class RestorePlan {
    * Fails if any member is running. Restored replicas accept only each other, and would disrupt the
    * running group.
    */
-  private void requireNobodyThere() {
-    NodeId running = Neighbours.running(group);
+  private void requireGroupStopped() {
+    NodeId running = PeerProbe.findRunningMember(group);
     if (running != null) {
       throw new StartException(
           running
@@ -151,7 +151,7 @@ public final class RestorePlan {
     }
   }
 
-  private static boolean isHere(Endpoint address) {
+  private static boolean isLocal(Endpoint address) {
     try {
       for (InetAddress each : InetAddress.getAllByName(address.host())) {
         if (each.isLoopbackAddress()
@@ -167,20 +167,20 @@ public final class RestorePlan {
   }
 
   /** Fails if the destination already contains a group. */
-  private void requireRoom() {
+  private void requireEmptyTarget() {
     SharedLog shared = log;
     if (shared != null) {
       String occupant = shared.occupant(group());
       if (!occupant.isEmpty()) {
         throw new StartException(occupant);
       }
-    } else if (here.isEmpty()) {
+    } else if (localMembers.isEmpty()) {
       throw new ConfigurationException(
           "none of the members "
               + elsewhere
               + " has a local address. Pass --node to select the member to prepare");
     }
-    here.forEach((node, config) -> {
+    localMembers.forEach((node, config) -> {
       List<String> found = storage.filesOfReplica(config.dataDirectory());
       if (!found.isEmpty()) {
         throw new StartException(
@@ -224,11 +224,12 @@ public final class RestorePlan {
 
   /** Returns the data directory of each member restored here; empty if the log is shared. */
   public Map<NodeId, String> folders() {
-    SortedMap<NodeId, String> folders = new TreeMap<>();
+    SortedMap<NodeId, String> directories = new TreeMap<>();
     if (log == null) {
-      here.forEach((node, config) -> folders.put(node, config.dataDirectory().toString()));
+      localMembers.forEach(
+          (node, config) -> directories.put(node, config.dataDirectory().toString()));
     }
-    return folders;
+    return directories;
   }
 
   /** Returns the members that must be restored on other machines; empty if the log is shared. */
@@ -253,7 +254,7 @@ public final class RestorePlan {
         shared.found(group(), List.copyOf(group.members().keySet()), seed);
       } else {
         byte[] hardState = backend.afterRestore(seed.snapshot().base(), seed.epoch());
-        prepare(List.copyOf(here.values()), seed.snapshot(), hardState, seed.state());
+        prepare(List.copyOf(localMembers.values()), seed.snapshot(), hardState, seed.state());
       }
     } catch (UncheckedIOException e) {
       throw e.getCause();
@@ -269,7 +270,7 @@ public final class RestorePlan {
               from, in, manifest.sizeBytes(), manifest.sha256(), BackupProgress.NONE);
       try {
         return new SnapshotInput(content).header();
-      } catch (SnapshotMismatch e) { // either corrupt or written by a later release
+      } catch (SnapshotMismatchException e) { // either corrupt or written by a later release
         content.prove();
         throw e;
       }
@@ -314,7 +315,7 @@ public final class RestorePlan {
         backend.name(),
         files -> {
           SnapshotRef saved = files.snapshots().save(draft, state);
-          RestoredStart.writeLog(files.log(), saved, hardState);
+          RestoreBootstrap.writeLog(files.log(), saved, hardState);
           SmallFile record = files.members();
           if (record != null) {
             start.writeMembers(

@@ -29,13 +29,13 @@ class BackupSettingsTest {
   }
 
   @Test
-  void aGroupTakesNoneUnlessItIsTold() {
+  void backupsAreDisabledByDefault() {
     assertThat(parse("").backup()).isEmpty();
     assertThat(parse("").effective()).doesNotContain("backup");
   }
 
   @Test
-  void whatIsLeftOutHasADefault() {
+  void appliesDefaults() {
     assertThat(parse("backup.to = /backups").backup())
         .contains(new BackupSettings("/backups", Duration.ofHours(24), 7));
     assertThat(parse("backup { to = /backups, every = 6 h, keep = 14 }").backup())
@@ -53,19 +53,19 @@ class BackupSettingsTest {
       backup { to = "gs://bucket/orders" }  ¦ gs://bucket/orders has an unsupported scheme. Use a path
       backup { to = /b, evry = 1 h }        ¦ did you mean quorate.backup.every?
 """)
-  void everyMistakeIsNamed(String setting, String sentence) {
+  void reportsInvalidSettings(String setting, String message) {
     assertThatThrownBy(() -> parse(setting))
         .isInstanceOf(ConfigurationException.class)
-        .hasMessageContaining(sentence);
+        .hasMessageContaining(message);
   }
 
   @Test
-  void onlyTheGroupsOwnBackupsAreItsBusiness() {
+  void matchesOnlyOwnBackupNames() {
     GroupId group = GroupId.of("orders");
-    assertThat(BackupDuty.time(group, "orders-20261219T213000Z.backup"))
+    assertThat(ScheduledBackupTask.time(group, "orders-20261219T213000Z.backup"))
         .isEqualTo(Instant.parse("2026-12-19T21:30:00Z"));
-    assertThat(BackupDuty.time(group, "orders-eu-20261219T213000Z.backup")).isNull();
-    assertThat(BackupDuty.time(group, "orders-monday.backup")).isNull();
-    assertThat(BackupDuty.time(group, "monday")).isNull();
+    assertThat(ScheduledBackupTask.time(group, "orders-eu-20261219T213000Z.backup")).isNull();
+    assertThat(ScheduledBackupTask.time(group, "orders-monday.backup")).isNull();
+    assertThat(ScheduledBackupTask.time(group, "monday")).isNull();
   }
 }

@@ -15,19 +15,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the builder produces the same configuration as an equivalent file. */
 class ConfigBuilderTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private ConfigBuilder orders() {
     return QuorateConfig.builder()
         .set("group", "orders")
         .set("backend", "raft")
-        .set("data-dir", folder)
+        .set("data-dir", tempDir)
         .member("n.1", "127.0.0.1:7101")
         .member("n2", "127.0.0.1:7102");
   }
 
   @Test
-  void theKeysAreThoseOfAFile() {
+  void matchesEquivalentFile() {
     QuorateConfig built =
         orders()
             .set("sessions.max", 7)
@@ -44,27 +44,27 @@ class ConfigBuilderTest {
               limits.command = 2 KiB
             }
             """
-                .formatted(folder),
+                .formatted(tempDir),
             NodeId.of("n.1"));
     assertThat(built.effective()).isEqualTo(parsed.effective());
     assertThat(built.agreement()).isEqualTo(parsed.agreement());
-    assertThat(built.dataDirectory()).isEqualTo(folder.resolve("orders").resolve("n.1"));
+    assertThat(built.dataDirectory()).isEqualTo(tempDir.resolve("orders").resolve("n.1"));
     assertThat(orders().clients().members()).isEqualTo(parsed.members());
   }
 
   @Test
-  void aNewcomerNeedNotBeAmongTheMembers() {
-    QuorateConfig newcomer = orders().joining("n3", "127.0.0.1:7103");
-    assertThat(newcomer.joins()).isTrue();
-    assertThat(newcomer.node()).isEqualTo(NodeId.of("n3"));
-    assertThat(newcomer.agreement()).isEqualTo(orders().node("n2").agreement());
+  void joiningNodeNeedNotBeListed() {
+    QuorateConfig joining = orders().joining("n3", "127.0.0.1:7103");
+    assertThat(joining.joins()).isTrue();
+    assertThat(joining.node()).isEqualTo(NodeId.of("n3"));
+    assertThat(joining.agreement()).isEqualTo(orders().node("n2").agreement());
     assertThatIllegalArgumentException()
         .isThrownBy(() -> orders().joining("n3", "7103"))
         .withMessageContaining("7103");
   }
 
   @Test
-  void theSentencesAreThoseOfAFile() {
+  void reportsSameErrorsAsFile() {
     assertThatThrownBy(
             () -> orders().set("sessions.max", -1).set("limits.comand", "1 MiB").node("n2"))
         .isInstanceOf(ConfigurationException.class)

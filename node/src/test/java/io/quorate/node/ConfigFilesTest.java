@@ -32,10 +32,10 @@ final class ConfigFilesTest {
       }
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void aFileMeansTheSameHoweverItWasSaved() throws IOException {
+  void acceptsEncodingsAndLineEndings() throws IOException {
     String expected = load(FILE.getBytes(StandardCharsets.UTF_8)).effective();
 
     assertThat(expected).contains("Köln");
@@ -53,7 +53,7 @@ final class ConfigFilesTest {
   }
 
   @Test
-  void lettersOfAnotherEncodingAreRefusedUnlessOnlyACommentHasThem() throws IOException {
+  void allowsInvalidUtf8OnlyInComments() throws IOException {
     Charset legacy = Charset.forName("windows-1252");
 
     assertThat(load(FILE.replace("Köln", "Cologne").getBytes(legacy)).effective())
@@ -66,8 +66,8 @@ final class ConfigFilesTest {
   }
 
   @Test
-  void whatAFileIncludesIsFoundBesideIt() throws IOException {
-    Files.writeString(folder.resolve("more.conf"), "quorate.sessions.max = 7");
+  void resolvesIncludesRelativeToFile() throws IOException {
+    Files.writeString(tempDir.resolve("more.conf"), "quorate.sessions.max = 7");
     String including = "include \"more.conf\"\n" + FILE;
 
     assertThat(load(including.getBytes(StandardCharsets.UTF_8)).sessions().max()).isEqualTo(7);
@@ -89,15 +89,15 @@ final class ConfigFilesTest {
           data-dir = C:\\data | a backslash must be doubled and quoted, as in "C:\\\\data"; or use /
           snapshot.keep = 1,5 | the comma in 1,5 starts another setting. Use a decimal point and no thousands separator
           """)
-  void aSlipOfHoconIsExplained(String line, String sentence) {
+  void explainsCommonSyntaxErrors(String line, String message) {
     String file = FILE.replace("  data-dir = \"Köln\"", line);
 
     assertThatThrownBy(() -> load(file.getBytes(StandardCharsets.UTF_8)))
-        .hasMessageEndingWith("q.conf, line 6 is not valid HOCON: " + sentence);
+        .hasMessageEndingWith("q.conf, line 6 is not valid HOCON: " + message);
   }
 
   @Test
-  void namesAndUnitsMayBeWrittenInAnyUsualWay() throws IOException {
+  void namesAndUnitsAreCaseInsensitive() throws IOException {
     String file =
         FILE.replace("= raft", "= Raft")
             .replace(
@@ -113,7 +113,7 @@ final class ConfigFilesTest {
   }
 
   @Test
-  void aTildeIsTheHomeFolder() throws IOException {
+  void expandsTilde() throws IOException {
     String file = FILE.replace("\"Köln\"", "~/quorate");
 
     assertThat(load(file.getBytes(StandardCharsets.UTF_8)).dataDirectory())
@@ -121,6 +121,6 @@ final class ConfigFilesTest {
   }
 
   private QuorateConfig load(byte[] content) throws IOException {
-    return QuorateConfig.load(Files.write(folder.resolve("q.conf"), content), N1);
+    return QuorateConfig.load(Files.write(tempDir.resolve("q.conf"), content), N1);
   }
 }

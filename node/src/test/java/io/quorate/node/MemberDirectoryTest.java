@@ -39,7 +39,7 @@ class MemberDirectoryTest {
   private static final Endpoint NEW = Endpoint.parse("10.0.0.9:7101");
 
   /** A fake gateway that reports n3 as a member and ignores all other requests. */
-  private record Way(Endpoint address) implements Gateway {
+  private record FakeGateway(Endpoint address) implements Gateway {
     @Override
     public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
       List<Member> members =
@@ -70,8 +70,8 @@ class MemberDirectoryTest {
   }
 
   /** A fake network whose replicas report the address that they know for n3. */
-  private static final class Replicas implements Network {
-    private final SortedMap<Endpoint, Endpoint> thirdAsKnownAt = new TreeMap<>();
+  private static final class FakeNetwork implements Network {
+    private final SortedMap<Endpoint, Endpoint> reportedN3Addresses = new TreeMap<>();
     private final SortedMap<Endpoint, NodeId> listening = new TreeMap<>();
     private final List<Endpoint> closed = new ArrayList<>();
     private final CompletableFuture<Endpoint> firstConnected = new CompletableFuture<>();
@@ -87,7 +87,7 @@ class MemberDirectoryTest {
       return new RemoteReplica() {
         @Override
         public CompletableFuture<Introduction> introduction(long timeoutNanos) {
-          Endpoint third = thirdAsKnownAt.get(address);
+          Endpoint third = reportedN3Addresses.get(address);
           return third == null
               ? CompletableFuture.failedFuture(new IOException("connection refused: " + address))
               : CompletableFuture.completedFuture(
@@ -99,7 +99,7 @@ class MemberDirectoryTest {
 
         @Override
         public Gateway gateway() {
-          return new Way(address);
+          return new FakeGateway(address);
         }
 
         @Override
@@ -116,7 +116,7 @@ class MemberDirectoryTest {
   }
 
   private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-  private final Replicas replicas = new Replicas();
+  private final FakeNetwork replicas = new FakeNetwork();
 
   private MemberDirectory directory() {
     members.put(N1, Endpoint.parse("10.0.0.1:7101"));
@@ -127,61 +127,61 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void aMemberThatMovedIsFoundWhereTheOthersKnowIt() {
+  void findsMovedMemberThroughPeers() {
     MemberDirectory directory = directory();
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), OLD);
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.2:7101"), NEW);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), OLD);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.2:7101"), NEW);
 
     directory.unreachable(N3);
-    assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(NEW));
     assertThat(replicas.closed).containsExactly(OLD);
   }
 
   @Test // the configuration file may have an outdated address
-  void whoIsLookedForIsFoundWhereTheOthersKnowIt() {
+  void discoveryUsesReportedAddress() {
     MemberDirectory directory = directory();
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);
 
     directory.find(Duration.ofSeconds(1));
-    assertThat(directory.tryAsTold(N3)).isTrue();
-    assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
+    assertThat(directory.tryReportedAddress(N3)).isTrue();
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(NEW));
     assertThat(directory.addresses()).containsOnly(Map.entry(N3, NEW));
   }
 
   @Test // the address that peers report may be reachable only from their network
   void theConfiguredAddressIsTriedAgain() {
     MemberDirectory directory = directory();
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);
 
     directory.tryNext(N3, Stream.of(NEW));
-    assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(NEW));
     directory.tryNext(N3, Stream.of(NEW));
-    assertThat(directory.gateway(N3)).isEqualTo(new Way(OLD));
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(OLD));
   }
 
   @Test // behind NAT, the address that peers report is unreachable
-  void aMemberThatWasOnlyNotReadyIsNotLookedForElsewhere() {
+  void keepsAddressOfRespondingMember() {
     MemberDirectory directory = directory();
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
-    replicas.thirdAsKnownAt.put(OLD, NEW);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);
+    replicas.reportedN3Addresses.put(OLD, NEW);
     replicas.listening.put(OLD, N3);
 
     directory.unreachable(N3);
 
-    assertThat(directory.gateway(N3)).isEqualTo(new Way(OLD));
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(OLD));
     assertThat(replicas.closed).isEmpty();
   }
 
   @Test
-  void aMemberWhoseAddressAnotherHasTakenIsLookedForElsewhere() {
+  void switchesAddressIfAnotherNodeResponds() {
     MemberDirectory directory = directory();
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), NEW);
-    replicas.thirdAsKnownAt.put(OLD, NEW);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);
+    replicas.reportedN3Addresses.put(OLD, NEW);
     replicas.listening.put(OLD, N2);
 
     directory.unreachable(N3);
 
-    assertThat(directory.gateway(N3)).isEqualTo(new Way(NEW));
+    assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(NEW));
   }
 
   @Test
@@ -192,7 +192,8 @@ class MemberDirectoryTest {
   @Test
   void aClientInsideAReplicaLearnsMembersFromItWithoutATimer() {
     members.put(N1, OLD);
-    MemberDirectory directory = new MemberDirectory(GROUP, members, replicas, N1, new Way(OLD));
+    MemberDirectory directory =
+        new MemberDirectory(GROUP, members, replicas, N1, new FakeGateway(OLD));
 
     assertThat(directory.followMembers()).isEqualTo(Long.MAX_VALUE);
 
@@ -201,10 +202,10 @@ class MemberDirectoryTest {
   }
 
   @Test
-  void aMemberThatIsOnlyAwayKeepsItsConnection() {
+  void keepsConnectionDuringOutage() {
     MemberDirectory directory = directory();
     Gateway before = directory.gateway(N3);
-    replicas.thirdAsKnownAt.put(Endpoint.parse("10.0.0.1:7101"), OLD);
+    replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), OLD);
 
     directory.unreachable(N3);
     assertThat(directory.gateway(N3)).isSameAs(before);

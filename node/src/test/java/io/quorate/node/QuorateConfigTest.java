@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Isolated // sets system properties
 class QuorateConfigTest {
   private static final NodeId N1 = NodeId.of("n1");
-  private static final String LEAST =
+  private static final String MINIMAL =
       """
       quorate {
         group = orders
@@ -36,11 +36,11 @@ class QuorateConfigTest {
       }
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void everythingThatNeedNotBeThereHasADefault() {
-    QuorateConfig config = QuorateConfig.parse(LEAST, N1);
+  void appliesDefaults() {
+    QuorateConfig config = QuorateConfig.parse(MINIMAL, N1);
 
     assertThat(config.dataDirectory()).isEqualTo(Path.of("data", "orders", "n1"));
     assertThat(config.sessions()).isEqualTo(new SessionSettings(100_000, Duration.ofHours(1)));
@@ -52,8 +52,8 @@ class QuorateConfigTest {
   }
 
   @Test
-  void everyKeyArrivesWhereItBelongs() throws IOException {
-    Path pem = Files.writeString(folder.resolve("any.pem"), "x");
+  void readsEveryKey() throws IOException {
+    Path pem = Files.writeString(tempDir.resolve("any.pem"), "x");
     QuorateConfig config =
         QuorateConfig.parse(
             """
@@ -97,7 +97,7 @@ class QuorateConfigTest {
   }
 
   @Test
-  void aHostThatNoCertificateCanNameIsRefusedWithTls() throws IOException {
+  void tlsRejectsUnderscoreInHost() throws IOException {
     String plain =
         """
         quorate {
@@ -107,7 +107,7 @@ class QuorateConfigTest {
         """;
     assertThat(QuorateConfig.parse(plain + "}", N1).members())
         .containsEntry(N1, new Endpoint("stack_orders_1", 7101));
-    Path pem = Files.writeString(folder.resolve("any.pem"), "x");
+    Path pem = Files.writeString(tempDir.resolve("any.pem"), "x");
     String tls = "tls { certificate = \"PEM\", key = \"PEM\", authority = \"PEM\" }";
     assertThatThrownBy(() -> QuorateConfig.parse(plain + tls.replace("PEM", "" + pem) + "}", N1))
         .isInstanceOf(ConfigurationException.class)
@@ -117,28 +117,28 @@ class QuorateConfigTest {
   }
 
   @Test
-  void httpIsOffAndAPortAloneIsOfThisMachineOnly() {
-    assertThat(QuorateConfig.parse(LEAST, N1).serve().http()).isEmpty();
-    assertThat(QuorateConfig.parse(LEAST, N1, Map.of("http", "9464")).serve().http())
+  void httpIsOffByDefaultAndBarePortUsesLoopback() {
+    assertThat(QuorateConfig.parse(MINIMAL, N1).serve().http()).isEmpty();
+    assertThat(QuorateConfig.parse(MINIMAL, N1, Map.of("http", "9464")).serve().http())
         .contains(new Endpoint("127.0.0.1", 9464));
-    assertThat(QuorateConfig.parse(LEAST, N1, Map.of("http", "0.0.0.0:9464")).serve().http())
+    assertThat(QuorateConfig.parse(MINIMAL, N1, Map.of("http", "0.0.0.0:9464")).serve().http())
         .contains(new Endpoint("0.0.0.0", 9464));
-    assertThatThrownBy(() -> QuorateConfig.parse(LEAST, N1, Map.of("http", "yes")))
+    assertThatThrownBy(() -> QuorateConfig.parse(MINIMAL, N1, Map.of("http", "yes")))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining("quorate.http")
         .hasMessageContaining("is neither a port nor host:port: \"yes\" has no port");
   }
 
   @Test
-  void theLogIsTextAtInfoUnlessTheFileSaysOtherwise() {
-    ServeSettings least = QuorateConfig.parse(LEAST, N1).serve();
+  void loggingDefaultsToTextAtInfo() {
+    ServeSettings least = QuorateConfig.parse(MINIMAL, N1).serve();
     assertThat(least.logLevel()).isEqualTo(ServeSettings.LogLevel.INFO);
     assertThat(least.logFormat()).isEqualTo(ServeSettings.LogFormat.TEXT);
     Map<String, String> other = Map.of("logging.level", "off", "logging.format", "JSON");
-    ServeSettings serve = QuorateConfig.parse(LEAST, N1, other).serve();
+    ServeSettings serve = QuorateConfig.parse(MINIMAL, N1, other).serve();
     assertThat(serve.logLevel()).isEqualTo(ServeSettings.LogLevel.OFF);
     assertThat(serve.logFormat()).isEqualTo(ServeSettings.LogFormat.JSON);
-    assertThatThrownBy(() -> QuorateConfig.parse(LEAST, N1, Map.of("logging.level", "loud")))
+    assertThatThrownBy(() -> QuorateConfig.parse(MINIMAL, N1, Map.of("logging.level", "loud")))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining(
             "quorate.logging.level must be one of off, error, warn, info, debug, trace, was"
@@ -146,8 +146,8 @@ class QuorateConfigTest {
   }
 
   @Test
-  void whatIsInForceCanBeReadAgain() {
-    QuorateConfig config = QuorateConfig.parse(LEAST, N1);
+  void effectiveConfigurationRoundTrips() {
+    QuorateConfig config = QuorateConfig.parse(MINIMAL, N1);
 
     QuorateConfig again = QuorateConfig.parse(config.effective(), N1);
 
@@ -156,17 +156,17 @@ class QuorateConfigTest {
   }
 
   @Test
-  void membersAgreeOnWhatTheGroupSharesAndNotOnTheRest() {
-    String agreement = QuorateConfig.parse(LEAST, N1).agreement();
+  void agreementCoversOnlyGroupWideSettings() {
+    String agreement = QuorateConfig.parse(MINIMAL, N1).agreement();
 
-    assertThat(agreement(LEAST.replace("7103", "9"))).isEqualTo(agreement);
-    assertThat(agreement(LEAST.replace("group = orders", "group = orders, data-dir = x")))
+    assertThat(agreement(MINIMAL.replace("7103", "9"))).isEqualTo(agreement);
+    assertThat(agreement(MINIMAL.replace("group = orders", "group = orders, data-dir = x")))
         .isEqualTo(agreement);
-    assertThat(agreement(LEAST.replace("orders", "other"))).isNotEqualTo(agreement);
-    assertThat(agreement(LEAST.replace("n3", "n4"))).isNotEqualTo(agreement);
-    assertThat(agreement(LEAST + "quorate.sessions.max = 5")).isEqualTo(agreement);
-    assertThat(agreement(LEAST + "quorate.raft.pre-vote = false")).isNotEqualTo(agreement);
-    assertThat(agreement(LEAST + "quorate.raft.heartbeat-interval = 9 ms")).isEqualTo(agreement);
+    assertThat(agreement(MINIMAL.replace("orders", "other"))).isNotEqualTo(agreement);
+    assertThat(agreement(MINIMAL.replace("n3", "n4"))).isNotEqualTo(agreement);
+    assertThat(agreement(MINIMAL + "quorate.sessions.max = 5")).isEqualTo(agreement);
+    assertThat(agreement(MINIMAL + "quorate.raft.pre-vote = false")).isNotEqualTo(agreement);
+    assertThat(agreement(MINIMAL + "quorate.raft.heartbeat-interval = 9 ms")).isEqualTo(agreement);
   }
 
   private static String agreement(String hocon) {
@@ -222,8 +222,8 @@ class QuorateConfigTest {
           group = "a b" | 'quorate.group (line 6) cannot be used: group id "a b" must be 1 to 64 letters, digits, ''.'', ''-'' or ''_'', and not begin with ''.'''
           tls { certificate = nowhere.pem, key = nowhere.pem } | 'quorate.tls.certificate (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.key (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.authority is missing'
           """)
-  void everyMistakeGetsOneSentence(String line, String sentences) {
-    String hocon = LEAST.strip() + "\nquorate." + line;
+  void reportsInvalidSetting(String line, String sentences) {
+    String hocon = MINIMAL.strip() + "\nquorate." + line;
 
     assertThatThrownBy(() -> QuorateConfig.parse(hocon, N1))
         .isInstanceOfSatisfying(
@@ -233,13 +233,13 @@ class QuorateConfigTest {
 
   @Test
   void aNodeOutsideOfTheGroupIsRefused() {
-    assertThatThrownBy(() -> QuorateConfig.parse(LEAST, NodeId.of("n9")))
+    assertThatThrownBy(() -> QuorateConfig.parse(MINIMAL, NodeId.of("n9")))
         .hasMessage("node n9 is not one of the members in quorate.members: n1, n2, n3");
   }
 
   @Test
   void allMistakesAreReportedTogether() {
-    String hocon = LEAST + "quorate { sessions.max = 0, snapshot.kep = 3, limits.command = 5 }";
+    String hocon = MINIMAL + "quorate { sessions.max = 0, snapshot.kep = 3, limits.command = 5 }";
 
     assertThatThrownBy(() -> QuorateConfig.parse(hocon, NodeId.of("n9")))
         .hasMessageStartingWith("4 problems in the configuration:\n  - ")
@@ -248,17 +248,18 @@ class QuorateConfigTest {
   }
 
   @Test
-  void aFileThatCannotBeUsedIsNamed() throws IOException {
-    Path missing = folder.resolve("missing.conf");
-    Path empty = Files.createFile(folder.resolve("empty.conf"));
-    Path foreign = Files.writeString(folder.resolve("foreign.conf"), "other { a = 1 }");
-    Path broken = Files.writeString(folder.resolve("broken.conf"), "quorate {\n  group = {a\n}\n");
-    Path open = Files.writeString(folder.resolve("open.conf"), "quorate {\n  group = ${nobody}\n}");
+  void reportsUnusableFile() throws IOException {
+    Path missing = tempDir.resolve("missing.conf");
+    Path empty = Files.createFile(tempDir.resolve("empty.conf"));
+    Path foreign = Files.writeString(tempDir.resolve("foreign.conf"), "other { a = 1 }");
+    Path broken = Files.writeString(tempDir.resolve("broken.conf"), "quorate {\n  group = {a\n}\n");
+    Path open =
+        Files.writeString(tempDir.resolve("open.conf"), "quorate {\n  group = ${nobody}\n}");
 
     assertThat(refusal(missing))
         .isEqualTo(List.of("the configuration file " + missing + " does not exist"));
-    assertThat(refusal(folder))
-        .isEqualTo(List.of(folder + " is a directory, not a configuration file"));
+    assertThat(refusal(tempDir))
+        .isEqualTo(List.of(tempDir + " is a directory, not a configuration file"));
     assertThat(refusal(empty))
         .isEqualTo(
             List.of(
@@ -282,7 +283,7 @@ class QuorateConfigTest {
 
   @Test
   void overridesWinOverSystemPropertiesAndTheseOverTheFile() throws IOException {
-    Path file = Files.writeString(folder.resolve("q.conf"), LEAST + "quorate.sessions.max = 1");
+    Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL + "quorate.sessions.max = 1");
     System.setProperty("quorate.sessions.max", "2");
     System.setProperty("quorate.snapshot.keep", "9");
     System.setProperty("quorate.something.of.the.jvm", "x");
@@ -300,7 +301,7 @@ class QuorateConfigTest {
 
   @Test
   void overridesMayCarryAnyCharacters() throws IOException {
-    Path file = Files.writeString(folder.resolve("q.conf"), LEAST);
+    Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
 
     QuorateConfig config =
         QuorateConfig.load(
@@ -312,7 +313,7 @@ class QuorateConfigTest {
 
   @Test
   void anUnknownOverrideIsRefusedToo() throws IOException {
-    Path file = Files.writeString(folder.resolve("q.conf"), LEAST);
+    Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
 
     assertThatThrownBy(() -> QuorateConfig.load(file, N1, Map.of("snapshot.kep", "1")))
         .hasMessage("quorate.snapshot.kep is not a known key; did you mean quorate.snapshot.keep?");
@@ -320,7 +321,7 @@ class QuorateConfigTest {
 
   @Test
   void clientsNeedNoNode() throws IOException {
-    Path file = Files.writeString(folder.resolve("q.conf"), LEAST);
+    Path file = Files.writeString(tempDir.resolve("q.conf"), MINIMAL);
 
     GroupConfig group = GroupConfig.load(file, Map.of());
 

@@ -44,7 +44,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QuorateNodeTest {
-  private static final String LEAST =
+  private static final String MINIMAL =
       """
       quorate {
         group = orders
@@ -53,7 +53,7 @@ class QuorateNodeTest {
       }
       """;
 
-  private static final class Nothing implements StateMachine {
+  private static final class EchoStateMachine implements StateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       return command;
@@ -73,13 +73,13 @@ class QuorateNodeTest {
     public void restore(InputStream in, int version) {}
   }
 
-  private final QuorateConfig config = QuorateConfig.parse(LEAST, NodeId.of("n1"));
+  private final QuorateConfig config = QuorateConfig.parse(MINIMAL, NodeId.of("n1"));
 
   @Test
-  void aPortInUseIsSaidAndTheFilesAreClosedAgain() {
+  void closesStorageIfPortIsInUse() {
     int before = FakeStoragePlugin.open;
 
-    assertThatThrownBy(() -> QuorateNode.start(config, new Nothing()))
+    assertThatThrownBy(() -> QuorateNode.start(config, new EchoStateMachine()))
         .isInstanceOf(StartException.class)
         .hasMessage("the port 127.0.0.1:7101 is in use by another process");
 
@@ -87,7 +87,7 @@ class QuorateNodeTest {
   }
 
   /** Wraps the fake backend and requires an object store. */
-  private record Remote(Backend fake) implements Backend {
+  private record ObjectStoreBackend(Backend fake) implements Backend {
     @Override
     public Needs needs() {
       return new Needs(true, 0, 0, 10, false);
@@ -117,7 +117,7 @@ class QuorateNodeTest {
                 binder
                     .bind(Backend.class)
                     .toInstance(
-                        new Remote(
+                        new ObjectStoreBackend(
                             new FakeBackendPlugin.FakeBackend(
                                 new FakeBackendPlugin.Settings(
                                     new DurationRange(
@@ -147,7 +147,7 @@ class QuorateNodeTest {
   void aBackendWithoutTheObjectStoreThatItNeedsIsRefused() {
     int before = FakeStoragePlugin.open;
 
-    assertThatThrownBy(() -> QuorateNode.start(with(), new Nothing()))
+    assertThatThrownBy(() -> QuorateNode.start(with(), new EchoStateMachine()))
         .isInstanceOf(ConfigurationException.class)
         .hasMessage("the backend remote requires an object store, but its plugin provides none");
 
@@ -155,7 +155,7 @@ class QuorateNodeTest {
   }
 
   @Test
-  void theObjectStoreIsOpenedForThisReplicaAndClosedAgainWhenItCannotStart() {
+  void closesObjectStoreIfStartFails() {
     List<String> calls = new ArrayList<>();
     ObjectStore store =
         new ObjectStore() {
@@ -178,7 +178,7 @@ class QuorateNodeTest {
     assertThatThrownBy(() ->
             QuorateNode.start(
                 with(binder -> binder.bind(ObjectStorage.class).toInstance(storage)),
-                new Nothing()))
+                new EchoStateMachine()))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("is in use by another process");
 
@@ -188,7 +188,7 @@ class QuorateNodeTest {
   @Test
   void theConstructorBindsTheNodeAndTheLog() {
     Injector injector =
-        Guice.createInjector(new StrictModule(), new QuorateModule(config, new Nothing()));
+        Guice.createInjector(new StrictModule(), new QuorateModule(config, new EchoStateMachine()));
 
     QuorateNode node = injector.getInstance(QuorateNode.class);
 
@@ -199,9 +199,9 @@ class QuorateNodeTest {
 
   @Test
   void theConstructorAcceptsTheApplicationsOwnBindingOfTheLog() {
-    Module replica = new QuorateModule(config, new Nothing());
+    Module replica = new QuorateModule(config, new EchoStateMachine());
     ReplicatedLog log =
-        new LentLog(() -> {
+        new NonClosingLog(() -> {
           throw new Closed("the application's own log");
         });
     Module own = binder -> binder.bind(ReplicatedLog.class).toInstance(log);
@@ -214,7 +214,7 @@ class QuorateNodeTest {
   void theBackendOfTheConstructorCanBeOverridden() {
     Backend replacement = Plugins.of(config).backend();
     Module replica =
-        Modules.override(new QuorateModule(config, new Nothing()))
+        Modules.override(new QuorateModule(config, new EchoStateMachine()))
             .with(binder -> binder.bind(Backend.class).toInstance(replacement));
 
     assertThat(Guice.createInjector(replica).getInstance(Backend.class)).isSameAs(replacement);
@@ -225,7 +225,8 @@ class QuorateNodeTest {
     Clock clock = new SystemClock();
     Module own = binder -> binder.bind(Clock.class).toInstance(clock);
 
-    Injector injector = Guice.createInjector(new QuorateModule(config, new Nothing()), own);
+    Injector injector =
+        Guice.createInjector(new QuorateModule(config, new EchoStateMachine()), own);
 
     assertThat(injector.getInstance(Clock.class)).isSameAs(clock);
   }
@@ -242,7 +243,7 @@ class QuorateNodeTest {
           }
         };
     Module lifecycle = binder -> binder.bindListener(Matchers.any(), starter);
-    Module replica = new QuorateModule(config, new Nothing());
+    Module replica = new QuorateModule(config, new EchoStateMachine());
 
     // The fake network refuses every port, so this error shows that start() got that far.
     assertThatThrownBy(() -> Guice.createInjector(lifecycle, replica))
@@ -277,12 +278,13 @@ class QuorateNodeTest {
     assertThatThrownBy(builder::build).hasMessageContaining("has no state machine");
     assertThatThrownBy(() -> builder.effect("mail", (payload, attempt) -> null))
         .hasMessage("effects of type mail already have a handler");
-    assertThatThrownBy(() -> builder.stateMachine(Nothing.class).stateMachine(new Nothing()))
+    assertThatThrownBy(
+            () -> builder.stateMachine(EchoStateMachine.class).stateMachine(new EchoStateMachine()))
         .hasMessage("the state machine is already set");
   }
 
   @Test
-  void aMissingPartIsNamedBeforeAnythingStarts() {
+  void reportsMissingBindingBeforeStart() {
     QuorateConfig without =
         new QuorateConfig(
             config.node(),
@@ -300,7 +302,8 @@ class QuorateNodeTest {
             config.serve(),
             ApplyOptions.DEFAULT);
 
-    assertThatThrownBy(() -> Guice.createInjector(new QuorateModule(without, new Nothing())))
+    assertThatThrownBy(
+            () -> Guice.createInjector(new QuorateModule(without, new EchoStateMachine())))
         .isInstanceOf(CreationException.class)
         .hasMessageContaining("Backend is not explicitly bound");
   }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class SampleConfigurationsTest {
-  private static final Path FOLDER = Path.of("conf");
+  private static final Path DIRECTORY = Path.of("conf");
 
   @TempDir private Path temporary;
 
@@ -37,7 +37,7 @@ class SampleConfigurationsTest {
   void everyNodeOfEachSampleCanBeConfigured(String file, int members) {
     List<String> agreements = new ArrayList<>();
     for (int i = 1; i <= members; i++) {
-      QuorateConfig config = QuorateConfig.load(FOLDER.resolve(file), NodeId.of("n" + i));
+      QuorateConfig config = QuorateConfig.load(DIRECTORY.resolve(file), NodeId.of("n" + i));
       assertThat(config.members()).hasSize(members);
       agreements.add(config.agreement());
     }
@@ -46,10 +46,10 @@ class SampleConfigurationsTest {
   }
 
   @Test
-  void theSampleWithAllDefaultsChangesNothing() {
+  void explicitDefaultsMatchBuiltInDefaults() {
     NodeId n1 = NodeId.of("n1");
-    String five = QuorateConfig.load(FOLDER.resolve("raft-5.conf"), n1).effective();
-    String one = QuorateConfig.load(FOLDER.resolve("raft-1.conf"), n1).effective();
+    String five = QuorateConfig.load(DIRECTORY.resolve("raft-5.conf"), n1).effective();
+    String one = QuorateConfig.load(DIRECTORY.resolve("raft-1.conf"), n1).effective();
 
     assertThat(settings(five)).isEqualTo(settings(one));
   }
@@ -67,7 +67,7 @@ class SampleConfigurationsTest {
 
     QuorateConfig config =
         QuorateConfig.load(
-            FOLDER.resolve("raft-3-tls.conf"),
+            DIRECTORY.resolve("raft-3-tls.conf"),
             NodeId.of("n1"),
             Map.of(
                 "tls.certificate", pem.toString(),
@@ -78,8 +78,8 @@ class SampleConfigurationsTest {
   }
 
   @Test
-  void noSampleIsForgottenHere() throws IOException {
-    try (Stream<Path> files = Files.list(FOLDER)) {
+  void coversAllSampleFiles() throws IOException {
+    try (Stream<Path> files = Files.list(DIRECTORY)) {
       assertThat(files.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder(
               "paxos-3.conf",

@@ -49,7 +49,7 @@ public final class Channels {
       Endpoint endpoint,
       int attempt,
       @Nullable TlsFiles tls,
-      @Nullable Token token,
+      @Nullable BearerToken token,
       int messageBytesMax,
       Consumer<ManagedChannel> opened,
       Consumer<Status> failed) {
@@ -84,7 +84,7 @@ public final class Channels {
       Endpoint endpoint,
       InetSocketAddress address,
       @Nullable TlsFiles tls,
-      @Nullable Token token,
+      @Nullable BearerToken token,
       int messageBytesMax) {
     EventLoops loops = EventLoops.shared();
     ChannelCredentials credentials =

@@ -33,7 +33,7 @@ public record ConnectionProblem(Kind kind, String text) {
     /** The members' configurations do not match. */
     OTHER_CONFIGURATION,
     /** One replica has lost state since the two were last connected, and must recover. */
-    WITHOUT_MEMORY,
+    STATE_LOST,
     /** The remote replica is starting or shutting down. */
     NOT_READY,
     /** The client is not authorized for the operation. */
@@ -41,7 +41,7 @@ public record ConnectionProblem(Kind kind, String text) {
   }
 
   /** Returns true if the problem needs operator action, such as a configuration change. */
-  public boolean lasting() {
+  public boolean isPersistent() {
     return kind != Kind.UNREACHABLE && kind != Kind.NOT_READY;
   }
 
@@ -52,7 +52,7 @@ public record ConnectionProblem(Kind kind, String text) {
    */
   public static ConnectionProblem of(Endpoint endpoint, Status status, @Nullable TlsFiles tls) {
     Throwable cause = status.getCause();
-    if (cause instanceof Token.Unusable unsent) {
+    if (cause instanceof BearerToken.TokenException unsent) {
       return new ConnectionProblem(
           Kind.TLS, "cannot connect to " + endpoint + ": " + unsent.getMessage());
     }
@@ -83,13 +83,13 @@ public record ConnectionProblem(Kind kind, String text) {
     if (has(cause, ConnectException.class)) {
       return new ConnectionProblem(Kind.UNREACHABLE, "no server is listening on " + endpoint);
     }
-    boolean strange =
+    boolean notQuorate =
         status.getCode() == Status.Code.UNIMPLEMENTED
             || details.contains("http2 exception")
             || details.contains("content-type")
             || details.contains("http status code")
             || details.contains("not settings");
-    if (strange) {
+    if (notQuorate) {
       return new ConnectionProblem(
           Kind.NOT_QUORATE,
           "the server at "

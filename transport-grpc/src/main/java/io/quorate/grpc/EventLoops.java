@@ -37,7 +37,7 @@ public final class EventLoops {
    * The logger to which gRPC writes a stack trace for every invalid inbound connection. It is held
    * in a field because java.util.logging loses the level of an unreferenced logger.
    */
-  private static final Logger STRANGERS =
+  private static final Logger CONNECTION_LOGGER =
       Logger.getLogger("io.grpc.netty.shaded.io.grpc.netty.NettyServerTransport.connections");
 
   private final EventLoopGroup group;
@@ -59,7 +59,7 @@ public final class EventLoops {
 
   /** Returns the process-wide instance. */
   public static EventLoops shared() {
-    return Shared.INSTANCE;
+    return InstanceHolder.INSTANCE;
   }
 
   /**
@@ -106,7 +106,7 @@ public final class EventLoops {
   }
 
   /** Lazy holder. It first sets Netty's native library properties, which Netty reads only once. */
-  private static final class Shared {
+  private static final class InstanceHolder {
     static final EventLoops INSTANCE;
 
     static {
@@ -115,8 +115,8 @@ public final class EventLoops {
         setIfAbsent(SHADED + "transport.noNative");
         setIfAbsent(SHADED + "handler.ssl.noOpenSsl");
       }
-      if (STRANGERS.getLevel() == null) {
-        STRANGERS.setLevel(Level.WARNING);
+      if (CONNECTION_LOGGER.getLevel() == null) {
+        CONNECTION_LOGGER.setLevel(Level.WARNING);
       }
       int processors = Runtime.getRuntime().availableProcessors();
       INSTANCE = new EventLoops(Math.clamp(processors / 2, 2, 4));

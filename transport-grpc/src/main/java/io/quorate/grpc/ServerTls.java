@@ -7,7 +7,7 @@ import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.quorate.grpc.TlsIdentity.Material;
+import io.quorate.grpc.TlsIdentity.KeyMaterial;
 import java.io.ByteArrayInputStream;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +27,8 @@ public final class ServerTls extends SslContext {
 
   private final TlsIdentity identity;
   private final ClientAuth clients;
-  private volatile SslContext present;
-  private Material built;
+  private volatile SslContext current;
+  private KeyMaterial built;
 
   /**
    * Loads the TLS files.
@@ -41,13 +41,13 @@ public final class ServerTls extends SslContext {
     clients = files.clientCertificates() ? ClientAuth.REQUIRE : ClientAuth.OPTIONAL;
     built = identity.material();
     try {
-      present = context(built);
+      current = context(built);
     } catch (SSLException e) {
       throw new IllegalArgumentException("invalid TLS files: " + e.getMessage(), e);
     }
   }
 
-  private SslContext context(Material material) throws SSLException {
+  private SslContext context(KeyMaterial material) throws SSLException {
     return GrpcSslContexts.forServer(
             new ByteArrayInputStream(material.certificate()),
             new ByteArrayInputStream(material.key()))
@@ -59,11 +59,11 @@ public final class ServerTls extends SslContext {
   /** Reloads the files if they have changed. May block briefly. */
   public synchronized void renew() {
     identity.refresh();
-    Material newest = identity.material();
+    KeyMaterial newest = identity.material();
     if (!newest.equals(built)) {
       built = newest;
       try {
-        present = context(newest);
+        current = context(newest);
       } catch (SSLException | IllegalArgumentException e) {
         log.warn("the server cannot use the renewed TLS files: {}", e.getMessage());
       }
@@ -87,27 +87,27 @@ public final class ServerTls extends SslContext {
 
   @Override
   public List<String> cipherSuites() {
-    return present.cipherSuites();
+    return current.cipherSuites();
   }
 
   @Override
   @SuppressWarnings("deprecation") // Netty still calls this on every context
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
-    return present.applicationProtocolNegotiator();
+    return current.applicationProtocolNegotiator();
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator) {
-    return present.newEngine(allocator);
+    return current.newEngine(allocator);
   }
 
   @Override
   public SSLEngine newEngine(ByteBufAllocator allocator, String peerHost, int peerPort) {
-    return present.newEngine(allocator, peerHost, peerPort);
+    return current.newEngine(allocator, peerHost, peerPort);
   }
 
   @Override
   public SSLSessionContext sessionContext() {
-    return present.sessionContext();
+    return current.sessionContext();
   }
 }

@@ -60,11 +60,12 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
    *
    * @param connection the connection's gRPC attributes
    */
-  public void met(Endpoint endpoint, Attributes connection) {
+  public void recordPeerCertificate(Endpoint endpoint, Attributes connection) {
     SSLSession session = connection.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     try {
-      if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate shown) {
-        TlsIdentity.of(this).met(endpoint, shown);
+      if (session != null
+          && session.getPeerCertificates()[0] instanceof X509Certificate presented) {
+        TlsIdentity.of(this).recordPeerCertificate(endpoint, presented);
       }
     } catch (SSLPeerUnverifiedException e) {
       return; // no certificate was presented

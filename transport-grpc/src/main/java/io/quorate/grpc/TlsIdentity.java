@@ -43,20 +43,20 @@ final class TlsIdentity {
   /**
    * Timeout for a reload. A hung disk must not prevent connecting with the current certificates.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration RELOAD_TIMEOUT = Duration.ofSeconds(1);
 
   private final TlsFiles files;
   private final ReentrantLock reading = new ReentrantLock();
-  private final Map<Endpoint, Expiry> others = new ConcurrentHashMap<>();
+  private final Map<Endpoint, CertificateExpiry> others = new ConcurrentHashMap<>();
   private final Map<String, Integer> warned = new ConcurrentHashMap<>();
-  private volatile Material material;
-  private @Nullable String complaint; // guarded by reading
+  private volatile KeyMaterial material;
+  private @Nullable String lastError; // guarded by reading
 
   /**
    * The contents of the three files. Certificate and key are empty for a client without a
    * certificate.
    */
-  record Material(byte[] certificate, byte[] key, byte[] trusted, Expiry expiry) {
+  record KeyMaterial(byte[] certificate, byte[] key, byte[] trusted, CertificateExpiry expiry) {
     ChannelCredentials channel() {
       try {
         TlsChannelCredentials.Builder builder =
@@ -70,7 +70,7 @@ final class TlsIdentity {
       }
     }
 
-    private boolean sameAs(Material other) {
+    private boolean sameAs(KeyMaterial other) {
       return Arrays.equals(certificate, other.certificate)
           && Arrays.equals(key, other.key)
           && Arrays.equals(trusted, other.trusted);
@@ -93,36 +93,36 @@ final class TlsIdentity {
     return ALL.computeIfAbsent(files, TlsIdentity::new);
   }
 
-  Material material() {
+  KeyMaterial material() {
     return material;
   }
 
   /** Reloads the files and logs any expiry warning that is due. May block briefly. */
   void refresh() {
-    Thread reader = Thread.ofVirtual().name("quorate-tls-files").start(this::look);
+    Thread reader = Thread.ofVirtual().name("quorate-tls-files").start(this::reload);
     try {
-      boolean unused = reader.join(PATIENCE);
+      boolean unused = reader.join(RELOAD_TIMEOUT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
     warn(material.expiry());
   }
 
-  private void look() {
+  private void reload() {
     if (!reading.tryLock()) {
       return; // another thread is already reloading
     }
     try {
-      Material found = read();
-      complaint = null;
+      KeyMaterial found = read();
+      lastError = null;
       if (!found.sameAs(material)) {
         material = found;
-        log.info("new connections use the renewed TLS files: {}", found.expiry().sentence(now()));
+        log.info("new connections use the renewed TLS files: {}", found.expiry().message(now()));
       }
     } catch (IllegalArgumentException e) {
       String text = String.valueOf(e.getMessage());
-      if (!text.equals(complaint)) {
-        complaint = text;
+      if (!text.equals(lastError)) {
+        lastError = text;
         log.warn("cannot reload the TLS files; keeping the previous ones: {}", text);
       }
     } finally {
@@ -136,17 +136,17 @@ final class TlsIdentity {
    * @param failure the cause of the connection failure
    */
   static @Nullable String expired(TlsFiles files, @Nullable Throwable failure, Endpoint endpoint) {
-    Optional<Expiry> theirs = Expiry.in(failure, endpoint);
+    Optional<CertificateExpiry> theirs = CertificateExpiry.in(failure, endpoint);
     if (theirs.isPresent()) {
-      return theirs.get().sentence(now());
+      return theirs.get().message(now());
     }
     TlsIdentity own = ALL.get(files); // absent if the files were never valid
-    return own != null && own.hasExpired() ? own.material().expiry().sentence(now()) : null;
+    return own != null && own.hasExpired() ? own.material().expiry().message(now()) : null;
   }
 
   /** Records the expiry time of a remote certificate. */
-  void met(Endpoint endpoint, X509Certificate certificate) {
-    Expiry expiry = Expiry.of("the certificate of " + endpoint, certificate);
+  void recordPeerCertificate(Endpoint endpoint, X509Certificate certificate) {
+    CertificateExpiry expiry = CertificateExpiry.of("the certificate of " + endpoint, certificate);
     others.put(endpoint, expiry);
     warn(expiry);
   }
@@ -157,7 +157,7 @@ final class TlsIdentity {
   }
 
   boolean hasExpired() {
-    return material.expiry().isOver(now());
+    return material.expiry().isExpired(now());
   }
 
   /** Returns the expiry warnings for the local certificate and all recorded remote ones. */
@@ -169,11 +169,11 @@ final class TlsIdentity {
   }
 
   /** Logs a warning when a new threshold is reached. */
-  private void warn(Expiry expiry) {
+  private void warn(CertificateExpiry expiry) {
     int due = expiry.warningsDue(now());
-    Integer before = warned.put(expiry.whose(), due);
+    Integer before = warned.put(expiry.subject(), due);
     if (due > (before == null ? 0 : before)) {
-      log.warn("{}", expiry.sentence(now()));
+      log.warn("{}", expiry.message(now()));
     }
   }
 
@@ -182,28 +182,29 @@ final class TlsIdentity {
     return Instant.now();
   }
 
-  private Material read() {
+  private KeyMaterial read() {
     return files.hasCertificate() ? readAll() : readTrusted();
   }
 
-  private Material readTrusted() {
+  private KeyMaterial readTrusted() {
     byte[] trusted = bytes("tls.authority", files.trusted());
     X509Certificate[] authorities =
-        parsed("tls.authority", files.trusted(), () -> Pem.certificates(trusted));
-    Expiry expiry = Expiry.of("the CA certificate " + files.trusted(), authorities);
-    return new Material(new byte[0], new byte[0], trusted, expiry);
+        parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
+    CertificateExpiry expiry =
+        CertificateExpiry.of("the CA certificate " + files.trusted(), authorities);
+    return new KeyMaterial(new byte[0], new byte[0], trusted, expiry);
   }
 
-  private Material readAll() {
+  private KeyMaterial readAll() {
     byte[] certificate = bytes("tls.certificate", files.certificate());
     byte[] key = bytes("tls.key", files.key());
     byte[] trusted = bytes("tls.authority", files.trusted());
     X509Certificate[] chain =
-        parsed("tls.certificate", files.certificate(), () -> Pem.certificates(certificate));
-    PrivateKey secret = parsed("tls.key", files.key(), () -> Pem.key(key));
+        parsed("tls.certificate", files.certificate(), () -> PemParser.certificates(certificate));
+    PrivateKey secret = parsed("tls.key", files.key(), () -> PemParser.key(key));
     X509Certificate[] unused =
-        parsed("tls.authority", files.trusted(), () -> Pem.certificates(trusted));
-    if (!Pem.belong(secret, chain[0].getPublicKey())) {
+        parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
+    if (!PemParser.keysMatch(secret, chain[0].getPublicKey())) {
       throw new IllegalArgumentException(
           "tls.key: "
               + files.key().toAbsolutePath()
@@ -211,8 +212,11 @@ final class TlsIdentity {
               + files.certificate()
               + ". Use the key for which the certificate was issued");
     }
-    return new Material(
-        certificate, key, trusted, Expiry.of("the certificate " + files.certificate(), chain));
+    return new KeyMaterial(
+        certificate,
+        key,
+        trusted,
+        CertificateExpiry.of("the certificate " + files.certificate(), chain));
   }
 
   private static byte[] bytes(String setting, Path file) {

@@ -24,8 +24,8 @@ final class ChannelsTest {
   }
 
   @Test
-  void whateverIsThrownEndsTheAttempt() throws Exception {
-    HostNames.put("orders_9", "127.0.0.1");
+  void reportsErrorThrownByCallback() throws Exception {
+    TestHostResolver.put("orders_9", "127.0.0.1");
     for (String host : new String[] {"127.0.0.1", "orders_9"}) {
       Status status =
           failure(
@@ -40,7 +40,7 @@ final class ChannelsTest {
   }
 
   @Test
-  void anUnknownHostIsCalledSo() {
+  void reportsUnknownHost() {
     Status status = failure("no-such-host.invalid", () -> {});
     assertThat(
             ConnectionProblem.of(new Endpoint("no-such-host.invalid", 7101), status, null).text())

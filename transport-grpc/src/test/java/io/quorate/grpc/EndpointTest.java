@@ -13,18 +13,18 @@ final class EndpointTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"10.0.0.1:7101", "host.example:0", "[::1]:7101", "localhost:65535"})
-  void readsWhatItPrints(String text) {
+  void roundTripsThroughString(String text) {
     assertThat(Endpoint.parse(text)).hasToString(text);
   }
 
   @Test
-  void takesIpv6Apart() {
+  void parsesIpv6() {
     assertThat(Endpoint.parse("[fe80::1]:80")).isEqualTo(new Endpoint("fe80::1", 80));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "host", ":80", "host:", "host:x", "::1:80", "host:65536", "host:-1"})
-  void refusesWhatIsNoAddress(String text) {
+  void rejectsInvalidAddress(String text) {
     assertThatThrownBy(() -> Endpoint.parse(text)).isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -33,21 +33,21 @@ final class ServerTlsTest {
   private static TlsFiles earlier;
   private static TlsFiles renewed;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private TlsFiles files;
   private ServerTls tls;
   private Server server;
 
   @BeforeAll
   static void makeCertificates(@TempDir Path common) throws Exception {
-    Certificates certificates = new Certificates(common);
+    TestCertificates certificates = new TestCertificates(common);
     earlier = certificates.issue("node", "authority", false, "-1d", 90);
     renewed = certificates.issue("renewed", "authority", false, "-1d", 90);
   }
 
   @BeforeEach
   void start() throws Exception {
-    files = Certificates.copy(earlier, folder);
+    files = TestCertificates.copy(earlier, directory);
     tls = new ServerTls(files);
     EventLoops loops = EventLoops.shared();
     server =
@@ -68,7 +68,7 @@ final class ServerTlsTest {
   }
 
   /** Connects with a plain JDK TLS client and returns the server's certificate. */
-  private X509Certificate shown() throws IOException, GeneralSecurityException {
+  private X509Certificate presentedCertificate() throws IOException, GeneralSecurityException {
     KeyStore trusted = KeyStore.getInstance("PKCS12");
     trusted.load(null, null);
     trusted.setCertificateEntry("authority", inFile(files.trusted()));
@@ -96,39 +96,39 @@ final class ServerTlsTest {
   }
 
   @Test
-  void newConnectionsGetWhatWasRenewedInPlace() throws Exception {
-    assertThat(shown()).isEqualTo(inFile(earlier.certificate()));
-    Certificates.renew(files, renewed);
+  void newConnectionsUseRenewedCertificate() throws Exception {
+    assertThat(presentedCertificate()).isEqualTo(inFile(earlier.certificate()));
+    TestCertificates.renew(files, renewed);
     tls.renew();
-    assertThat(shown()).isEqualTo(inFile(renewed.certificate()));
+    assertThat(presentedCertificate()).isEqualTo(inFile(renewed.certificate()));
   }
 
   @Test
-  void halfAFileAndAKeyThatDoesNotBelongToItLeaveTheEarlierOnesInUse() throws Exception {
+  void invalidFilesKeepPreviousCertificate() throws Exception {
     X509Certificate first = inFile(earlier.certificate());
     byte[] whole = Files.readAllBytes(renewed.certificate());
 
     Files.write(files.certificate(), Arrays.copyOf(whole, whole.length / 2));
     tls.renew();
-    assertThat(shown()).as("truncated certificate").isEqualTo(first);
+    assertThat(presentedCertificate()).as("truncated certificate").isEqualTo(first);
 
     Files.write(files.certificate(), whole);
     tls.renew();
-    assertThat(shown()).as("a certificate without its key").isEqualTo(first);
+    assertThat(presentedCertificate()).as("a certificate without its key").isEqualTo(first);
 
     Files.delete(files.key());
     tls.renew();
-    assertThat(shown()).as("no key").isEqualTo(first);
+    assertThat(presentedCertificate()).as("no key").isEqualTo(first);
 
-    Certificates.renew(files, renewed);
+    TestCertificates.renew(files, renewed);
     tls.renew();
-    assertThat(shown()).isEqualTo(inFile(renewed.certificate()));
+    assertThat(presentedCertificate()).isEqualTo(inFile(renewed.certificate()));
   }
 
   @Test
-  void aLinkThatPointsElsewhereIsFollowed() throws Exception {
+  void followsSwappedSymlink() throws Exception {
     // Kubernetes rotates a secret by swapping the directory symlink that its files point through.
-    Path secret = Files.createDirectories(folder.resolve("secret"));
+    Path secret = Files.createDirectories(directory.resolve("secret"));
     Path link = secret.resolve("..data");
     TlsFiles mounted =
         new TlsFiles(secret.resolve("tls.crt"), secret.resolve("tls.key"), files.trusted(), false);
@@ -146,14 +146,14 @@ final class ServerTlsTest {
   }
 
   private Path version(TlsFiles held, String name) throws IOException {
-    Path version = Files.createDirectories(folder.resolve("secret").resolve(name));
+    Path version = Files.createDirectories(directory.resolve("secret").resolve(name));
     Files.copy(held.certificate(), version.resolve("tls.crt"));
     Files.copy(held.key(), version.resolve("tls.key"));
     return version;
   }
 
   @Test
-  void filesThatDoNotBelongTogetherAreNamedAtTheStart() {
+  void rejectsMismatchedKeyAtStartup() {
     TlsFiles mixed = new TlsFiles(files.certificate(), renewed.key(), files.trusted(), false);
     assertThatThrownBy(() -> new ServerTls(mixed))
         .isInstanceOf(IllegalArgumentException.class)

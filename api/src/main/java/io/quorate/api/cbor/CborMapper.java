@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param <T> the type
  */
 public class CborMapper<T> {
-  private final TypeUse type;
+  private final ResolvedType type;
   private final Format format;
   private final boolean lenient;
 
-  protected CborMapper(TypeUse type, boolean lenient) {
+  protected CborMapper(ResolvedType type, boolean lenient) {
     this.type = type;
-    this.format = new Formats().of(type);
+    this.format = new FormatFactory().of(type);
     this.lenient = lenient;
   }
 

@@ -32,7 +32,7 @@ final class CborReader {
 
   private final byte[] bytes;
   private final boolean lenient;
-  private int at;
+  private int position;
   private int depth;
 
   /** The additional information (low five bits) of the current item's first byte. */
@@ -66,15 +66,15 @@ final class CborReader {
   }
 
   void end() {
-    if (at < bytes.length) {
-      throw new IllegalArgumentException("found " + (bytes.length - at) + " trailing bytes");
+    if (position < bytes.length) {
+      throw new IllegalArgumentException("found " + (bytes.length - position) + " trailing bytes");
     }
   }
 
   /** Consumes the next item and returns true if it is null. */
-  boolean nothing() {
-    boolean isNull = at < bytes.length && bytes[at] == (byte) (SIMPLE << 5 | NULL);
-    at += isNull ? 1 : 0;
+  boolean tryReadNull() {
+    boolean isNull = position < bytes.length && bytes[position] == (byte) (SIMPLE << 5 | NULL);
+    position += isNull ? 1 : 0;
     return isNull;
   }
 
@@ -93,18 +93,18 @@ final class CborReader {
 
   byte[] bytes() {
     int length = length(BYTES);
-    at += length;
-    return Arrays.copyOfRange(bytes, at - length, at);
+    position += length;
+    return Arrays.copyOfRange(bytes, position - length, position);
   }
 
   String text() {
     int length = length(TEXT);
-    String text = new String(bytes, at, length, StandardCharsets.UTF_8);
-    byte[] again = text.getBytes(StandardCharsets.UTF_8);
-    if (!Arrays.equals(again, 0, again.length, bytes, at, at + length)) {
+    String text = new String(bytes, position, length, StandardCharsets.UTF_8);
+    byte[] reencoded = text.getBytes(StandardCharsets.UTF_8);
+    if (!Arrays.equals(reencoded, 0, reencoded.length, bytes, position, position + length)) {
       throw new IllegalArgumentException("the text is not valid UTF-8");
     }
-    at += length;
+    position += length;
     return text;
   }
 
@@ -116,7 +116,7 @@ final class CborReader {
     return length(MAP);
   }
 
-  boolean truth() {
+  boolean readBoolean() {
     int major = head();
     if (major != SIMPLE || (info != TRUE && info != FALSE)) {
       throw unexpected("true or false", major);
@@ -129,7 +129,7 @@ final class CborReader {
    *
    * @param wide whether to accept double precision
    */
-  double real(boolean wide) {
+  double readFloat(boolean wide) {
     int major = head();
     if (major == SIMPLE && info == DOUBLE && wide) {
       return Double.longBitsToDouble(argument);
@@ -144,7 +144,7 @@ final class CborReader {
   }
 
   /** Skips trailing components unknown to this version of the record, or throws if strict. */
-  void unknown(int count, String record, int known) {
+  void skipUnknownComponents(int count, String record, int known) {
     if (!lenient) {
       throw new IllegalArgumentException(
           record
@@ -163,9 +163,10 @@ final class CborReader {
     enter();
     int major = head();
     switch (major) {
-      case BYTES, TEXT -> at += checked(major);
+      case BYTES, TEXT -> position += checkedLength(major);
       case LIST, MAP, TAG -> {
-        long inside = major == TAG ? 1 : major == MAP ? 2L * checked(major) : checked(major);
+        long inside =
+            major == TAG ? 1 : major == MAP ? 2L * checkedLength(major) : checkedLength(major);
         for (long i = 0; i < inside; i++) {
           skip();
         }
@@ -180,12 +181,12 @@ final class CborReader {
     if (major != expected) {
       throw unexpected(KINDS[expected], major);
     }
-    return checked(major);
+    return checkedLength(major);
   }
 
   /** Returns the argument as a length, after checking it against the remaining input. */
-  private int checked(int major) {
-    int left = bytes.length - at;
+  private int checkedLength(int major) {
+    int left = bytes.length - position;
     if (argument < 0 || argument > (major == MAP ? left / 2 : left)) {
       throw new IllegalArgumentException(
           KINDS[major]
@@ -215,10 +216,10 @@ final class CborReader {
   }
 
   private int next() {
-    if (at == bytes.length) {
+    if (position == bytes.length) {
       throw new IllegalArgumentException("unexpected end of input");
     }
-    return bytes[at++] & 0xff;
+    return bytes[position++] & 0xff;
   }
 
   private IllegalArgumentException unexpected(String expected, int found) {

@@ -32,7 +32,7 @@ final class CborWriter {
   private int depth;
 
   /** Returns a writer for a nested item that is later copied into this writer. */
-  CborWriter within() {
+  CborWriter nestedWriter() {
     CborWriter part = new CborWriter();
     part.depth = depth;
     part.enter();
@@ -79,24 +79,24 @@ final class CborWriter {
     head(MAP, count);
   }
 
-  void nothing() {
+  void writeNull() {
     head(SIMPLE, NULL);
   }
 
-  void truth(boolean value) {
+  void writeBoolean(boolean value) {
     head(SIMPLE, value ? TRUE : FALSE);
   }
 
-  void real(float value) {
-    room(5).put((byte) (SIMPLE << 5 | FLOAT)).putInt(Float.floatToIntBits(value));
+  void writeFloat(float value) {
+    reserve(5).put((byte) (SIMPLE << 5 | FLOAT)).putInt(Float.floatToIntBits(value));
   }
 
-  void real(double value) {
-    room(9).put((byte) (SIMPLE << 5 | DOUBLE)).putLong(Double.doubleToLongBits(value));
+  void writeFloat(double value) {
+    reserve(9).put((byte) (SIMPLE << 5 | DOUBLE)).putLong(Double.doubleToLongBits(value));
   }
 
   void raw(byte[] encoded) {
-    room(encoded.length).put(encoded);
+    reserve(encoded.length).put(encoded);
   }
 
   byte[] toByteArray() {
@@ -106,20 +106,20 @@ final class CborWriter {
   private void head(int major, long argument) {
     int first = major << 5;
     if (argument < 24) {
-      room(1).put((byte) (first | (int) argument));
+      reserve(1).put((byte) (first | (int) argument));
     } else if (argument < 1 << 8) {
-      room(2).put((byte) (first | 24)).put((byte) argument);
+      reserve(2).put((byte) (first | 24)).put((byte) argument);
     } else if (argument < 1 << 16) {
-      room(3).put((byte) (first | 25)).putShort((short) argument);
+      reserve(3).put((byte) (first | 25)).putShort((short) argument);
     } else if (argument < 1L << 32) {
-      room(5).put((byte) (first | 26)).putInt((int) argument);
+      reserve(5).put((byte) (first | 26)).putInt((int) argument);
     } else {
-      room(9).put((byte) (first | 27)).putLong(argument);
+      reserve(9).put((byte) (first | 27)).putLong(argument);
     }
   }
 
   /** Reserves the next bytes of the buffer for the caller to fill. */
-  private ByteBuffer room(int bytes) {
+  private ByteBuffer reserve(int bytes) {
     int from = length;
     length = Math.addExact(length, bytes);
     if (length > buffer.length) {

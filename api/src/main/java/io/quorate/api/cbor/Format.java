@@ -15,14 +15,14 @@ abstract class Format {
 
   void writeOrNull(CborWriter out, @Nullable Object value) {
     if (value == null) {
-      out.nothing();
+      out.writeNull();
     } else {
       write(out, value);
     }
   }
 
   @Nullable Object readOrNull(CborReader in) {
-    return in.nothing() ? null : read(in);
+    return in.tryReadNull() ? null : read(in);
   }
 
   /** Returns the default value for a record component that is missing from the input. */

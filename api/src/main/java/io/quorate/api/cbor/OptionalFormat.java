@@ -36,7 +36,7 @@ final class OptionalFormat extends Format {
 
   @Override
   Object readOrNull(CborReader in) {
-    return in.nothing() ? Optional.empty() : read(in);
+    return in.tryReadNull() ? Optional.empty() : read(in);
   }
 
   @Override

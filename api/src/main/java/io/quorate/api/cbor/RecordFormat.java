@@ -24,13 +24,13 @@ final class RecordFormat extends Format {
   /**
    * A record component.
    *
-   * @param place the component name, qualified by the record name
+   * @param path the component name, qualified by the record name
    */
-  record Part(String place, MethodHandle accessor, Format format) {}
+  record Component(String path, MethodHandle accessor, Format format) {}
 
   private final Class<?> type;
   private final MethodHandle constructor;
-  private Part[] parts = {};
+  private Component[] parts = {};
 
   RecordFormat(Class<?> type) {
     this.type = type;
@@ -74,8 +74,8 @@ final class RecordFormat extends Format {
     }
   }
 
-  void consistsOf(List<Part> all) {
-    parts = all.toArray(Part[]::new);
+  void setComponents(List<Component> all) {
+    parts = all.toArray(Component[]::new);
   }
 
   @Override
@@ -105,16 +105,16 @@ final class RecordFormat extends Format {
     for (int i = 0; i < used; i++) {
       try {
         parts[i].format().writeOrNull(out, values[i]);
-      } catch (Misplaced e) {
+      } catch (ComponentException e) {
         throw e;
       } catch (IllegalArgumentException e) {
-        throw new Misplaced(parts[i].place(), e);
+        throw new ComponentException(parts[i].path(), e);
       }
     }
     out.leave();
   }
 
-  private static @Nullable Object get(Part part, Object value) {
+  private static @Nullable Object get(Component part, Object value) {
     try {
       return (@Nullable Object) part.accessor().invokeExact(value);
     } catch (RuntimeException | Error e) {
@@ -140,24 +140,24 @@ final class RecordFormat extends Format {
     for (int i = 0; i < parts.length; i++) {
       try {
         values[i] = i < written ? parts[i].format().readOrNull(in) : parts[i].format().absent();
-      } catch (Misplaced e) {
+      } catch (ComponentException e) {
         throw e;
       } catch (IllegalArgumentException e) {
-        throw new Misplaced(parts[i].place(), e);
+        throw new ComponentException(parts[i].path(), e);
       }
     }
     if (written > parts.length) {
-      in.unknown(written - parts.length, type.getSimpleName(), parts.length);
+      in.skipUnknownComponents(written - parts.length, type.getSimpleName(), parts.length);
     }
     in.leave();
-    return make(values);
+    return construct(values);
   }
 
-  private Object make(@Nullable Object[] values) {
+  private Object construct(@Nullable Object[] values) {
     try {
       return (Object) constructor.invokeExact(values);
     } catch (RuntimeException e) {
-      throw new Misplaced(type.getSimpleName(), e);
+      throw new ComponentException(type.getSimpleName(), e);
     } catch (Error e) {
       throw e;
     } catch (Throwable e) {

@@ -8,18 +8,18 @@ import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface as the record's simple name and its components. */
 final class SealedFormat extends Format {
-  private record Kind(String name, RecordFormat format) {}
+  private record Subtype(String name, RecordFormat format) {}
 
   private final Class<?> type;
-  private final Map<Class<?>, Kind> byClass = new HashMap<>();
-  private final Map<String, Kind> byName = new TreeMap<>();
+  private final Map<Class<?>, Subtype> byClass = new HashMap<>();
+  private final Map<String, Subtype> byName = new TreeMap<>();
 
   SealedFormat(Class<?> type) {
     this.type = type;
   }
 
   void add(Class<?> record, RecordFormat format) {
-    Kind kind = new Kind(record.getSimpleName(), format);
+    Subtype kind = new Subtype(record.getSimpleName(), format);
     if (byName.put(kind.name, kind) != null) {
       throw new IllegalArgumentException(
           "two subtypes of " + type.getSimpleName() + " have the name " + kind.name);
@@ -29,7 +29,7 @@ final class SealedFormat extends Format {
 
   @Override
   void write(CborWriter out, Object value) {
-    Kind kind = byClass.get(value.getClass());
+    Subtype kind = byClass.get(value.getClass());
     if (kind == null) {
       throw new IllegalArgumentException(value.getClass() + " is not a subtype of " + type);
     }
@@ -43,7 +43,7 @@ final class SealedFormat extends Format {
       throw new IllegalArgumentException("the name of the subtype is missing");
     }
     String name = in.text();
-    Kind kind = byName.get(name);
+    Subtype kind = byName.get(name);
     if (kind == null) {
       throw new IllegalArgumentException(
           "unknown subtype \""

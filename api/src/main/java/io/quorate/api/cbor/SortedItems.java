@@ -23,7 +23,7 @@ final class SortedItems {
   }
 
   private byte[] encoded(Consumer<CborWriter> item) {
-    CborWriter own = out.within();
+    CborWriter own = out.nestedWriter();
     item.accept(own);
     return own.toByteArray();
   }

@@ -36,8 +36,8 @@ public record EffectOptions(
   }
 
   /** Returns a copy with the given maximum number of concurrent attempts. */
-  public EffectOptions withAtOnce(int most) {
-    return new EffectOptions(most, timeout, attempts, firstPause, longestPause);
+  public EffectOptions withAtOnce(int limit) {
+    return new EffectOptions(limit, timeout, attempts, firstPause, longestPause);
   }
 
   /** Returns a copy with the given timeout per attempt. */
@@ -46,8 +46,8 @@ public record EffectOptions(
   }
 
   /** Returns a copy with the given attempt limit, initial backoff and maximum backoff. */
-  public EffectOptions withAttempts(int most, Duration first, Duration longest) {
-    return new EffectOptions(atOnce, timeout, most, first, longest);
+  public EffectOptions withAttempts(int limit, Duration first, Duration longest) {
+    return new EffectOptions(atOnce, timeout, limit, first, longest);
   }
 
   /** Returns the backoff after the given attempt fails. Attempts are numbered from 1. */

@@ -3,14 +3,14 @@
 package io.quorate.api.statemachine;
 
 import io.quorate.api.cbor.CborMapper;
-import io.quorate.api.cbor.TypeUse;
+import io.quorate.api.cbor.ResolvedType;
 
 /** The default codec of a type. */
 final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
   private static final ClassValue<Codec<?>> STRICT = cache(false);
   private static final ClassValue<Codec<?>> LENIENT = cache(true);
 
-  CborCodec(TypeUse type, boolean lenient) {
+  CborCodec(ResolvedType type, boolean lenient) {
     super(type, lenient);
   }
 
@@ -24,7 +24,7 @@ final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
     return new ClassValue<>() {
       @Override
       protected Codec<?> computeValue(Class<?> type) {
-        return new CborCodec<>(TypeUse.of(type), lenient);
+        return new CborCodec<>(ResolvedType.of(type), lenient);
       }
     };
   }

@@ -22,15 +22,15 @@ public record Codecs<C, R, Q>(Codec<C> commands, Codec<R> results, Codec<Q> quer
    */
   public static <C, R, Q> Optional<Codecs<C, R, Q>> derive(
       Class<? extends TypedStateMachine<C, R, Q>> machine) {
-    if (TypeArgument.COMMANDS.isOverriddenIn(machine)
-        || TypeArgument.RESULTS.isOverriddenIn(machine)
-        || TypeArgument.QUERIES.isOverriddenIn(machine)) {
+    if (TypeArgumentCodecs.COMMANDS.isOverriddenIn(machine)
+        || TypeArgumentCodecs.RESULTS.isOverriddenIn(machine)
+        || TypeArgumentCodecs.QUERIES.isOverriddenIn(machine)) {
       return Optional.empty();
     }
     return Optional.of(
         new Codecs<>(
-            TypeArgument.COMMANDS.codec(machine),
-            TypeArgument.RESULTS.codec(machine),
-            TypeArgument.QUERIES.codec(machine)));
+            TypeArgumentCodecs.COMMANDS.codec(machine),
+            TypeArgumentCodecs.RESULTS.codec(machine),
+            TypeArgumentCodecs.QUERIES.codec(machine)));
   }
 }

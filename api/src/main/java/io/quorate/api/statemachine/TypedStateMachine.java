@@ -24,17 +24,17 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
 
   /** Returns the command codec. Defaults to {@link Codec#of(Class)} for the command type. */
   default Codec<C> commands() {
-    return TypeArgument.COMMANDS.codec(getClass());
+    return TypeArgumentCodecs.COMMANDS.codec(getClass());
   }
 
   /** Returns the result codec. Defaults to {@link Codec#lenient(Class)} for the result type. */
   default Codec<R> results() {
-    return TypeArgument.RESULTS.codec(getClass());
+    return TypeArgumentCodecs.RESULTS.codec(getClass());
   }
 
   /** Returns the query codec. Defaults to {@link Codec#of(Class)} for the query type. */
   default Codec<Q> queries() {
-    return TypeArgument.QUERIES.codec(getClass());
+    return TypeArgumentCodecs.QUERIES.codec(getClass());
   }
 
   /** Applies a decoded command. See {@link StateMachine#apply(byte[], ApplyContext)}. */
@@ -64,7 +64,7 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
 
   @Override
   default int requiredVersion(byte[] command) {
-    return TypeArgument.ACCEPTS_ANY_BYTES.get(getClass())
+    return TypeArgumentCodecs.ACCEPTS_ANY_BYTES.get(getClass())
         ? 1
         : requiredVersionTyped(commands().decode(command));
   }
@@ -75,7 +75,7 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
    */
   @Override
   default boolean validatesConcurrently() {
-    return !TypeArgument.COMMANDS.isOverriddenIn(StateMachineNames.userClass(getClass()));
+    return !TypeArgumentCodecs.COMMANDS.isOverriddenIn(StateMachineNames.userClass(getClass()));
   }
 
   @Override
@@ -90,7 +90,7 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
 
   @Override
   default byte[] query(byte[] query, QueryContext context) {
-    return TypeArgument.answersBytes(getClass())
+    return TypeArgumentCodecs.overridesUntypedQuery(getClass())
         ? query(query)
         : results().encode(queryTyped(queries().decode(query), context));
   }

@@ -71,7 +71,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
 
   /** Opens a session. See {@link ReplicatedLog#openSession(SessionOptions)}. */
   public CompletableFuture<TypedSession<C, R>> openSession(SessionOptions options) {
-    return Decoded.of(
+    return DecodingFuture.of(
         log.openSession(options), session -> new TypedSession<>(session, commands, results));
   }
 
@@ -81,7 +81,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
    */
   public CompletableFuture<TypedSession<C, R>> openSession(
       SessionOptions options, Duration timeout) {
-    return Decoded.of(
+    return DecodingFuture.of(
         log.openSession(options, timeout),
         session -> new TypedSession<>(session, commands, results));
   }
@@ -111,7 +111,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
 
   /** Runs a query. See {@link ReplicatedLog#read(byte[], ReadConsistency)}. */
   public CompletableFuture<R> read(Q query, ReadConsistency consistency) {
-    return Decoded.of(log.read(queries.encode(query), consistency), this::answer);
+    return DecodingFuture.of(log.read(queries.encode(query), consistency), this::answer);
   }
 
   /**
@@ -119,7 +119,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
    * Duration)}.
    */
   public CompletableFuture<R> read(Q query, ReadConsistency consistency, Duration timeout) {
-    return Decoded.of(log.read(queries.encode(query), consistency, timeout), this::answer);
+    return DecodingFuture.of(log.read(queries.encode(query), consistency, timeout), this::answer);
   }
 
   /** Closes the underlying log. See {@link ReplicatedLog#close()}. */
@@ -138,7 +138,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
 
   static <R> CompletableFuture<TypedReceipt<R>> typed(
       CompletableFuture<Receipt> answer, Codec<R> results) {
-    return Decoded.of(
+    return DecodingFuture.of(
         answer,
         receipt -> {
           try {

@@ -141,7 +141,7 @@ class CodecTest {
 
   /** Covers each encoding rule in docs/library.md. A change would make users' data unreadable. */
   @Test
-  void theFormatStaysAsItIs() {
+  void encodingMatchesGoldenBytes() {
     Codec<Command> commands = Codec.of(Command.class);
     assertThat(hex(commands.encode(new Open("ann", Currency.CHF))))
         .isEqualTo("83" + "644f70656e" + "63616e6e" + "63434846");
@@ -178,23 +178,23 @@ class CodecTest {
   }
 
   @Test
-  void valuesComeBackAsTheyWere() {
-    assertThat(again(Codec.of(Numbers.class), NUMBERS)).isEqualTo(NUMBERS);
-    assertThat(again(Codec.of(Others.class), OTHERS)).isEqualTo(OTHERS);
-    assertThat(again(Codec.of(Bytes.class), new Bytes(new byte[300])).bytes())
+  void valuesRoundTrip() {
+    assertThat(roundTrip(Codec.of(Numbers.class), NUMBERS)).isEqualTo(NUMBERS);
+    assertThat(roundTrip(Codec.of(Others.class), OTHERS)).isEqualTo(OTHERS);
+    assertThat(roundTrip(Codec.of(Bytes.class), new Bytes(new byte[300])).bytes())
         .containsExactly(new byte[300]);
     Tree tree = new Tree(1, List.of(new Tree(2, List.of()), new Tree(0, List.of())));
-    assertThat(again(Codec.of(Tree.class), tree)).isEqualTo(tree);
+    assertThat(roundTrip(Codec.of(Tree.class), tree)).isEqualTo(tree);
     Pages pages =
         new Pages(
             new Page<>(List.of(Currency.EUR), 1), new Page<>(List.of(Map.of("c", new Close())), 2));
-    assertThat(again(Codec.of(Pages.class), pages)).isEqualTo(pages);
-    assertThat(again(Codec.of(String.class), "plain")).isEqualTo("plain");
-    assertThat(again(Codec.of(Long.class), 7L)).isEqualTo(7L);
+    assertThat(roundTrip(Codec.of(Pages.class), pages)).isEqualTo(pages);
+    assertThat(roundTrip(Codec.of(String.class), "plain")).isEqualTo("plain");
+    assertThat(roundTrip(Codec.of(Long.class), 7L)).isEqualTo(7L);
     assertThat(Codec.of(Tree.class)).isSameAs(Codec.of(Tree.class));
   }
 
-  private static <T> T again(Codec<T> codec, T value) {
+  private static <T> T roundTrip(Codec<T> codec, T value) {
     return codec.decode(codec.encode(value));
   }
 
@@ -219,7 +219,7 @@ class CodecTest {
   }
 
   @Test
-  void aComponentIsAddedWithoutHarm() {
+  void appendedComponentsAreCompatibleUntilUsed() {
     Codec<Before> before = Codec.of(Before.class);
     Codec<After> after = Codec.of(After.class);
     assertThat(after.decode(before.encode(new Before("n"))))
@@ -237,7 +237,7 @@ class CodecTest {
   }
 
   @Test
-  void aLenientCodecPassesOverWhateverThereIs() {
+  void lenientCodecSkipsUnknownComponents() {
     Codec<Before> before = Codec.lenient(Before.class);
     byte[] rest =
         bytes("8861 6e 3903e7 430102 03 a1 6161 82 01 02 c1 01 fb3ff0000000000000 f6 61 62");
@@ -248,7 +248,7 @@ class CodecTest {
   }
 
   @Test
-  void aTypeWithoutAFormatIsRefusedAtOnce() {
+  void rejectsUnsupportedTypesAtCreation() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Meeting.class))
         .withMessageStartingWith("Meeting.times: unsupported type ZonedDateTime; components");
@@ -261,29 +261,29 @@ class CodecTest {
   }
 
   @Test
-  void bytesOfSomethingElseAreRefusedInOneSentence() {
-    refused("", "cannot decode Open: unexpected end of input");
-    refused("a0", "cannot decode Open: expected a list, found a map");
-    refused(
+  void rejectsMalformedInputWithDescriptiveMessage() {
+    assertRejected("", "cannot decode Open: unexpected end of input");
+    assertRejected("a0", "cannot decode Open: expected a list, found a map");
+    assertRejected(
         "8162",
         "cannot decode Open: Open.account: text of length 2 exceeds the remaining 0" + " bytes");
-    refused(
+    assertRejected(
         "827affffffff",
         "cannot decode Open: Open.account: text of length 4294967295 exceeds the "
             + "remaining 0 bytes");
-    refused(
+    assertRejected(
         "9bffffffffffffffff",
         "cannot decode Open: a list of length 18446744073709551615 exceeds the "
             + "remaining 0 bytes");
-    refused("8161ff", "cannot decode Open: Open.account: the text is not valid UTF-8");
-    refused("8201", "cannot decode Open: a list of length 2 exceeds the remaining 1 bytes");
-    refused("820101", "cannot decode Open: Open.account: expected text, found a number");
-    refused(
+    assertRejected("8161ff", "cannot decode Open: Open.account: the text is not valid UTF-8");
+    assertRejected("8201", "cannot decode Open: a list of length 2 exceeds the remaining 1 bytes");
+    assertRejected("820101", "cannot decode Open: Open.account: expected text, found a number");
+    assertRejected(
         "82616163555344",
         "cannot decode Open: Open.currency: unknown enum constant \"USD\"; expected "
             + "one of CHF, EUR");
-    refused("8161 6100", "cannot decode Open: found 1 trailing bytes");
-    refused("9f6161ff", "cannot decode Open: indefinite-length values are not supported");
+    assertRejected("8161 6100", "cannot decode Open: found 1 trailing bytes");
+    assertRejected("9f6161ff", "cannot decode Open: indefinite-length values are not supported");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Command.class).decode(bytes("81644c6f636b")))
         .withMessage(
@@ -302,14 +302,14 @@ class CodecTest {
         .withMessage("cannot decode Positive: Positive.amount: expected a number, found null");
   }
 
-  private static void refused(String hex, String sentence) {
+  private static void assertRejected(String hex, String message) {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Open.class).decode(bytes(hex)))
-        .withMessage(sentence);
+        .withMessage(message);
   }
 
   @Test
-  void damagedBytesAreNoSurprise() {
+  void corruptInputDecodesOrThrowsIllegalArgument() {
     Random random = new Random(7);
     Codec<Others> codec = Codec.lenient(Others.class);
     byte[] good = codec.encode(OTHERS);
@@ -330,7 +330,7 @@ class CodecTest {
   }
 
   @Test
-  void valuesThatCouldNotBeReadAreNotWritten() {
+  void refusesToEncodeUndecodableValues() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Before.class).encode(new Before("\ud83d")))
         .withMessage("Before.name: the text contains an unpaired surrogate");
@@ -345,9 +345,9 @@ class CodecTest {
   }
 
   @Test
-  void twoMethodsMakeACodec() {
+  void createsCodecFromTwoFunctions() {
     Codec<Integer> codec = Codec.of(CodecTest::write, CodecTest::parse);
-    assertThat(again(codec, 12)).isEqualTo(12);
+    assertThat(roundTrip(codec, 12)).isEqualTo(12);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> codec.decode(new byte[0]))
         .withMessage("the bytes cannot be decoded: no digits");

@@ -28,14 +28,14 @@ final class RequiredVersionTest {
     public void restore(InputStream in, int version) {}
   }
 
-  private static class AcceptsBytes extends Bank {
+  private static class RawCommandBank extends Bank {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       return command;
     }
   }
 
-  private static final class WithRefunds extends AcceptsBytes {
+  private static final class BankWithRefunds extends RawCommandBank {
     @Override
     public int requiredVersionTyped(Pay command) {
       return command.amount() < 0 ? 2 : 1;
@@ -51,13 +51,13 @@ final class RequiredVersionTest {
   }
 
   @Test
-  void aMachineThatDecodesForItselfGetsAnyBytes() {
-    assertThat(new AcceptsBytes().requiredVersion(GARBAGE)).isEqualTo(1);
+  void overridingApplyDisablesValidation() {
+    assertThat(new RawCommandBank().requiredVersion(GARBAGE)).isEqualTo(1);
   }
 
   @Test
-  void theTypedMethodDecidesIfItIsOverridden() {
-    Bank bank = new WithRefunds();
+  void usesOverriddenRequiredVersionTyped() {
+    Bank bank = new BankWithRefunds();
 
     assertThat(bank.requiredVersion(bank.commands().encode(new Pay(5)))).isEqualTo(1);
     assertThat(bank.requiredVersion(bank.commands().encode(new Pay(-5)))).isEqualTo(2);

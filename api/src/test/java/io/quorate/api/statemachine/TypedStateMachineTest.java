@@ -53,7 +53,8 @@ class TypedStateMachineTest {
 
   record Add(int amount) {}
 
-  private abstract static class WithoutState<C, Q> implements TypedStateMachine<C, List<Long>, Q> {
+  private abstract static class StatelessMachine<C, Q>
+      implements TypedStateMachine<C, List<Long>, Q> {
     @Override
     public SnapshotSource capture() {
       return out -> {};
@@ -63,7 +64,7 @@ class TypedStateMachineTest {
     public void restore(InputStream in, int version) {}
   }
 
-  private static class Sum extends WithoutState<Add, String> {
+  private static class SumMachine extends StatelessMachine<Add, String> {
     @Override
     public List<Long> applyTyped(Add command, ApplyContext context) {
       return List.of(context.index(), (long) command.amount());
@@ -76,14 +77,14 @@ class TypedStateMachineTest {
   }
 
   /** Overrides the untyped query method, as code written before QueryContext does. */
-  private static final class OwnQueries extends Sum {
+  private static final class UntypedQueryMachine extends SumMachine {
     @Override
     public byte[] query(byte[] query) {
       return "bytes".getBytes(StandardCharsets.UTF_8);
     }
   }
 
-  private static final class Unclear<Q> extends WithoutState<Add, Q> {
+  private static final class UnresolvedTypeMachine<Q> extends StatelessMachine<Add, Q> {
     @Override
     public List<Long> applyTyped(Add command, ApplyContext context) {
       return List.of();
@@ -92,27 +93,27 @@ class TypedStateMachineTest {
 
   @Test
   void recordsNeedNoCodecs() {
-    Sum sum = new Sum();
+    SumMachine sum = new SumMachine();
     byte[] result = sum.apply(Codec.of(Add.class).encode(new Add(5)), APPLY);
     assertThat(sum.results().decode(result)).containsExactly(7L, 5L);
     byte[] answer = sum.query(sum.queries().encode("four"), QUERY);
     assertThat(sum.results().decode(answer)).containsExactly(9L, 4L);
-    assertThat(new Sum().commands()).isSameAs(sum.commands());
+    assertThat(new SumMachine().commands()).isSameAs(sum.commands());
   }
 
   @Test
-  void aQueryOfBytesIsStillAsked() {
-    assertThat(new OwnQueries().query(new byte[0], QUERY)).asString().isEqualTo("bytes");
+  void callsOverriddenUntypedQuery() {
+    assertThat(new UntypedQueryMachine().query(new byte[0], QUERY)).asString().isEqualTo("bytes");
   }
 
   @Test
-  void whatNothingTellsIsNamed() {
-    Unclear<String> unclear = new Unclear<>();
+  void reportsUnresolvedTypeArgument() {
+    UnresolvedTypeMachine<String> unclear = new UnresolvedTypeMachine<>();
     assertThatIllegalArgumentException()
         .isThrownBy(unclear::queries)
         .withMessageContaining(
-            "Unclear must implement queries(), because no default codec is available: "
-                + "unsupported type Object");
+            "UnresolvedTypeMachine must implement queries(), because no default codec is available:"
+                + " unsupported type Object");
     assertThat(unclear.commands().decode(new byte[] {(byte) 0x80})).isEqualTo(new Add(0));
     assertThatThrownBy(() -> unclear.queryTyped("any"))
         .isInstanceOf(UnsupportedOperationException.class)

@@ -37,19 +37,19 @@ import io.quorate.paxos.codec.proto.VoteHead;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
+import io.quorate.paxos.message.PaxosMessage.EntryId;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
-import io.quorate.paxos.message.PaxosMessage.Fetched;
-import io.quorate.paxos.message.PaxosMessage.Mend;
-import io.quorate.paxos.message.PaxosMessage.Mended;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
-import io.quorate.paxos.message.PaxosMessage.Place;
+import io.quorate.paxos.message.PaxosMessage.FetchResponse;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.ReadIndex;
 import io.quorate.paxos.message.PaxosMessage.ReadIndexReply;
-import io.quorate.paxos.message.PaxosMessage.Recall;
-import io.quorate.paxos.message.PaxosMessage.Recollection;
+import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
+import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.message.PaxosMessage.RepairRequest;
+import io.quorate.paxos.message.PaxosMessage.RepairResponse;
 import io.quorate.paxos.message.PaxosMessage.SnapshotAck;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
@@ -77,15 +77,16 @@ public final class PaxosCodec implements MessageCodec {
     PaxosHead.Builder head = PaxosHead.newBuilder().setBallot(paxos.ballot());
     List<byte[]> attachments = List.of();
     switch (paxos) {
-      case Prepare question ->
+      case Prepare request ->
           head.setPrepare(
               PrepareHead.newBuilder()
-                  .setLast(question.last())
-                  .setCommit(question.commit())
-                  .setInsists(question.insists())
-                  .setAttempt(question.attempt()));
+                  .setLast(request.last())
+                  .setCommit(request.commit())
+                  .setInsists(request.insists())
+                  .setAttempt(request.attempt()));
       case Promise promise -> head.setPromise(promise(promise));
-      case Outbid answer -> head.setOutbid(OutbidHead.newBuilder().setPromised(answer.promised()));
+      case Nack response ->
+          head.setOutbid(OutbidHead.newBuilder().setPromised(response.promised()));
       case Accept accept -> {
         head.setAccept(
             AcceptHead.newBuilder()
@@ -93,29 +94,31 @@ public final class PaxosCodec implements MessageCodec {
                 .setCommit(accept.commit()));
         attachments = frames(accept.entries());
       }
-      case Accepted answer ->
+      case Accepted response ->
           head.setAccepted(
               AcceptedHead.newBuilder()
-                  .setThrough(answer.through())
-                  .addAllBeyond(answer.beyond())
-                  .setRound(answer.round())
-                  .setDiskFull(answer.diskFull()));
-      case Alive alive ->
+                  .setThrough(response.through())
+                  .addAllBeyond(response.beyond())
+                  .setRound(response.round())
+                  .setDiskFull(response.diskFull()));
+      case Heartbeat heartbeat ->
           head.setAlive(
               AliveHead.newBuilder()
-                  .setLast(alive.last())
-                  .setCommit(alive.commit())
-                  .setRound(alive.round())
+                  .setLast(heartbeat.last())
+                  .setCommit(heartbeat.commit())
+                  .setRound(heartbeat.round())
                   .setQuorumAgeNanos(
-                      alive.quorumAgeNanos() == Long.MAX_VALUE ? 0 : alive.quorumAgeNanos() + 1)
-                  .setEchoedRound(alive.echoedRound()));
-      case Fetch question ->
+                      heartbeat.quorumAgeNanos() == Long.MAX_VALUE
+                          ? 0
+                          : heartbeat.quorumAgeNanos() + 1)
+                  .setEchoedRound(heartbeat.echoedRound()));
+      case Fetch request ->
           head.setFetch(
-              FetchHead.newBuilder().setFrom(question.from()).setThrough(question.through()));
-      case Fetched answer -> {
-        long commit = answer.commit() == Long.MAX_VALUE ? 0 : answer.commit() + 1;
+              FetchHead.newBuilder().setFrom(request.from()).setThrough(request.through()));
+      case FetchResponse response -> {
+        long commit = response.commit() == Long.MAX_VALUE ? 0 : response.commit() + 1;
         head.setFetched(FetchedHead.newBuilder().setCommit(commit));
-        attachments = frames(answer.entries());
+        attachments = frames(response.entries());
       }
       case SnapshotChunk chunk -> {
         head.setSnapshotChunk(
@@ -130,8 +133,8 @@ public final class PaxosCodec implements MessageCodec {
                   .setSnapshotId(ack.snapshotId())
                   .setNextOffset(ack.nextOffset()));
       case TakeOver order -> head.setTakeOver(TakeOverHead.getDefaultInstance());
-      case ReadIndex question ->
-          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(question.requestId()));
+      case ReadIndex request ->
+          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->
           head.setReadIndexReply(
               ReadIndexReplyHead.newBuilder()
@@ -139,21 +142,24 @@ public final class PaxosCodec implements MessageCodec {
                   .setSlot(reply.slot()));
       case SnapshotWanted wanted ->
           head.setSnapshotWanted(SnapshotWantedHead.newBuilder().setSlot(wanted.slot()));
-      case Mend question -> {
+      case RepairRequest request -> {
         MendHead.Builder part = MendHead.newBuilder();
-        for (Place place : question.wanted()) {
-          part.addWanted(PlaceHead.newBuilder().setSlot(place.slot()).setEpoch(place.epoch()));
+        for (EntryId entryId : request.wanted()) {
+          part.addWanted(PlaceHead.newBuilder().setSlot(entryId.slot()).setEpoch(entryId.epoch()));
         }
         head.setMend(part);
       }
-      case Mended answer -> {
-        head.setMended(MendedHead.newBuilder().setBase(answer.base()));
-        attachments = frames(answer.entries());
+      case RepairResponse response -> {
+        head.setMended(MendedHead.newBuilder().setBase(response.base()));
+        attachments = frames(response.entries());
       }
-      case Recall question -> head.setRecall(RecallHead.newBuilder().setNonce(question.nonce()));
-      case Recollection answer ->
+      case RecoveryRequest request ->
+          head.setRecall(RecallHead.newBuilder().setNonce(request.nonce()));
+      case RecoveryResponse response ->
           head.setRecollection(
-              RecollectionHead.newBuilder().setNonce(answer.nonce()).setLast(answer.last() + 1));
+              RecollectionHead.newBuilder()
+                  .setNonce(response.nonce())
+                  .setLast(response.last() + 1));
     }
     return new WireMessage(head.build().toByteArray(), attachments);
   }
@@ -204,9 +210,9 @@ public final class PaxosCodec implements MessageCodec {
     }
     long ballot = notNegative(head.getBallot(), "ballot");
     List<byte[]> attachments = wire.attachments();
-    boolean carries =
+    boolean hasPayload =
         head.hasAccept() || head.hasFetched() || head.hasSnapshotChunk() || head.hasMended();
-    if (!carries && !attachments.isEmpty()) {
+    if (!hasPayload && !attachments.isEmpty()) {
       throw new MalformedMessage(
           "unexpected attachments in a message of type " + head.getKindCase());
     }
@@ -219,10 +225,10 @@ public final class PaxosCodec implements MessageCodec {
               head.getPrepare().getInsists(),
               head.getPrepare().getAttempt());
       case PROMISE -> promise(ballot, head.getPromise());
-      case OUTBID -> new Outbid(ballot, notNegative(head.getOutbid().getPromised(), "ballot"));
+      case OUTBID -> new Nack(ballot, notNegative(head.getOutbid().getPromised(), "ballot"));
       case ACCEPT -> accept(ballot, head.getAccept(), attachments);
       case ACCEPTED -> accepted(ballot, head.getAccepted());
-      case ALIVE -> alive(ballot, head.getAlive());
+      case ALIVE -> heartbeat(ballot, head.getAlive());
       case FETCH ->
           new Fetch(
               ballot,
@@ -244,15 +250,15 @@ public final class PaxosCodec implements MessageCodec {
               notNegative(head.getReadIndexReply().getSlot(), "slot"));
       case SNAPSHOT_WANTED ->
           new SnapshotWanted(ballot, notNegative(head.getSnapshotWanted().getSlot(), "slot"));
-      case MEND -> mend(ballot, head.getMend());
+      case MEND -> repairRequest(ballot, head.getMend());
       case MENDED ->
-          new Mended(
+          new RepairResponse(
               ballot,
               notNegative(head.getMended().getBase(), "slot"),
               entries(Long.MAX_VALUE, attachments, false));
-      case RECALL -> new Recall(ballot, head.getRecall().getNonce());
+      case RECALL -> new RecoveryRequest(ballot, head.getRecall().getNonce());
       case RECOLLECTION ->
-          new Recollection(
+          new RecoveryResponse(
               ballot,
               head.getRecollection().getNonce(),
               notNegative(head.getRecollection().getLast(), "slot") - 1);
@@ -261,20 +267,21 @@ public final class PaxosCodec implements MessageCodec {
     };
   }
 
-  private static Fetched fetched(long ballot, FetchedHead head, List<byte[]> attachments)
+  private static FetchResponse fetched(long ballot, FetchedHead head, List<byte[]> attachments)
       throws MalformedMessage {
     long commit = notNegative(head.getCommit(), "slot");
-    return new Fetched(
+    return new FetchResponse(
         ballot, entries(ballot, attachments, false), commit == 0 ? Long.MAX_VALUE : commit - 1);
   }
 
-  private static Mend mend(long ballot, MendHead head) throws MalformedMessage {
-    List<Place> wanted = new ArrayList<>(head.getWantedCount());
-    for (PlaceHead place : head.getWantedList()) {
+  private static RepairRequest repairRequest(long ballot, MendHead head) throws MalformedMessage {
+    List<EntryId> wanted = new ArrayList<>(head.getWantedCount());
+    for (PlaceHead entryId : head.getWantedList()) {
       wanted.add(
-          new Place(notNegative(place.getSlot(), "slot"), notNegative(place.getEpoch(), "ballot")));
+          new EntryId(
+              notNegative(entryId.getSlot(), "slot"), notNegative(entryId.getEpoch(), "ballot")));
     }
-    return new Mend(ballot, wanted);
+    return new RepairRequest(ballot, wanted);
   }
 
   private static Promise promise(long ballot, PromiseHead head) throws MalformedMessage {
@@ -326,14 +333,14 @@ public final class PaxosCodec implements MessageCodec {
         head.getDiskFull());
   }
 
-  private static Alive alive(long ballot, AliveHead head) throws MalformedMessage {
+  private static Heartbeat heartbeat(long ballot, AliveHead head) throws MalformedMessage {
     long last = notNegative(head.getLast(), "slot");
     long commit = notNegative(head.getCommit(), "slot");
     long age = notNegative(head.getQuorumAgeNanos(), "age");
     if (commit > last) {
       throw new MalformedMessage("commit slot " + commit + " exceeds last slot " + last);
     }
-    return new Alive(
+    return new Heartbeat(
         ballot,
         last,
         commit,
@@ -369,7 +376,7 @@ public final class PaxosCodec implements MessageCodec {
     return new SnapshotChunk(ballot, ref, offset, attachments.get(0));
   }
 
-  private static List<Entry> entries(long ballot, List<byte[]> frames, boolean dense)
+  private static List<Entry> entries(long ballot, List<byte[]> frames, boolean contiguous)
       throws MalformedMessage {
     List<Entry> entries = new ArrayList<>(frames.size());
     for (byte[] frame : frames) {
@@ -377,7 +384,7 @@ public final class PaxosCodec implements MessageCodec {
       Entry before = entries.isEmpty() ? null : entries.getLast();
       boolean follows =
           before == null
-              || (dense
+              || (contiguous
                   ? entry.parentHash().equals(before.hash()) && entry.slot() == before.slot() + 1
                   : entry.slot() > before.slot());
       if (!follows || entry.epoch() > ballot) {

@@ -56,28 +56,28 @@ public final class PaxosPlugin implements BackendPlugin {
 
   static PaxosConfig read(ConfigSection section) {
     // Read all settings before validating, so that invalid values are reported together.
-    Timing byDefault = Timing.defaults();
+    Timing defaults = Timing.defaults();
     boolean leases = section.clusterWide().flag("lease-reads", Leases.defaults().reads());
     ConfigSection shared = leaseTiming(section, leases);
     DurationRange timeout =
         shared.range(
             "election-timeout",
-            new DurationRange(byDefault.electionTimeoutMin(), byDefault.electionTimeoutMax())
+            new DurationRange(defaults.electionTimeoutMin(), defaults.electionTimeoutMax())
                 .toString());
-    Duration patience =
+    Duration limit =
         duration(
             section.renamedFrom("patience-max"),
             "election-timeout-max",
             Timing.patienceMax(timeout.max()));
-    Duration heartbeat = duration(section, "heartbeat-interval", byDefault.heartbeatInterval());
-    Duration stall = duration(section, "disk-stall-timeout", byDefault.diskStallTimeout());
+    Duration heartbeat = duration(section, "heartbeat-interval", defaults.heartbeatInterval());
+    Duration stall = duration(section, "disk-stall-timeout", defaults.diskStallTimeout());
     int quorum = section.clusterWide().number("accept-quorum", 0, 0, 1024);
     double drift = clockDrift(shared, Leases.defaults().clockDriftMax());
     Pipeline pipeline = pipeline(section);
     int chunk =
         (int) bytes(section, "snapshot-chunk", Snapshots.defaults().chunkBytes(), 64L << 20);
     return new PaxosConfig(
-        new Timing(timeout.min(), timeout.max(), patience, heartbeat, stall),
+        new Timing(timeout.min(), timeout.max(), limit, heartbeat, stall),
         quorum,
         new Leases(leases, drift),
         pipeline,
@@ -85,17 +85,17 @@ public final class PaxosPlugin implements BackendPlugin {
   }
 
   private static Pipeline pipeline(ConfigSection section) {
-    Pipeline byDefault = Pipeline.defaults();
+    Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
-        (int) bytes(section, "accept-size-max", byDefault.acceptBytesMax(), 64L << 20),
+        (int) bytes(section, "accept-size-max", defaults.acceptBytesMax(), 64L << 20),
         (int)
             bytes(
                 section.renamedFrom("ahead-bytes-max"),
                 "out-of-order-bytes-max",
-                byDefault.aheadBytesMax(),
-                byDefault.aheadBytesMax()),
-        section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
-        bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
-        bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));
+                defaults.aheadBytesMax(),
+                defaults.aheadBytesMax()),
+        section.number("batches-in-flight-max", defaults.batchesInFlightMax(), 1, 65536),
+        bytes(section, "uncommitted-bytes-max", defaults.uncommittedBytesMax(), 4L << 30),
+        bytes(section, "log-window", defaults.logWindowBytes(), 16L << 30));
   }
 }

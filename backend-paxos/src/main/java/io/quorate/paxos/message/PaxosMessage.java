@@ -43,7 +43,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /** A message that only the leader of the ballot sends. */
-  sealed interface OfLeader extends PaxosMessage {}
+  sealed interface FromLeader extends PaxosMessage {}
 
   /** A message that only the leader of the ballot handles. */
   sealed interface ToLeader extends PaxosMessage {}
@@ -98,7 +98,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param promised the ballot that the proposer must exceed; less than {@code ballot} if the
    *     request was rejected for another, temporary reason
    */
-  record Outbid(long ballot, long promised) implements PaxosMessage {}
+  record Nack(long ballot, long promised) implements PaxosMessage {}
 
   /**
    * Phase 2a, leader to acceptors: proposes contiguous entries in the leader's ballot.
@@ -107,7 +107,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param commit the slot up to which the log is decided
    */
   record Accept(long ballot, long parentEpoch, long commit, List<Entry> entries)
-      implements OfLeader {
+      implements FromLeader {
     @Override
     public boolean mayOvertake() {
       return false;
@@ -145,9 +145,9 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    *     Long#MAX_VALUE} if none has yet
    * @param echoedRound the last round that the receiver is known to have acknowledged
    */
-  record Alive(
+  record Heartbeat(
       long ballot, long last, long commit, long round, long quorumAgeNanos, long echoedRound)
-      implements OfLeader {}
+      implements FromLeader {}
 
   /**
    * Requests a range of entries. Sent by a follower to its leader, or by a proposer to an acceptor
@@ -161,9 +161,9 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param commit the sender's commit slot when it read the entries; later ones are only votes.
    *     {@link Long#MAX_VALUE} from an older release, which does not send it
    */
-  record Fetched(long ballot, List<Entry> entries, long commit) implements PaxosMessage {
+  record FetchResponse(long ballot, List<Entry> entries, long commit) implements PaxosMessage {
     /** Creates the message as an older release sends it. */
-    public Fetched(long ballot, List<Entry> entries) {
+    public FetchResponse(long ballot, List<Entry> entries) {
       this(ballot, entries, Long.MAX_VALUE);
     }
 
@@ -180,7 +180,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
 
   /** Leader to follower: one chunk of a snapshot that replaces compacted entries. */
   record SnapshotChunk(long ballot, SnapshotRef snapshot, long offset, byte[] bytes)
-      implements OfLeader {
+      implements FromLeader {
     @Override
     public boolean mayOvertake() {
       return false;
@@ -202,27 +202,27 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record SnapshotWanted(long ballot, long slot) implements ToLeader {}
 
   /** Leader to successor: transfers leadership once the successor has the entire log. */
-  record TakeOver(long ballot) implements OfLeader {}
+  record TakeOver(long ballot) implements FromLeader {}
 
   /** Follower to leader: requests the slot that must be applied before serving a read. */
   record ReadIndex(long ballot, long requestId) implements ToLeader {}
 
   /** The reply to {@link ReadIndex}. */
-  record ReadIndexReply(long ballot, long requestId, long slot) implements OfLeader {}
+  record ReadIndexReply(long ballot, long requestId, long slot) implements FromLeader {}
 
   /** Identifies an entry by its slot and the ballot in which it was created. */
-  record Place(long slot, long epoch) {}
+  record EntryId(long slot, long epoch) {}
 
   /** Any replica to any other: requests copies of entries that are damaged on the sender's disk. */
-  record Mend(long ballot, List<Place> wanted) implements PaxosMessage {}
+  record RepairRequest(long ballot, List<EntryId> wanted) implements PaxosMessage {}
 
   /**
-   * The reply to {@link Mend}.
+   * The reply to {@link RepairRequest}.
    *
    * @param base the slot up to which the sender has compacted its log
    * @param entries the requested entries that the sender has, up to the message size limit
    */
-  record Mended(long ballot, long base, List<Entry> entries) implements PaxosMessage {
+  record RepairResponse(long ballot, long base, List<Entry> entries) implements PaxosMessage {
     @Override
     public boolean mayOvertake() {
       return false;
@@ -238,13 +238,13 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * A recovery request from a replica that has lost promises or accepted entries. It asks for the
    * receiver's highest ballot and, from the leader, the last slot.
    */
-  record Recall(long ballot, long nonce) implements PaxosMessage {}
+  record RecoveryRequest(long ballot, long nonce) implements PaxosMessage {}
 
   /**
-   * The reply to {@link Recall}.
+   * The reply to {@link RecoveryRequest}.
    *
    * @param ballot the highest ballot that the sender has promised or requested
    * @param last the last slot of the leader's log, or −1 if the sender is not the leader
    */
-  record Recollection(long ballot, long nonce, long last) implements PaxosMessage {}
+  record RecoveryResponse(long ballot, long nonce, long last) implements PaxosMessage {}
 }

@@ -5,13 +5,13 @@ package io.quorate.paxos.protocol;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.protocol.Forgotten;
+import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.protocol.log.PaxosLog;
@@ -30,7 +30,7 @@ final class Acceptor {
    * Returns true if the ballot is higher than the promised one, or already promised to this
    * proposer.
    */
-  boolean isFree(NodeId from, long ballot) {
+  boolean canPromise(NodeId from, long ballot) {
     return ballot > log.promised()
         || (ballot == log.promised() && from.equals(log.promisedTo()) && !state.leads());
   }
@@ -39,31 +39,31 @@ final class Acceptor {
    * Phase 1b: promises the ballot and reports the votes for undecided slots. Rule: Promise only
    * what is durable. Rule: One proposer a ballot.
    */
-  void promise(NodeId from, Prepare question) {
-    log.promise(question.ballot(), from);
+  void promise(NodeId from, Prepare request) {
+    log.promise(request.ballot(), from);
     long commit = log.commit();
     log.release(
         new Outgoing(
             from,
             new Promise(
-                question.ballot(), commit, log.epochAt(commit), log.votes(), question.attempt())));
+                request.ballot(), commit, log.epochAt(commit), log.votes(), request.attempt())));
   }
 
-  void refuse(NodeId from, PaxosMessage message, Effects out) {
-    out.send(new Outgoing(from, new Outbid(message.ballot(), log.promised())));
+  void reject(NodeId from, PaxosMessage message, Effects out) {
+    out.send(new Outgoing(from, new Nack(message.ballot(), log.promised())));
   }
 
   /**
    * Phase 2b: accepts entries from the current leader, and acknowledges them once they are durable.
    * Rule: Accept nothing below the promise.
    */
-  void accept(NodeId from, Accept message, boolean mute, Now now, Effects out) {
+  void accept(NodeId from, Accept message, boolean withholdAck, Now now, Effects out) {
     long parentEpoch = message.parentEpoch();
     for (Entry entry : message.entries()) {
       if (log.contradicts(entry.slot(), entry.epoch())) {
         // The leader lacks a decided entry, so other members have lost acknowledged writes.
         out.standAside(
-            Forgotten.at(
+            LostWritesMessage.at(
                 entry.slot(),
                 log.epochAt(entry.slot()),
                 from,
@@ -75,21 +75,21 @@ final class Acceptor {
       }
       parentEpoch = entry.epoch();
     }
-    if (!mute) {
+    if (!withholdAck) {
       log.release(new Outgoing(from, accepted(message.ballot(), 0)));
     }
   }
 
   /** Acknowledges a heartbeat as soon as the hard state is durable. */
-  void echo(NodeId from, long ballot, long round, Effects out) {
-    Accepted answer = accepted(ballot, round);
+  void acknowledgeHeartbeat(NodeId from, long ballot, long round, Effects out) {
+    Accepted response = accepted(ballot, round);
     if (log.hardStateDurable()) {
-      long through = Math.min(answer.through(), log.durable());
+      long through = Math.min(response.through(), log.durable());
       out.send(
           new Outgoing(
-              from, new Accepted(ballot, through, answer.beyond(), round, answer.diskFull())));
+              from, new Accepted(ballot, through, response.beyond(), round, response.diskFull())));
     } else {
-      log.release(new Outgoing(from, answer));
+      log.release(new Outgoing(from, response));
     }
   }
 

@@ -15,7 +15,7 @@ final class Compaction {
   private final PaxosLog log;
 
   /** Pending compaction points, oldest first. Each waits until its entries are no longer needed. */
-  private final List<SnapshotRef> due = new ArrayList<>();
+  private final List<SnapshotRef> pending = new ArrayList<>();
 
   Compaction(PaxosLog log) {
     this.log = log;
@@ -31,11 +31,11 @@ final class Compaction {
     log.offer(saved);
     SnapshotRef wanted = diskFull ? saved : before;
     if (wanted != null) {
-      due.add(wanted);
+      pending.add(wanted);
     }
     SnapshotRef cut = null;
-    while (!due.isEmpty() && due.get(0).slot() <= Math.min(pinned, log.commit())) {
-      cut = due.remove(0);
+    while (!pending.isEmpty() && pending.get(0).slot() <= Math.min(pinned, log.commit())) {
+      cut = pending.remove(0);
     }
     if (cut != null && cut.slot() > log.base().slot() && log.matches(cut.slot(), cut.epoch())) {
       log.compactThrough(cut);

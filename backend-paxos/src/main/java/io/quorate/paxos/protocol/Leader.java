@@ -22,7 +22,7 @@ import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
 import io.quorate.paxos.message.PaxosMessage.ReadIndexReply;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
 import io.quorate.paxos.protocol.log.PaxosLog;
@@ -41,8 +41,8 @@ final class Leader implements LeaderProtocol {
   private final PaxosLog log;
   private final Quorums quorums;
   private final NodeId self;
-  private final LeaderDuties<Peer> duties;
-  private final Followers<Peer> peers;
+  private final LeaderDuties<AcceptorProgress> duties;
+  private final Followers<AcceptorProgress> peers;
   private final Heartbeats heartbeats;
   private final long firstSlot;
 
@@ -76,17 +76,17 @@ final class Leader implements LeaderProtocol {
 
   /** Proposes every slot that phase 1 has left undecided. */
   void start(Now now, Effects out) {
-    follow(now);
+    updatePeers(now);
     for (long slot = log.commit() + 1; slot <= log.last(); slot++) {
       sendAccept(slot, out);
     }
     heartbeats.startRound(0, now, out);
-    count(now, out);
+    advanceCommit(now, out);
   }
 
   /** Tracks every acceptor that belongs to the group or may still be needed. */
-  private void follow(Now now) {
-    peers.update(log.deciders().widest(), node -> new Peer(node, now));
+  private void updatePeers(Now now) {
+    peers.update(log.activeConfigurations().widest(), node -> new AcceptorProgress(node, now));
   }
 
   /** Phase 2a: gives a batch its slot, and sends it before it is durable here. */
@@ -106,7 +106,7 @@ final class Leader implements LeaderProtocol {
     }
     Accept message =
         new Accept(log.promised(), log.epochAt(slot - 1), log.commit(), List.of(entry));
-    for (Peer peer : peers.all()) {
+    for (AcceptorProgress peer : peers.all()) {
       boolean lags =
           peer.match() > 0 && slot - peer.match() > 4L * config.pipeline().batchesInFlightMax();
       if (!lags && peer.snapshot() == null && !peers.isPaused(peer)) {
@@ -116,19 +116,19 @@ final class Leader implements LeaderProtocol {
   }
 
   /** Handles a phase 2b reply. */
-  void onAccepted(Peer peer, Accepted answer, Now now, Effects out) {
+  void onAccepted(AcceptorProgress peer, Accepted response, Now now, Effects out) {
     Check.that(
-        answer.through() <= log.last(),
+        response.through() <= log.last(),
         "%s accepted slot %s, which was never proposed",
         peer.node(),
-        answer.through());
-    peer.accepted(answer);
+        response.through());
+    peer.accepted(response);
     SnapshotRef sending = peer.snapshot();
     if (sending != null && peer.match() >= sending.slot()) {
       peer.endSnapshot();
     }
-    peers.reportDisk(peer.node(), answer.diskFull(), now);
-    count(now, out);
+    peers.reportDisk(peer.node(), response.diskFull(), now);
+    advanceCommit(now, out);
     heartbeats.confirmRounds(now, out);
     duties.advanceTransfer(out);
   }
@@ -140,13 +140,13 @@ final class Leader implements LeaderProtocol {
    *
    * <p>Rule: Count one ballot alone. Rule: Apply in order.
    */
-  void count(Now now, Effects out) {
+  void advanceCommit(Now now, Effects out) {
     long decided = log.commit();
-    boolean oneGroup = log.configurations().slot() <= decided;
-    if (oneGroup) {
+    boolean singleConfiguration = log.configurations().slot() <= decided;
+    if (singleConfiguration) {
       decided = Math.max(decided, quorumReached(peers::match));
     }
-    while ((!oneGroup || hasGaps()) && decided < log.last()) {
+    while ((!singleConfiguration || hasGaps()) && decided < log.last()) {
       if (!isDecided(decided + 1, decided) || !isDecided(decided + 1, decided + 1)) {
         break;
       }
@@ -159,16 +159,19 @@ final class Leader implements LeaderProtocol {
     if (decided >= firstSlot) {
       heartbeats.startServing(now, out); // All earlier leaders' commits are now covered.
     }
-    if (!oneGroup) {
-      follow(now);
+    if (!singleConfiguration) {
+      updatePeers(now);
     }
     duties.answerMemberChange(out);
     duties.advanceMembers(now, out);
   }
 
-  /** Returns true if a quorum of the configuration at {@code namedAt} has accepted the slot. */
-  private boolean isDecided(long slot, long namedAt) {
-    Configuration voters = log.deciders().behind(namedAt);
+  /**
+   * Returns true if a quorum of the configuration at {@code configurationSlot} has accepted the
+   * slot.
+   */
+  private boolean isDecided(long slot, long configurationSlot) {
+    Configuration voters = log.activeConfigurations().after(configurationSlot);
     if (log.configurations().at(slot).slot() == slot) {
       // Rule: Change members only with the log before the change.
       return quorums.reached(voters, peers::match) >= slot;
@@ -186,13 +189,13 @@ final class Leader implements LeaderProtocol {
   }
 
   private boolean hasAccepted(NodeId node, long slot) {
-    Peer peer = peers.find(node);
+    AcceptorProgress peer = peers.find(node);
     return peer == null ? node.equals(self) && slot <= log.durable() : peer.has(slot);
   }
 
   @Override
   public long quorumReached(ToLongFunction<NodeId> valueOf) {
-    return quorums.reached(log.deciders().behind(log.commit()), valueOf);
+    return quorums.reached(log.activeConfigurations().after(log.commit()), valueOf);
   }
 
   /** Sends heartbeats, or resigns if it cannot lead. */
@@ -216,9 +219,10 @@ final class Leader implements LeaderProtocol {
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
     long round = heartbeats.round();
     long age = heartbeats.quorumAgeNanos(now);
-    for (Peer peer : peers.all()) {
-      Alive alive = new Alive(log.promised(), log.last(), log.commit(), round, age, peer.round());
-      out.send(new Outgoing(peer.node(), alive));
+    for (AcceptorProgress peer : peers.all()) {
+      Heartbeat heartbeat =
+          new Heartbeat(log.promised(), log.last(), log.commit(), round, age, peer.round());
+      out.send(new Outgoing(peer.node(), heartbeat));
     }
   }
 
@@ -226,7 +230,7 @@ final class Leader implements LeaderProtocol {
   public void configure(Configuration next, Now now, Effects out) {
     out.trace(new Trace.Noted("paxos members", "new configuration: " + next));
     duties.onAppended(log.appendControl(EntryKind.CONFIGURATION, next.encode(), now));
-    follow(now);
+    updatePeers(now);
     sendAccept(log.last(), out);
   }
 
@@ -246,16 +250,16 @@ final class Leader implements LeaderProtocol {
   }
 
   /** Discards what an acceptor has reported, because its disk has lost entries or was replaced. */
-  void forget(Peer peer, Now now) {
-    peer.forget();
+  void resetProgress(AcceptorProgress peer, Now now) {
+    peer.reset();
     peers.reportDisk(peer.node(), false, now);
   }
 
-  LeaderDuties<Peer> duties() {
+  LeaderDuties<AcceptorProgress> duties() {
     return duties;
   }
 
-  Followers<Peer> peers() {
+  Followers<AcceptorProgress> peers() {
     return peers;
   }
 }

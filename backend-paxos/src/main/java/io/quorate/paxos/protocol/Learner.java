@@ -9,11 +9,11 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.quorum.RoundEchoes;
+import io.quorate.core.quorum.HeartbeatAckTimes;
 import io.quorate.core.quorum.SnapshotInstaller;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
 import io.quorate.paxos.message.PaxosMessage.SnapshotAck;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.protocol.log.PaxosLog;
@@ -27,20 +27,20 @@ final class Learner {
   private final PaxosLog log;
   private final SoftState state;
   private final SnapshotInstaller installer;
-  private final RoundEchoes echoes = new RoundEchoes();
-  private final long repeatNanos;
+  private final HeartbeatAckTimes echoes = new HeartbeatAckTimes();
+  private final long retryNanos;
   private long ballot;
 
   /** The leader's last slot as of the previous heartbeat. It should have arrived by now. */
   private long expected;
 
-  private long askedFrom;
-  private long askedNanos;
+  private long fetchFromSlot;
+  private long requestedNanos;
 
-  Learner(PaxosLog log, SoftState state, long repeatNanos) {
+  Learner(PaxosLog log, SoftState state, long retryNanos) {
     this.log = log;
     this.state = state;
-    this.repeatNanos = repeatNanos;
+    this.retryNanos = retryNanos;
     this.installer =
         new SnapshotInstaller(
             "paxos snapshot",
@@ -63,7 +63,7 @@ final class Learner {
   }
 
   /** Handles a heartbeat, and fetches entries that are overdue. */
-  void onAlive(NodeId leader, Alive message, Now now, Effects out) {
+  void onHeartbeat(NodeId leader, Heartbeat message, Now now, Effects out) {
     learn(message.ballot(), message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
       // The message's delay is unknown, but it was sent after our acknowledgement.
@@ -74,29 +74,29 @@ final class Learner {
     if (ballot != message.ballot()) {
       ballot = message.ballot();
       expected = 0;
-      askedFrom = 0;
+      fetchFromSlot = 0;
     }
     if (log.through(ballot) < expected
-        && (askedFrom == 0 || now.monotonicNanos() - askedNanos >= repeatNanos)) {
-      ask(leader, now, out);
+        && (fetchFromSlot == 0 || now.monotonicNanos() - requestedNanos >= retryNanos)) {
+      fetchMissing(leader, now, out);
     }
     expected = message.last();
   }
 
-  private void ask(NodeId leader, Now now, Effects out) {
-    askedFrom = log.through(ballot) + 1;
-    askedNanos = now.monotonicNanos();
-    out.send(new Outgoing(leader, new Fetch(ballot, askedFrom, expected)));
+  private void fetchMissing(NodeId leader, Now now, Effects out) {
+    fetchFromSlot = log.through(ballot) + 1;
+    requestedNanos = now.monotonicNanos();
+    out.send(new Outgoing(leader, new Fetch(ballot, fetchFromSlot, expected)));
   }
 
   /** Continues a catch-up in progress once the requested entries have been accepted. */
   void onAccepted(NodeId leader, Now now, Effects out) {
-    if (askedFrom == 0 || ballot != log.promised() || log.through(ballot) < askedFrom) {
+    if (fetchFromSlot == 0 || ballot != log.promised() || log.through(ballot) < fetchFromSlot) {
       return;
     }
-    askedFrom = 0;
+    fetchFromSlot = 0;
     if (log.through(ballot) < expected) {
-      ask(leader, now, out);
+      fetchMissing(leader, now, out);
     }
   }
 

@@ -18,7 +18,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Defects;
+import io.quorate.core.quorum.FatalLogChecks;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RequestRouter;
@@ -26,19 +26,19 @@ import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
-import io.quorate.paxos.message.PaxosMessage.Fetched;
-import io.quorate.paxos.message.PaxosMessage.Mend;
-import io.quorate.paxos.message.PaxosMessage.Mended;
-import io.quorate.paxos.message.PaxosMessage.OfLeader;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
+import io.quorate.paxos.message.PaxosMessage.FetchResponse;
+import io.quorate.paxos.message.PaxosMessage.FromLeader;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.ReadIndex;
 import io.quorate.paxos.message.PaxosMessage.ReadIndexReply;
-import io.quorate.paxos.message.PaxosMessage.Recall;
-import io.quorate.paxos.message.PaxosMessage.Recollection;
+import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
+import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.message.PaxosMessage.RepairRequest;
+import io.quorate.paxos.message.PaxosMessage.RepairResponse;
 import io.quorate.paxos.message.PaxosMessage.SnapshotAck;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
@@ -68,9 +68,9 @@ public final class PaxosReplica implements ReplicaCore {
   private final Proposer proposer;
   private final Acceptor acceptor;
   private final Learner learner;
-  private final Supplier supplier;
+  private final EntrySender sender;
   private final Compaction compaction;
-  private final Recovery recovery;
+  private final AcceptorRecovery recovery;
   private final LogRepair repair;
   private final RequestRouter router;
   private @Nullable Leader leader;
@@ -102,8 +102,8 @@ public final class PaxosReplica implements ReplicaCore {
     this.acceptor = new Acceptor(log, state);
     this.compaction = new Compaction(log);
     this.learner = new Learner(log, state, heartbeatNanos);
-    this.supplier = new Supplier(config, log);
-    this.recovery = new Recovery(log, state, nonce, heartbeatNanos);
+    this.sender = new EntrySender(config, log);
+    this.recovery = new AcceptorRecovery(log, state, nonce, heartbeatNanos);
     this.repair =
         new LogRepair("paxos repair", log, state, new RepairMessages(log), 2 * heartbeatNanos);
     ForwardedReads reads =
@@ -118,7 +118,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public void restore(DurableState durable, Now now, Effects out) {
-    if (Defects.haltsWithoutSnapshot(durable, out)) {
+    if (FatalLogChecks.haltIfSnapshotMissing(durable, out)) {
       return;
     }
     log.restore(durable);
@@ -131,7 +131,7 @@ public final class PaxosReplica implements ReplicaCore {
       out.commit(log.commit());
     }
     if (!log.memory().isWhole()) {
-      state.whole(false);
+      state.intact(false);
       out.trace(new Trace.Noted("paxos repair", recovery.reason()));
     }
     proposer.start(now);
@@ -151,7 +151,7 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Loaded loaded when loaded.loadId() == Proposer.PREDECESSOR_LOAD ->
           loaded.entries().forEach(log::readBack);
-      case Event.Loaded loaded -> supplier.onLoaded(loaded, leader != null, out);
+      case Event.Loaded loaded -> sender.onLoaded(loaded, leader != null, out);
       case Event.Applied done -> {
         Check.that(done.slot() <= log.commit(), "applied slot %s is not decided", done.slot());
         applied = done.slot();
@@ -159,7 +159,7 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot());
       case Event.SnapshotChunk chunk -> {
         Leader leading = leader;
-        supplier.onChunkRead(
+        sender.onChunkRead(
             leading == null ? null : leading.peers().find(chunk.to()), chunk, now, out);
       }
       case Event.SnapshotReceived received -> learner.onWritten(received, applied, now, out);
@@ -171,7 +171,7 @@ public final class PaxosReplica implements ReplicaCore {
           throw new InvariantViolation("unexpected object store response in Paxos: " + done);
     }
     repairLog(now, out);
-    if (recovery.completes(out)) {
+    if (recovery.tryComplete(out)) {
       proposer.follow(state.leader(), "recovery completed", now, out);
     }
     if (proposer.isElected()) {
@@ -192,7 +192,8 @@ public final class PaxosReplica implements ReplicaCore {
    * Handles a repair reply. If no replica has an intact copy of an entry and no quorum accepted it,
    * the next leader replaces it with a no-op.
    */
-  private void onRepairReply(NodeId from, Mended reply, long unneeded, Now now, Effects out) {
+  private void onRepairReply(
+      NodeId from, RepairResponse reply, long unneeded, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out);
     long first = log.faulty().firstFrom(0);
     if (first > reply.base()) {
@@ -226,7 +227,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   /** Reports the members to connect to, including those of undecided configurations. */
   private void announceMembers(Effects out) {
-    router.announceMembers(log.deciders().widest(), out);
+    router.announceMembers(log.activeConfigurations().widest(), out);
   }
 
   private void onTick(Now now, Effects out) {
@@ -251,28 +252,29 @@ public final class PaxosReplica implements ReplicaCore {
       return;
     }
     // A leader or proposer may belong to a configuration that this replica does not know yet.
-    boolean news =
-        message instanceof OfLeader
+    boolean allowedFromUnknownPeer =
+        message instanceof FromLeader
             || message instanceof Prepare
             || message instanceof Promise
             || message instanceof Fetch
-            || message instanceof Fetched;
-    if (from.equals(self) || !(news || log.deciders().widest().has(from))) {
+            || message instanceof FetchResponse;
+    if (from.equals(self)
+        || !(allowedFromUnknownPeer || log.activeConfigurations().widest().has(from))) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
     switch (message) {
-      case Prepare question -> onPrepare(from, question, now, out);
+      case Prepare request -> onPrepare(from, request, now, out);
       case Promise promise -> proposer.onPromise(from, promise, now, out);
-      case Fetched answer -> proposer.onFetched(from, answer, now, out);
-      case Outbid answer -> onOutbid(from, answer, now, out);
-      case Fetch question -> onFetch(from, question, now, out);
-      case OfLeader said -> onLeader(from, said, now, out);
-      case ToLeader said -> toLeader(from, said, now, out);
-      case Mend question -> supplier.lend(from, question, out);
-      case Mended answer -> onRepairReply(from, answer, unneeded(now), now, out);
-      case Recall question -> onRecall(from, question, now, out);
-      case Recollection answer -> recovery.onRecollection(from, answer, out);
+      case FetchResponse response -> proposer.onFetched(from, response, now, out);
+      case Nack response -> onNack(from, response, now, out);
+      case Fetch request -> onFetch(from, request, now, out);
+      case FromLeader routed -> onLeader(from, routed, now, out);
+      case ToLeader routed -> toLeader(from, routed, now, out);
+      case RepairRequest request -> sender.onRepairRequest(from, request, out);
+      case RepairResponse response -> onRepairReply(from, response, unneeded(now), now, out);
+      case RecoveryRequest request -> onRecoveryRequest(from, request, now, out);
+      case RecoveryResponse response -> recovery.onRecoveryResponse(from, response, out);
     }
   }
 
@@ -281,81 +283,81 @@ public final class PaxosReplica implements ReplicaCore {
    * be the only replica that has lost contact. It also rejects a proposer that lags far behind or
    * would need a snapshot to catch up.
    */
-  private void onPrepare(NodeId from, Prepare question, Now now, Effects out) {
-    String refusal = againstPromise(from, question, now);
+  private void onPrepare(NodeId from, Prepare request, Now now, Effects out) {
+    String refusal = rejectionReason(from, request, now);
     if (refusal != null) {
       out.trace(new Trace.Noted("paxos no promise", from + " is rejected: " + refusal));
-      if (state.leader() == null && lagsFar(question)) {
+      if (state.leader() == null && isTooFarBehind(request)) {
         // Others may promise this ballot. This replica must lead instead, so it has to exceed it.
-        proposer.hear(question.ballot());
+        proposer.observeBallot(request.ballot());
       }
-      acceptor.refuse(from, question, out);
+      acceptor.reject(from, request, out);
       return;
     }
     endLeadership(out);
-    acceptor.promise(from, question);
-    proposer.follow(null, from + " requested ballot " + question.ballot(), now, out);
-    proposer.giveWay(now);
+    acceptor.promise(from, request);
+    proposer.follow(null, from + " requested ballot " + request.ballot(), now, out);
+    proposer.deferToOtherProposer(now);
     out.expectLeader(from);
   }
 
-  private boolean lagsFar(Prepare question) {
-    return question.last() + LAG_MAX < log.commit() || question.commit() < log.base().slot();
+  private boolean isTooFarBehind(Prepare request) {
+    return request.last() + LAG_MAX < log.commit() || request.commit() < log.base().slot();
   }
 
   /** Returns the reason to reject a Prepare, or null to promise. */
-  private @Nullable String againstPromise(NodeId from, Prepare question, Now now) {
+  private @Nullable String rejectionReason(NodeId from, Prepare request, Now now) {
     if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())
-        && !question.insists()
+        && !request.insists()
         && !from.equals(state.leader())) {
       return "the current leader is still active";
     }
-    if (!state.isWhole()) {
+    if (!state.isIntact()) {
       return "the acceptor may have lost accepted entries";
     }
-    if (lagsFar(question)) {
+    if (isTooFarBehind(request)) {
       return "the proposer's log is too far behind";
     }
-    if (proposer.prefersItself(from, question, now)) {
+    if (proposer.hasPriorityOver(from, request, now)) {
       return "the acceptor is also proposing and has priority";
     }
-    return acceptor.isFree(from, question.ballot())
+    return acceptor.canPromise(from, request.ballot())
         ? null
         : "ballot " + log.promised() + " is already promised";
   }
 
   /** Handles a rejection. A preempted leader steps down and retries with a higher ballot. */
-  private void onOutbid(NodeId from, Outbid answer, Now now, Effects out) {
+  private void onNack(NodeId from, Nack response, Now now, Effects out) {
     Leader leading = leader;
-    if (leading == null || answer.promised() <= log.promised()) {
-      proposer.onOutbid(from, answer, now, out);
+    if (leading == null || response.promised() <= log.promised()) {
+      proposer.onNack(from, response, now, out);
       return;
     }
-    proposer.hear(answer.promised());
+    proposer.observeBallot(response.promised());
     endLeadership(out);
-    proposer.follow(null, from + " has promised ballot " + answer.promised(), now, out);
-    proposer.bid(false, now, out);
+    proposer.follow(null, from + " has promised ballot " + response.promised(), now, out);
+    proposer.startPhase1(false, now, out);
   }
 
-  private void onFetch(NodeId from, Fetch question, Now now, Effects out) {
+  private void onFetch(NodeId from, Fetch request, Now now, Effects out) {
     Leader leading = leader;
-    Peer peer = leading == null ? null : leading.peers().find(from);
-    if (question.ballot() != log.promised()) {
-      out.trace(new Trace.Ignored(from, question.name(), "unexpected ballot " + question.ballot()));
+    AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
+    if (request.ballot() != log.promised()) {
+      out.trace(new Trace.Ignored(from, request.name(), "unexpected ballot " + request.ballot()));
     } else if (leading != null && peer != null) {
       peer.heard(now);
       if (!leading.peers().isPaused(peer)) {
-        supplier.propose(peer, question, now, out);
+        sender.propose(peer, request, now, out);
       }
-    } else if (from.equals(log.promisedTo()) && state.isWhole()) {
+    } else if (from.equals(log.promisedTo()) && state.isIntact()) {
       // After lost writes, the log may not be the one that the promise described.
-      supplier.tell(from, question, out);
+      sender.sendAccepted(from, request, out);
     }
   }
 
-  private void onLeader(NodeId from, OfLeader message, Now now, Effects out) {
+  private void onLeader(NodeId from, FromLeader message, Now now, Effects out) {
     if (message.ballot() < log.promised()) {
-      acceptor.refuse(from, message, out);
+      acceptor.reject(from, message, out);
       return;
     }
     if (message.ballot() > log.promised() || !from.equals(log.promisedTo())) {
@@ -363,17 +365,17 @@ public final class PaxosReplica implements ReplicaCore {
       log.promise(message.ballot(), from);
     }
     Check.that(leader == null, "%s and %s both lead the same ballot", from, self);
-    proposer.hearLeader(from, now, out);
+    proposer.onLeaderContact(from, now, out);
     switch (message) {
       case Accept accept -> {
-        acceptor.accept(from, accept, recovery.isMute(), now, out);
+        acceptor.accept(from, accept, recovery.withholdsAcks(), now, out);
         learner.learn(accept.ballot(), accept.commit(), out);
         learner.onAccepted(from, now, out);
       }
-      case Alive alive -> {
-        learner.onAlive(from, alive, now, out);
-        if (!recovery.isMute()) {
-          acceptor.echo(from, alive.ballot(), alive.round(), out);
+      case Heartbeat heartbeat -> {
+        learner.onHeartbeat(from, heartbeat, now, out);
+        if (!recovery.withholdsAcks()) {
+          acceptor.acknowledgeHeartbeat(from, heartbeat.ballot(), heartbeat.round(), out);
         }
         recovery.onLeader(from, now, out);
       }
@@ -386,37 +388,37 @@ public final class PaxosReplica implements ReplicaCore {
 
   private void toLeader(NodeId from, ToLeader message, Now now, Effects out) {
     Leader leading = leader;
-    Peer peer = leading == null ? null : leading.peers().find(from);
+    AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
     if (leading == null || peer == null || message.ballot() != log.promised()) {
       out.trace(new Trace.Ignored(from, message.name(), "not the leader of this ballot"));
       return;
     }
     peer.heard(now);
     switch (message) {
-      case Accepted answer -> leading.onAccepted(peer, answer, now, out);
+      case Accepted response -> leading.onAccepted(peer, response, now, out);
       case SnapshotAck ack ->
           peer.onSnapshotAck(ack.name(), ack.snapshotId(), ack.nextOffset(), now, out);
-      case SnapshotWanted wanted -> supplier.onSnapshotWanted(peer, wanted.slot(), now, out);
-      case ReadIndex question ->
-          leading.duties().heartbeats().onForwardedRead(from, question.requestId(), now, out);
+      case SnapshotWanted wanted -> sender.onSnapshotWanted(peer, wanted.slot(), now, out);
+      case ReadIndex request ->
+          leading.duties().heartbeats().onForwardedRead(from, request.requestId(), now, out);
     }
   }
 
-  private void onRecall(NodeId from, Recall question, Now now, Effects out) {
+  private void onRecoveryRequest(NodeId from, RecoveryRequest request, Now now, Effects out) {
     Leader leading = leader;
-    Peer peer = leading == null ? null : leading.peers().find(from);
+    AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
     if (leading != null && peer != null) {
-      leading.forget(peer, now);
+      leading.resetProgress(peer, now);
     }
     long last = peer == null ? -1 : log.last();
-    out.send(new Outgoing(from, new Recollection(proposer.highest(), question.nonce(), last)));
+    out.send(new Outgoing(from, new RecoveryResponse(proposer.highest(), request.nonce(), last)));
   }
 
   private void onPersisted(long token, Now now, Effects out) {
     log.persisted(token);
     Leader leading = leader;
     if (leading != null) {
-      leading.count(now, out);
+      leading.advanceCommit(now, out);
     }
   }
 
@@ -467,7 +469,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public String withoutRoom() {
-    return router.withoutRoom();
+    return router.diskFullReason();
   }
 
   @Override
@@ -479,7 +481,7 @@ public final class PaxosReplica implements ReplicaCore {
   public ReplicaStatus status() {
     TreeMap<String, String> details = new TreeMap<>();
     details.put("accepted_ahead", Integer.toString(log.beyond(log.promised()).size()));
-    String reason = state.isWhole() ? state.reason() : recovery.reason();
+    String reason = state.isIntact() ? state.reason() : recovery.reason();
     return router.status(state.phase(), reason, details, timeout, lastNow);
   }
 }

@@ -4,8 +4,8 @@ package io.quorate.paxos.protocol;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -17,8 +17,8 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
-import io.quorate.paxos.message.PaxosMessage.Fetched;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
+import io.quorate.paxos.message.PaxosMessage.FetchResponse;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.Vote;
@@ -40,32 +40,32 @@ import org.jspecify.annotations.Nullable;
  * its promised ballot.
  */
 final class Proposer {
-  /** The id of this class's reads from the log; those of {@link Supplier} are positive. */
+  /** The id of this class's reads from the log; those of {@link EntrySender} are positive. */
   static final long PREDECESSOR_LOAD = -1;
 
   /** Maximum number of times the election timeout doubles after failed attempts. */
   private static final int BACK_OFF_MAX = 3;
 
   /** The state of one phase 1 attempt. */
-  private static final class Bid {
+  private static final class Campaign {
     private final long ballot;
     private final long attempt;
-    private final boolean insists;
+    private final boolean transfer;
     private final long sinceNanos;
     private final TreeMap<NodeId, Promise> promises = new TreeMap<>();
     private final TreeMap<Long, Entry> fetched = new TreeMap<>();
     private final TreeSet<NodeId> asked = new TreeSet<>();
-    private final List<Configuration> deciding = new ArrayList<>();
+    private final List<Configuration> configurations = new ArrayList<>();
 
-    /** The commit slot from which {@code deciding} was computed. */
-    private long decidingAt;
+    /** The commit slot from which {@code configurations} was computed. */
+    private long configurationsSlot;
 
-    private boolean taken;
+    private boolean valuesWritten;
 
-    Bid(long ballot, long attempt, boolean insists, long sinceNanos) {
+    Campaign(long ballot, long attempt, boolean transfer, long sinceNanos) {
       this.ballot = ballot;
       this.attempt = attempt;
-      this.insists = insists;
+      this.transfer = transfer;
       this.sinceNanos = sinceNanos;
     }
   }
@@ -74,11 +74,11 @@ final class Proposer {
   private final PaxosLog log;
   private final SoftState state;
   private final Quorums quorums;
-  private final AdaptiveTimeout patience;
+  private final AdaptiveTimeout timeout;
   private final RandomGenerator random;
   private final long heartbeatNanos;
   private long deadlineNanos = Long.MAX_VALUE;
-  private long askAgainNanos = Long.MAX_VALUE;
+  private long resendNanos = Long.MAX_VALUE;
   private long followsSinceNanos;
   private long heardNanos;
   private long heardBallot;
@@ -90,8 +90,8 @@ final class Proposer {
   /** Attempts since a leader was last known, however they ended. */
   private int attempts;
 
-  private boolean gaveWay;
-  private @Nullable Bid bid;
+  private boolean deferred;
+  private @Nullable Campaign campaign;
 
   /**
    * Creates a proposer.
@@ -103,14 +103,14 @@ final class Proposer {
       PaxosLog log,
       SoftState state,
       Quorums quorums,
-      AdaptiveTimeout patience,
+      AdaptiveTimeout timeout,
       RandomGenerator random,
       long nonce) {
     this.config = config;
     this.log = log;
     this.state = state;
     this.quorums = quorums;
-    this.patience = patience;
+    this.timeout = timeout;
     this.random = random;
     this.lastAttempt = nonce >>> 2; // counting up from here never reaches NO_ATTEMPT
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
@@ -132,7 +132,7 @@ final class Proposer {
   }
 
   long deadlineNanos() {
-    return state.leads() ? Long.MAX_VALUE : Math.min(deadlineNanos, askAgainNanos);
+    return state.leads() ? Long.MAX_VALUE : Math.min(deadlineNanos, resendNanos);
   }
 
   /**
@@ -140,9 +140,10 @@ final class Proposer {
    * a leader is known.
    */
   void restartTimer(Now now) {
-    long wait = random.nextLong(patience.minNanos(now), patience.maxNanos(now));
-    boolean unfit = state.diskFull() || !log.faulty().isEmpty(); // let a healthy replica go first
-    long longer = unfit ? 2 * patience.maxNanos(now) : 0;
+    long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
+    boolean unhealthy =
+        state.diskFull() || !log.faulty().isEmpty(); // let a healthy replica go first
+    long longer = unhealthy ? 2 * timeout.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(unanswered, attempts) - 1, 0, BACK_OFF_MAX);
     deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
   }
@@ -161,23 +162,23 @@ final class Proposer {
    * Resets the timer after a promise, to give the other proposer time to win. This happens only
    * once per timeout, because that proposer may be unable to reach a quorum.
    */
-  void giveWay(Now now) {
-    if (!gaveWay) {
-      gaveWay = true;
+  void deferToOtherProposer(Now now) {
+    if (!deferred) {
+      deferred = true;
       restartTimer(now);
     }
   }
 
   /** Records a ballot seen in a message, so that the next attempt exceeds it. */
-  void hear(long ballot) {
+  void observeBallot(long ballot) {
     highest = Math.max(highest, ballot);
   }
 
   /** Becomes or remains a follower, abandoning any attempt in progress. */
   void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
-    boolean busy = state.leads() || bid != null;
-    bid = null;
-    askAgainNanos = Long.MAX_VALUE;
+    boolean busy = state.leads() || campaign != null;
+    campaign = null;
+    resendNanos = Long.MAX_VALUE;
     state.become(Role.FOLLOWER, leader, log.promised(), why, out);
     if (busy || deadlineNanos <= now.monotonicNanos()) {
       restartTimer(now);
@@ -185,19 +186,19 @@ final class Proposer {
   }
 
   /** Records a message from the current ballot's leader and resets the election timer. */
-  void hearLeader(NodeId from, Now now, Effects out) {
+  void onLeaderContact(NodeId from, Now now, Effects out) {
     if (!from.equals(state.leader()) || state.role() == Role.CANDIDATE) {
       follow(from, "discovered the leader of ballot " + log.promised(), now, out);
       followsSinceNanos = now.monotonicNanos();
     }
     if (heardBallot == log.promised()) {
-      patience.heard(now.monotonicNanos() - heardNanos, now);
+      timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
     }
     heardBallot = log.promised();
     heardNanos = now.monotonicNanos();
     unanswered = 0;
     attempts = 0;
-    gaveWay = false;
+    deferred = false;
     state.contact(now.monotonicNanos());
     restartTimer(now);
   }
@@ -214,50 +215,50 @@ final class Proposer {
         && peer.equals(state.leader())
         && !config.leases().reads()
         && nowNanos - followsSinceNanos >= config.timing().electionTimeoutMax().toNanos()) {
-      state.missLeader();
+      state.clearLeaderContact();
       deadlineNanos = nowNanos;
     }
   }
 
   /** Handles an election timeout, or resends unanswered phase 1 requests. */
   void tick(boolean diskStalled, Now now, Effects out) {
-    Bid open = bid;
+    Campaign current = campaign;
     if (now.monotonicNanos() >= deadlineNanos) {
       onTimeout(diskStalled, now, out);
-    } else if (open != null && now.monotonicNanos() >= askAgainNanos) {
-      askAgainNanos = now.monotonicNanos() + heartbeatNanos;
-      open.asked.retainAll(open.promises.keySet());
-      if (!open.taken) {
-        choose(open, now, out);
+    } else if (current != null && now.monotonicNanos() >= resendNanos) {
+      resendNanos = now.monotonicNanos() + heartbeatNanos;
+      current.asked.retainAll(current.promises.keySet());
+      if (!current.valuesWritten) {
+        selectValues(current, now, out);
       }
     }
   }
 
   private void onTimeout(boolean diskStalled, Now now, Effects out) {
-    if (bid == null
+    if (campaign == null
         && state.leader() != null
-        && patience.overslept(deadlineNanos, now)
-        && state.heardLeaderWithin(patience.mostNanos(), now.monotonicNanos())) {
+        && timeout.isTimerLate(deadlineNanos, now)
+        && state.heardLeaderWithin(timeout.limitNanos(), now.monotonicNanos())) {
       deadlineNanos = now.monotonicNanos() + heartbeatNanos; // a heartbeat may be queued
       return;
     }
-    Bid open = bid;
-    unanswered = open == null ? 0 : unanswered + 1;
-    gaveWay = false;
+    Campaign current = campaign;
+    unanswered = current == null ? 0 : unanswered + 1;
+    deferred = false;
     restartTimer(now);
-    if (open != null && open.taken) {
+    if (current != null && current.valuesWritten) {
       return; // waiting for the local disk, as a new attempt would be
     }
-    if (mayBid(diskStalled, out)) {
-      bid(false, now, out);
-    } else if (state.leader() != null || open != null) {
+    if (canCampaign(diskStalled, out)) {
+      startPhase1(false, now, out);
+    } else if (state.leader() != null || current != null) {
       follow(null, "election timeout expired", now, out);
     }
   }
 
-  private boolean mayBid(boolean diskStalled, Effects out) {
+  private boolean canCampaign(boolean diskStalled, Effects out) {
     String why = null;
-    if (!state.isWhole()) {
+    if (!state.isIntact()) {
       why = "this replica may have lost promises or accepted entries";
     } else if (log.membersUnread()) {
       why = "a configuration entry in the log is corrupt";
@@ -282,17 +283,17 @@ final class Proposer {
       out.trace(
           new Trace.Noted(
               "paxos transfer", "ignored: another acceptor has promised ballot " + highest));
-    } else if (mayBid(diskStalled, out)) {
+    } else if (canCampaign(diskStalled, out)) {
       out.trace(
           new Trace.Noted("paxos transfer", from + " is transferring leadership to this replica"));
       restartTimer(now);
-      bid(true, now, out);
+      startPhase1(true, now, out);
     }
   }
 
   /** Phase 1a: sends Prepare with a ballot higher than any promised or seen. */
-  void bid(boolean insists, Now now, Effects out) {
-    long decided = log.deciders().endedJoint();
+  void startPhase1(boolean transfer, Now now, Effects out) {
+    long decided = log.activeConfigurations().endedJoint();
     if (decided > log.commit()) { // Rule: End a change without the old voters.
       log.commitTo(decided);
       out.commit(decided);
@@ -300,25 +301,25 @@ final class Proposer {
     long ballot = Math.max(highest, log.promised()) + 1;
     lastAttempt++;
     attempts++;
-    Bid next = new Bid(ballot, lastAttempt, insists, now.monotonicNanos());
-    bid = next;
+    Campaign next = new Campaign(ballot, lastAttempt, transfer, now.monotonicNanos());
+    campaign = next;
     highestRequested = ballot;
-    nameVoters(next);
+    updateConfigurations(next);
     state.become(
         Role.CANDIDATE,
         null,
         log.promised(),
-        insists ? "leadership transfer" : "election timeout expired",
+        transfer ? "leadership transfer" : "election timeout expired",
         out);
-    askAgainNanos = now.monotonicNanos() + heartbeatNanos;
-    choose(next, now, out);
+    resendNanos = now.monotonicNanos() + heartbeatNanos;
+    selectValues(next, now, out);
   }
 
   /** Determines from the local log which configurations must provide a quorum of promises. */
-  private void nameVoters(Bid open) {
-    open.decidingAt = log.commit();
-    open.deciding.clear();
-    open.deciding.addAll(log.deciders().all());
+  private void updateConfigurations(Campaign current) {
+    current.configurationsSlot = log.commit();
+    current.configurations.clear();
+    current.configurations.addAll(log.activeConfigurations().all());
   }
 
   /**
@@ -326,22 +327,24 @@ final class Proposer {
    * wins, and ties go to the lowest node ID. The priority expires soon, because this replica may be
    * unable to reach a quorum.
    */
-  boolean prefersItself(NodeId from, Prepare question, Now now) {
-    Bid own = bid;
-    long insistsNanos = unanswered == 0 ? patience.minNanos(now) : heartbeatNanos;
-    if (own == null || now.monotonicNanos() - own.sinceNanos >= insistsNanos) {
+  boolean hasPriorityOver(NodeId from, Prepare request, Now now) {
+    Campaign own = campaign;
+    long priorityNanos = unanswered == 0 ? timeout.minNanos(now) : heartbeatNanos;
+    if (own == null || now.monotonicNanos() - own.sinceNanos >= priorityNanos) {
       return false;
     }
-    return question.last() == log.last()
+    return request.last() == log.last()
         ? state.self().compareTo(from) < 0
-        : question.last() < log.last();
+        : request.last() < log.last();
   }
 
-  void onOutbid(NodeId from, Outbid answer, Now now, Effects out) {
-    hear(answer.promised());
-    Bid open = bid;
-    if (open != null && answer.ballot() == open.ballot && answer.promised() >= open.ballot) {
-      follow(null, from + " has promised ballot " + answer.promised(), now, out);
+  void onNack(NodeId from, Nack response, Now now, Effects out) {
+    observeBallot(response.promised());
+    Campaign current = campaign;
+    if (current != null
+        && response.ballot() == current.ballot
+        && response.promised() >= current.ballot) {
+      follow(null, from + " has promised ballot " + response.promised(), now, out);
     }
   }
 
@@ -350,19 +353,20 @@ final class Proposer {
    * been lost since. Rule: Count a promise only for the attempt that asked for it.
    */
   void onPromise(NodeId from, Promise promise, Now now, Effects out) {
-    Bid open = bid;
-    if (open == null || open.taken || promise.ballot() != open.ballot) {
+    Campaign current = campaign;
+    if (current == null || current.valuesWritten || promise.ballot() != current.ballot) {
       out.trace(
           new Trace.Ignored(from, promise.name(), "phase 1 is not in progress for this ballot"));
       return;
     }
-    if (promise.attempt() != open.attempt && promise.attempt() != PaxosMessage.NO_ATTEMPT) {
+    if (promise.attempt() != current.attempt && promise.attempt() != PaxosMessage.NO_ATTEMPT) {
       out.trace(new Trace.Ignored(from, promise.name(), "reply to an earlier attempt"));
       return;
     }
-    // The first promise stays: a Fetched in flight was read under its commit slot, or a later one.
-    open.promises.putIfAbsent(from, promise);
-    choose(open, now, out);
+    // The first promise stays: a FetchResponse in flight was read under its commit slot, or a later
+    // one.
+    current.promises.putIfAbsent(from, promise);
+    selectValues(current, now, out);
   }
 
   /**
@@ -370,44 +374,44 @@ final class Proposer {
    * votes, even if another acceptor has reported these slots as decided. Rule: Learn only what the
    * sender knows to be decided.
    */
-  void onFetched(NodeId from, Fetched answer, Now now, Effects out) {
-    Bid open = bid;
-    if (open == null || open.taken || answer.ballot() != open.ballot) {
+  void onFetched(NodeId from, FetchResponse response, Now now, Effects out) {
+    Campaign current = campaign;
+    if (current == null || current.valuesWritten || response.ballot() != current.ballot) {
       out.trace(
-          new Trace.Ignored(from, answer.name(), "phase 1 is not in progress for this ballot"));
+          new Trace.Ignored(from, response.name(), "phase 1 is not in progress for this ballot"));
       return;
     }
     long before = log.commit();
-    Promise promise = open.promises.get(from);
-    long decided = promise == null ? 0 : Math.min(promise.commit(), answer.commit());
-    for (Entry entry : answer.entries()) {
+    Promise promise = current.promises.get(from);
+    long decided = promise == null ? 0 : Math.min(promise.commit(), response.commit());
+    for (Entry entry : response.entries()) {
       if (entry.slot() <= decided && entry.slot() == log.commit() + 1) {
-        fenceEarlierLeaders(open);
+        fenceEarlierLeaders(current);
         log.learn(entry, now, out);
       } else {
-        open.fetched.put(entry.slot(), entry);
+        current.fetched.put(entry.slot(), entry);
       }
     }
     if (log.commit() > before) {
       out.commit(log.commit());
     }
-    choose(open, now, out);
+    selectValues(current, now, out);
   }
 
   /**
    * Selects the value accepted in the highest ballot for each slot, once a quorum has promised.
    * Rule: Propose what was accepted last. Rule: Ask every configuration that may decide.
    */
-  private void choose(Bid open, Now now, Effects out) {
-    if (open.decidingAt != log.commit()) {
-      nameVoters(open); // fetched entries or a snapshot may have changed the members
+  private void selectValues(Campaign current, Now now, Effects out) {
+    if (current.configurationsSlot != log.commit()) {
+      updateConfigurations(current); // fetched entries or a snapshot may have changed the members
     }
-    if (!isPromised(open, out) || !knowsWhatIsDecided(open, out)) {
+    if (!collectPromises(current, out) || !catchUpWithDecided(current, out)) {
       return;
     }
     TreeMap<Long, Vote> latest = new TreeMap<>();
-    note(log.votes(), latest);
-    open.promises.values().forEach(promise -> note(promise.votes(), latest));
+    mergeVotes(log.votes(), latest);
+    current.promises.values().forEach(promise -> mergeVotes(promise.votes(), latest));
     TreeMap<Long, Entry> values = new TreeMap<>();
     boolean own = true; // the local log matches the values selected so far
     long kept = log.commit();
@@ -415,21 +419,21 @@ final class Proposer {
     for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
       Vote vote = Objects.requireNonNull(latest.get(slot));
       own &= log.matches(slot, vote.epoch());
-      if (own && log.hasWhole(slot, vote.epoch())) {
+      if (own && log.hasIntact(slot, vote.epoch())) {
         kept = slot;
         continue;
       }
-      Entry value = valueOf(open, vote);
-      NodeId holder = holderOf(open, vote);
+      Entry value = valueOf(current, vote);
+      NodeId holder = holderOf(current, vote);
       if (value != null) {
         if (breaksChain(value, values)) {
           break;
         }
         values.put(slot, value);
       } else if (holder != null) {
-        out.send(new Outgoing(holder, new Fetch(open.ballot, slot, latest.lastKey())));
+        out.send(new Outgoing(holder, new Fetch(current.ballot, slot, latest.lastKey())));
         return;
-      } else if (mayBeDecided(open, vote)) {
+      } else if (mayBeDecided(current, vote)) {
         out.trace(new Trace.Noted("paxos damage", "no intact copy of slot " + slot + " found yet"));
         return;
       } else {
@@ -438,10 +442,10 @@ final class Proposer {
     }
     if (!membersAfter(kept, values).isVoter(state.self())) {
       follow(null, "no longer a voter", now, out);
-    } else if (knowsAllVoters(open, values)) {
-      take(open, latest, values, now, out);
+    } else if (knowsAllVoters(current, values)) {
+      writeSelectedValues(current, latest, values, now, out);
     } else {
-      choose(open, now, out);
+      selectValues(current, now, out);
     }
   }
 
@@ -471,9 +475,9 @@ final class Proposer {
   }
 
   /** Returns the promise with the highest commit slot, or null if there is none. */
-  private static Map.@Nullable Entry<NodeId, Promise> furthest(Bid open) {
+  private static Map.@Nullable Entry<NodeId, Promise> furthest(Campaign current) {
     Map.Entry<NodeId, Promise> furthest = null;
-    for (Map.Entry<NodeId, Promise> each : open.promises.entrySet()) {
+    for (Map.Entry<NodeId, Promise> each : current.promises.entrySet()) {
       furthest = furthest == null || commitOf(each) > commitOf(furthest) ? each : furthest;
     }
     return furthest;
@@ -487,21 +491,22 @@ final class Proposer {
    * Catches up with the slots that acceptors report as decided. Returns true once this replica has
    * them all and still has a quorum of promises.
    */
-  private boolean knowsWhatIsDecided(Bid open, Effects out) {
-    Map.Entry<NodeId, Promise> furthest = furthest(open);
+  private boolean catchUpWithDecided(Campaign current, Effects out) {
+    Map.Entry<NodeId, Promise> furthest = furthest(current);
     if (furthest == null || commitOf(furthest) <= log.commit()) {
       return true;
     }
     long commit = commitOf(furthest);
     if (!log.matches(commit, furthest.getValue().commitEpoch())) {
-      out.send(new Outgoing(furthest.getKey(), new Fetch(open.ballot, log.commit() + 1, commit)));
+      out.send(
+          new Outgoing(furthest.getKey(), new Fetch(current.ballot, log.commit() + 1, commit)));
       return false;
     }
-    fenceEarlierLeaders(open);
+    fenceEarlierLeaders(current);
     log.commitTo(commit);
     out.commit(commit);
-    nameVoters(open);
-    return isPromised(open, out);
+    updateConfigurations(current);
+    return collectPromises(current, out);
   }
 
   /**
@@ -511,11 +516,11 @@ final class Proposer {
    *
    * <p>Rule: Refuse leaders older than what was learned.
    */
-  private void fenceEarlierLeaders(Bid open) {
-    log.promise(Math.max(log.promised(), open.ballot - 1), null);
+  private void fenceEarlierLeaders(Campaign current) {
+    log.promise(Math.max(log.promised(), current.ballot - 1), null);
   }
 
-  private void note(List<Vote> votes, TreeMap<Long, Vote> latest) {
+  private void mergeVotes(List<Vote> votes, TreeMap<Long, Vote> latest) {
     for (Vote vote : votes) {
       if (vote.slot() > log.commit()) {
         latest.merge(vote.slot(), vote, (one, other) -> one.in() >= other.in() ? one : other);
@@ -523,16 +528,16 @@ final class Proposer {
     }
   }
 
-  private @Nullable Entry valueOf(Bid open, Vote vote) {
-    Entry fetched = open.fetched.get(vote.slot());
+  private @Nullable Entry valueOf(Campaign current, Vote vote) {
+    Entry fetched = current.fetched.get(vote.slot());
     return fetched != null && fetched.epoch() == vote.epoch()
         ? fetched
         : log.entry(vote.slot(), vote.epoch());
   }
 
   /** Returns an acceptor with an intact copy of the entry, or null. */
-  private static @Nullable NodeId holderOf(Bid open, Vote wanted) {
-    for (Map.Entry<NodeId, Promise> promise : open.promises.entrySet()) {
+  private static @Nullable NodeId holderOf(Campaign current, Vote wanted) {
+    for (Map.Entry<NodeId, Promise> promise : current.promises.entrySet()) {
       for (Vote vote : promise.getValue().votes()) {
         if (vote.whole() && isSame(vote, wanted)) {
           return promise.getKey();
@@ -550,18 +555,18 @@ final class Proposer {
    * Returns true if the acceptors that have or may have accepted the entry form a phase 2 quorum.
    * Rule: Give up only what no quorum has had.
    */
-  private boolean mayBeDecided(Bid open, Vote vote) {
+  private boolean mayBeDecided(Campaign current, Vote vote) {
     // After a joint configuration, its new voters alone may have been a quorum.
-    return open.deciding.stream()
-        .map(ChangeRules::settled)
-        .anyMatch(voters -> mayBeDecided(open, vote, voters));
+    return current.configurations.stream()
+        .map(MembershipChangeRules::leaveJoint)
+        .anyMatch(voters -> mayBeDecided(current, vote, voters));
   }
 
-  private boolean mayBeDecided(Bid open, Vote vote, Configuration voters) {
+  private boolean mayBeDecided(Campaign current, Vote vote, Configuration voters) {
     return quorums.reached(
             voters,
             node -> {
-              Promise promise = open.promises.get(node);
+              Promise promise = current.promises.get(node);
               boolean has =
                   promise == null
                       ? !node.equals(state.self()) || log.matches(vote.slot(), vote.epoch())
@@ -571,31 +576,36 @@ final class Proposer {
         == 1;
   }
 
-  private boolean isPromised(Bid open, Effects out) {
+  private boolean collectPromises(Campaign current, Effects out) {
     boolean enough = true;
-    for (Configuration members : open.deciding) {
+    for (Configuration members : current.configurations) {
       enough &=
           quorums.promised(
-              members, node -> node.equals(state.self()) || open.promises.containsKey(node));
+              members, node -> node.equals(state.self()) || current.promises.containsKey(node));
       for (NodeId voter : members.voters()) {
-        if (!voter.equals(state.self()) && open.asked.add(voter)) {
+        if (!voter.equals(state.self()) && current.asked.add(voter)) {
           out.send(
               new Outgoing(
                   voter,
-                  new Prepare(open.ballot, log.last(), log.commit(), open.insists, open.attempt)));
+                  new Prepare(
+                      current.ballot,
+                      log.last(),
+                      log.commit(),
+                      current.transfer,
+                      current.attempt)));
         }
       }
     }
     return enough;
   }
 
-  private static boolean knowsAllVoters(Bid open, TreeMap<Long, Entry> values) {
+  private static boolean knowsAllVoters(Campaign current, TreeMap<Long, Entry> values) {
     boolean known = true;
     for (Entry value : values.values()) {
       if (value.kind() == EntryKind.CONFIGURATION) {
         Configuration members = Configuration.decode(value.body());
-        if (!open.deciding.contains(members)) {
-          open.deciding.add(members);
+        if (!current.configurations.contains(members)) {
+          current.configurations.add(members);
           known = false;
         }
       }
@@ -604,14 +614,18 @@ final class Proposer {
   }
 
   /** Writes the selected values to the log, together with this replica's own promise. */
-  private void take(
-      Bid open, TreeMap<Long, Vote> latest, TreeMap<Long, Entry> values, Now now, Effects out) {
-    log.promise(open.ballot, state.self());
-    open.taken = true;
+  private void writeSelectedValues(
+      Campaign current,
+      TreeMap<Long, Vote> latest,
+      TreeMap<Long, Entry> values,
+      Now now,
+      Effects out) {
+    log.promise(current.ballot, state.self());
+    current.valuesWritten = true;
     long last = latest.isEmpty() ? log.commit() : latest.lastKey();
     for (long slot = log.commit() + 1; slot <= last; slot++) {
       Vote vote = latest.get(slot);
-      if (vote != null && log.hasWhole(slot, vote.epoch())) {
+      if (vote != null && log.hasIntact(slot, vote.epoch())) {
         continue;
       }
       Entry value = values.get(slot);
@@ -646,15 +660,15 @@ final class Proposer {
 
   /** Returns true if phase 1 has succeeded and this replica's log and promise are durable. */
   boolean isElected() {
-    Bid open = bid;
-    return open != null && open.taken && log.settled();
+    Campaign current = campaign;
+    return current != null && current.valuesWritten && log.settled();
   }
 
   /** Ends phase 1 and becomes the leader. */
   void lead(Effects out) {
     attempts = 0;
-    bid = null;
-    askAgainNanos = Long.MAX_VALUE;
+    campaign = null;
+    resendNanos = Long.MAX_VALUE;
     state.become(Role.LEADER, state.self(), log.promised(), "received promises from a quorum", out);
   }
 }

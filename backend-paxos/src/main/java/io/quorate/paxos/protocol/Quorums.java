@@ -24,37 +24,37 @@ import java.util.function.ToLongFunction;
 record Quorums(int accept) {
 
   /** Returns the phase 2 quorum size for this number of voters. */
-  int accepting(int voters) {
+  int phase2Size(int voters) {
     return accept == 0 ? voters / 2 + 1 : Math.min(accept, voters);
   }
 
   /** Returns the phase 1 quorum size for this number of voters. */
-  int promising(int voters) {
-    return Math.max(voters / 2 + 1, voters - accepting(voters) + 1);
+  int phase1Size(int voters) {
+    return Math.max(voters / 2 + 1, voters - phase2Size(voters) + 1);
   }
 
   /** Returns true if the voters that match the predicate form a phase 1 quorum. */
   boolean promised(Configuration members, Predicate<NodeId> by) {
-    return lists(members).stream()
-        .allMatch(voters -> voters.stream().filter(by).count() >= promising(voters.size()));
+    return voterSets(members).stream()
+        .allMatch(voters -> voters.stream().filter(by).count() >= phase1Size(voters.size()));
   }
 
   /** Returns the highest value that a phase 2 quorum of acceptors has reached. */
   long reached(Configuration members, ToLongFunction<NodeId> valueOf) {
     long reached = Long.MAX_VALUE;
-    for (List<NodeId> voters : lists(members)) {
+    for (List<NodeId> voters : voterSets(members)) {
       long[] ascending = new long[voters.size()];
       for (int i = 0; i < ascending.length; i++) {
         ascending[i] = valueOf.applyAsLong(voters.get(i));
       }
       Arrays.sort(ascending);
-      reached = Math.min(reached, ascending[ascending.length - accepting(ascending.length)]);
+      reached = Math.min(reached, ascending[ascending.length - phase2Size(ascending.length)]);
     }
     return reached;
   }
 
   /** Returns the voter sets that each need a quorum: both new and old in a joint configuration. */
-  private static List<List<NodeId>> lists(Configuration members) {
+  private static List<List<NodeId>> voterSets(Configuration members) {
     if (!members.isJoint()) {
       return List.of(members.voters());
     }

@@ -4,8 +4,8 @@ package io.quorate.paxos.protocol;
 
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.quorum.LogRepair;
-import io.quorate.paxos.message.PaxosMessage.Mend;
-import io.quorate.paxos.message.PaxosMessage.Place;
+import io.quorate.paxos.message.PaxosMessage.EntryId;
+import io.quorate.paxos.message.PaxosMessage.RepairRequest;
 import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
 import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.List;
@@ -13,9 +13,10 @@ import java.util.List;
 /** The requests of {@link LogRepair} in Paxos. */
 record RepairMessages(PaxosLog log) implements LogRepair.Messages {
   @Override
-  public Mend fetch(List<FaultySlot> slots) {
-    return new Mend(
-        log.promised(), slots.stream().map(slot -> new Place(slot.slot(), slot.epoch())).toList());
+  public RepairRequest fetch(List<FaultySlot> slots) {
+    return new RepairRequest(
+        log.promised(),
+        slots.stream().map(slot -> new EntryId(slot.slot(), slot.epoch())).toList());
   }
 
   @Override

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class SoftState extends VolatileState {
 
   private Role role = Role.FOLLOWER;
-  private boolean whole = true;
+  private boolean intact = true;
 
   SoftState(NodeId self) {
     super(self);
@@ -21,7 +21,7 @@ final class SoftState extends VolatileState {
 
   @Override
   public Role role() {
-    return whole ? role : Role.RECOVERING;
+    return intact ? role : Role.RECOVERING;
   }
 
   /** Returns the paper's name for the role. */
@@ -44,11 +44,11 @@ final class SoftState extends VolatileState {
   /**
    * Returns true if no promises or votes were lost. Otherwise the replica rejects every Prepare.
    */
-  boolean isWhole() {
-    return whole;
+  boolean isIntact() {
+    return intact;
   }
 
-  void whole(boolean now) {
-    whole = now;
+  void intact(boolean now) {
+    intact = now;
   }
 }

@@ -7,7 +7,7 @@ import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.backend.PaxosBackend;
 import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.oracle.LeaseGrants;
+import io.quorate.sim.oracle.LeaseChecker;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.oracle.Traits;
 import java.util.ArrayList;
@@ -18,7 +18,7 @@ import java.util.function.ToLongFunction;
 public final class PaxosWorlds {
   /**
    * A decided entry need not be in a quorum of logs, because an acceptor may hold it after a gap in
-   * its hard state. {@link BallotRules} checks the votes instead.
+   * its hard state. {@link BallotInvariant} checks the votes instead.
    */
   private static final Traits TRAITS = new Traits(false, true, false, true, true);
 
@@ -29,10 +29,10 @@ public final class PaxosWorlds {
     return new SimBackend(
         "paxos",
         new ConfigurableBackend<>(
-            PaxosVariations::draw, PaxosConfig.defaults(), true, PaxosWorlds::forRun),
+            PaxosConfigGenerator::generate, PaxosConfig.defaults(), true, PaxosWorlds::forRun),
         () -> new PaxosBackend(PaxosConfig.defaults()),
         TRAITS,
-        () -> List.of(new BallotRules()));
+        () -> List.of(new BallotInvariant()));
   }
 
   private static SimBackend forRun(PaxosConfig drawn, int quorum, ToLongFunction<NodeId> clocks) {
@@ -47,11 +47,11 @@ public final class PaxosWorlds {
   private static List<ProtocolInvariant> invariants(
       PaxosConfig config, ToLongFunction<NodeId> clocks) {
     List<ProtocolInvariant> rules = new ArrayList<>();
-    rules.add(new BallotRules(config.acceptQuorum()));
-    rules.add(new FetchRules());
-    rules.add(new PromiseRules(config.acceptQuorum()));
+    rules.add(new BallotInvariant(config.acceptQuorum()));
+    rules.add(new FetchInvariant());
+    rules.add(new PromiseInvariant(config.acceptQuorum()));
     if (config.leases().reads()) {
-      rules.add(new LeaseRules(new LeaseGrants(config.leaseNanos(), clocks)));
+      rules.add(new LeaseInvariant(new LeaseChecker(config.leaseNanos(), clocks)));
     }
     return rules;
   }
@@ -62,6 +62,6 @@ public final class PaxosWorlds {
         "paxos",
         random -> new PaxosBackend(config),
         TRAITS,
-        () -> List.of(new BallotRules(config.acceptQuorum())));
+        () -> List.of(new BallotInvariant(config.acceptQuorum())));
   }
 }

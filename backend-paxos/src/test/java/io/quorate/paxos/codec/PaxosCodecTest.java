@@ -12,19 +12,19 @@ import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
+import io.quorate.paxos.message.PaxosMessage.EntryId;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
-import io.quorate.paxos.message.PaxosMessage.Fetched;
-import io.quorate.paxos.message.PaxosMessage.Mend;
-import io.quorate.paxos.message.PaxosMessage.Mended;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
-import io.quorate.paxos.message.PaxosMessage.Place;
+import io.quorate.paxos.message.PaxosMessage.FetchResponse;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.ReadIndex;
 import io.quorate.paxos.message.PaxosMessage.ReadIndexReply;
-import io.quorate.paxos.message.PaxosMessage.Recall;
-import io.quorate.paxos.message.PaxosMessage.Recollection;
+import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
+import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.message.PaxosMessage.RepairRequest;
+import io.quorate.paxos.message.PaxosMessage.RepairResponse;
 import io.quorate.paxos.message.PaxosMessage.SnapshotAck;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
 import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
@@ -53,35 +53,35 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
     return List.of(
         new Prepare(4, 7, 5, true),
         new Promise(4, 3, 2, List.of(new Vote(4, 3, 2, true), new Vote(6, 3, 3, false))),
-        new Outbid(4, 5),
+        new Nack(4, 5),
         new Accept(4, 2, 3, entries()),
         new Accepted(4, 5, List.of(7L, 9L), 17, true),
-        new Alive(4, 9, 7, 17, 1_000_000, 16),
-        new Alive(4, 0, 0, 1, Long.MAX_VALUE, 0),
+        new Heartbeat(4, 9, 7, 17, 1_000_000, 16),
+        new Heartbeat(4, 0, 0, 1, Long.MAX_VALUE, 0),
         new Fetch(4, 5, 9),
-        new Fetched(4, entries()),
+        new FetchResponse(4, entries()),
         new SnapshotChunk(4, snapshot(), 8, bytes(16)),
         new SnapshotAck(4, "00000007-3-abc", 24),
         new TakeOver(4),
         new ReadIndex(4, 4_611_686_018_427_387_903L),
         new ReadIndexReply(4, 1, 9),
-        new Recall(4, -1),
-        new Recollection(4, -1, 9),
-        new Recollection(4, -1, -1),
+        new RecoveryRequest(4, -1),
+        new RecoveryResponse(4, -1, 9),
+        new RecoveryResponse(4, -1, -1),
         new SnapshotWanted(4, 9),
-        new Mend(4, List.of(new Place(4, 2), new Place(9, 3))),
-        new Mended(4, 3, entries()),
+        new RepairRequest(4, List.of(new EntryId(4, 2), new EntryId(9, 3))),
+        new RepairResponse(4, 3, entries()),
         new Prepare(4, 7, 5, true, 9),
         new Promise(4, 3, 2, List.of(), 9),
-        new Fetched(4, List.of(), 0));
+        new FetchResponse(4, List.of(), 0));
   }
 
   @Override
   public List<byte[]> attached(PaxosMessage message) {
     return switch (message) {
       case Accept accept -> accept.entries().stream().map(Entry::frame).toList();
-      case Fetched answer -> answer.entries().stream().map(Entry::frame).toList();
-      case Mended answer -> answer.entries().stream().map(Entry::frame).toList();
+      case FetchResponse response -> response.entries().stream().map(Entry::frame).toList();
+      case RepairResponse response -> response.entries().stream().map(Entry::frame).toList();
       case SnapshotChunk chunk -> List.of(chunk.bytes());
       default -> List.of();
     };
@@ -107,7 +107,7 @@ final class PaxosCodecTest implements CodecContract<PaxosMessage> {
     assertRefused(
         new Promise(4, 3, 2, List.of(new Vote(3, 3, 2, true))), "invalid vote for slot 3");
     assertRefused(new Promise(4, 3, 2, List.of(new Vote(4, 5, 2, true))), "accepted in ballot 5");
-    assertRefused(new Alive(4, 3, 5, 1, 0, 0), "commit slot 5 exceeds");
+    assertRefused(new Heartbeat(4, 3, 5, 1, 0, 0), "commit slot 5 exceeds");
     assertRefused(new SnapshotChunk(4, snapshot(), 30, bytes(16)), "beyond");
     assertRefused(codec.encode(new TakeOver(1)).head(), List.of(new byte[1]), "attachments");
   }

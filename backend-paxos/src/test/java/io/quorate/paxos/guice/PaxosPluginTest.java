@@ -76,7 +76,7 @@ final class PaxosPluginTest {
   }
 
   @Test
-  void timeoutsMustAgreeOnlyWhereLeasesRestOnThem() {
+  void timeoutsMustMatchOnlyWithLeaseReads() {
     assertThat(agreement("election-timeout = 500 ms .. 1 s")).isEqualTo(agreement(""));
     assertThat(agreement("clock-drift-max-permille = 20")).isEqualTo(agreement(""));
     String leases = agreement("lease-reads = true");
@@ -87,7 +87,7 @@ final class PaxosPluginTest {
   }
 
   @Test
-  void whatCouldNeverWorkIsRefused() {
+  void rejectsInconsistentTimeouts() {
     assertThatThrownBy(() -> read(document("heartbeat-interval = 200 ms")))
         .hasMessageContaining("quorate.paxos.heartbeat-interval must be at most a third");
     assertThatThrownBy(

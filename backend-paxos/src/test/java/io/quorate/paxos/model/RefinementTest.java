@@ -5,7 +5,7 @@ package io.quorate.paxos.model;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.paxos.backend.PaxosBackend;
-import io.quorate.paxos.world.PaxosVariations;
+import io.quorate.paxos.world.PaxosConfigGenerator;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
@@ -29,31 +29,32 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    PaxosExplainer explainer = new PaxosExplainer();
+    PaxosRefinementMapping explainer = new PaxosRefinementMapping();
     SimBackend backend =
         new SimBackend(
             "paxos",
-            random -> explained(new PaxosBackend(PaxosVariations.draw(random)), explainer),
+            random ->
+                withChecker(new PaxosBackend(PaxosConfigGenerator.generate(random)), explainer),
             new Traits(false, true, false, true, false),
             List::of);
     return Simulation.of(backend).faults(FAULTS);
   }
 
   @Test
-  void theSpecificationExplainsEveryStep() {
-    explain(1, 3);
+  void specificationAllowsEveryStep() {
+    assertRefines(1, 3);
   }
 
   @Test
   @Tag("slow")
-  void theSpecificationExplainsEveryStepOfManyWorlds() {
-    explain(1_000, 500);
+  void specificationAllowsEveryStepForManySeeds() {
+    assertRefines(1_000, 500);
   }
 
   @Test
   @Tag("full")
-  void anAcceptanceToldBeforeTheSyncIsNotExplained() {
-    assertNotExplained(
+  void detectsAcceptedSentBeforeSync() {
+    assertViolatesSpecification(
         SourceMutant.named("send Accepted before fsync")
             .replace(
                 PROTOCOL + "Acceptor",
@@ -65,11 +66,11 @@ final class RefinementTest extends RefinementSuite {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource
-  void aBrokenRuleIsNotExplained(SourceMutant broken, String action) {
-    assertNotExplained(broken, action);
+  void detectsBrokenRule(SourceMutant broken, String action) {
+    assertViolatesSpecification(broken, action);
   }
 
-  static Stream<Arguments> aBrokenRuleIsNotExplained() {
+  static Stream<Arguments> detectsBrokenRule() {
     return Stream.of(
         arguments(
             SourceMutant.named("propose the value from the lowest ballot")

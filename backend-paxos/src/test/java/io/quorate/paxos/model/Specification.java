@@ -8,7 +8,7 @@ import io.quorate.paxos.message.PaxosMessage.Accepted;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.Vote;
-import io.quorate.sim.refinement.Chain;
+import io.quorate.sim.refinement.LogChain;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class Specification {
 
   /** An entry, identified by the log that ends with it, and the latest ballot that accepted it. */
-  record Cast(long in, Chain entry) {}
+  record AcceptedValue(long in, LogChain entry) {}
 
   /** The state of one replica. Slots up to {@code commit} are decided and need no votes. */
   static final class Replica {
@@ -34,11 +34,11 @@ final class Specification {
     @Nullable NodeId to;
     boolean leads;
     long attempt;
-    Chain log;
-    SortedMap<Long, Cast> accepted = new TreeMap<>();
+    LogChain log;
+    SortedMap<Long, AcceptedValue> accepted = new TreeMap<>();
     long commit;
 
-    Replica(Chain log) {
+    Replica(LogChain log) {
       this.log = log;
     }
   }
@@ -58,12 +58,12 @@ final class Specification {
   private final Map<NodeId, Replica> replicas = new TreeMap<>();
   private final Map<Ballot, Map<NodeId, Promise>> promises = new HashMap<>();
   private final Map<Ballot, Map<NodeId, Acks>> acks = new HashMap<>();
-  private final Map<Long, Chain> proposals = new HashMap<>();
+  private final Map<Long, LogChain> proposals = new HashMap<>();
   private final Map<Long, NodeId> leaders = new HashMap<>();
-  private final Chain empty;
-  private Chain decided;
+  private final LogChain empty;
+  private LogChain decided;
 
-  Specification(Chain empty) {
+  Specification(LogChain empty) {
     this.empty = empty;
     this.decided = empty;
   }
@@ -82,15 +82,15 @@ final class Specification {
   // ---- phase 1
 
   /** Records a sent Prepare. A new attempt discards the promises for earlier attempts. */
-  void prepare(NodeId proposer, Prepare question) {
-    if (replica(proposer).attempt != question.attempt()) {
-      replica(proposer).attempt = question.attempt();
-      promises.remove(new Ballot(question.ballot(), proposer));
+  void prepare(NodeId proposer, Prepare request) {
+    if (replica(proposer).attempt != request.attempt()) {
+      replica(proposer).attempt = request.attempt();
+      promises.remove(new Ballot(request.ballot(), proposer));
     }
   }
 
   /** Records a received Promise. Only each acceptor's first promise for this attempt counts. */
-  void hearPromise(NodeId proposer, NodeId from, Promise promise) {
+  void receivePromise(NodeId proposer, NodeId from, Promise promise) {
     if (promise.attempt() == replica(proposer).attempt) {
       promises
           .computeIfAbsent(new Ballot(promise.ballot(), proposer), ballot -> new HashMap<>())
@@ -118,15 +118,15 @@ final class Specification {
   }
 
   /** Records that a proposer promises its own ballot and accepts the values it will propose. */
-  void take(NodeId node, long ballot, Chain log, long commit) {
+  void take(NodeId node, long ballot, LogChain log, long commit) {
     Replica self = replica(node);
     Map<NodeId, Promise> given = promises.getOrDefault(new Ballot(ballot, node), Map.of());
     boolean enough =
         empty.members().quorumHolds(voter -> voter.equals(node) || given.containsKey(voter));
     allow(
         ballot > self.promised && enough, node, "Take", ballot + " promised by " + given.keySet());
-    for (Chain entry = log; entry.slot() > commit; entry = before(entry)) {
-      Cast latest = latest(self, given.values(), entry.slot());
+    for (LogChain entry = log; entry.slot() > commit; entry = before(entry)) {
+      AcceptedValue latest = latest(self, given.values(), entry.slot());
       boolean fits =
           entry.epoch() == ballot
               ? latest == null || !before(latest.entry).equals(before(entry))
@@ -138,20 +138,20 @@ final class Specification {
     proposals.put(ballot, log);
   }
 
-  private @Nullable Cast latest(Replica self, Iterable<Promise> given, long slot) {
-    Cast latest = self.accepted.get(slot);
+  private @Nullable AcceptedValue latest(Replica self, Iterable<Promise> given, long slot) {
+    AcceptedValue latest = self.accepted.get(slot);
     for (Promise promise : given) {
       for (Vote vote : promise.votes()) {
         if (vote.slot() == slot && (latest == null || vote.in() > latest.in)) {
-          latest = new Cast(vote.in(), named(slot, vote.epoch()));
+          latest = new AcceptedValue(vote.in(), named(slot, vote.epoch()));
         }
       }
     }
     return latest;
   }
 
-  private Chain named(long slot, long epoch) {
-    Chain entry = proposals.getOrDefault(epoch, empty).upTo(slot);
+  private LogChain named(long slot, long epoch) {
+    LogChain entry = proposals.getOrDefault(epoch, empty).upTo(slot);
     if (entry.slot() != slot || entry.epoch() != epoch) {
       throw new InvariantViolation(
           "no value was proposed for slot " + slot + " in ballot " + epoch);
@@ -179,10 +179,10 @@ final class Specification {
   // ---- phase 2
 
   /** Appends the leader's new entries. Other replicas may receive them before they are durable. */
-  void onSubmitted(NodeId node, Chain longer) {
+  void onSubmitted(NodeId node, LogChain longer) {
     Replica self = replica(node);
-    allow(self.leads && self.log.begins(longer), node, "OnSubmitted", longer);
-    for (Chain added = longer; !added.equals(self.log); added = before(added)) {
+    allow(self.leads && self.log.isPrefixOf(longer), node, "OnSubmitted", longer);
+    for (LogChain added = longer; !added.equals(self.log); added = before(added)) {
       allow(added.epoch() == self.promised, node, "OnSubmitted", added);
     }
     proposals.put(self.promised, longer);
@@ -192,68 +192,69 @@ final class Specification {
    * Updates an acceptor's votes. Each new vote must be for a value that the ballot's leader
    * proposed, and a vote may be dropped only if it conflicts with the new log.
    */
-  void accept(NodeId node, Chain log, SortedMap<Long, Cast> accepted, long commit) {
+  void accept(NodeId node, LogChain log, SortedMap<Long, AcceptedValue> accepted, long commit) {
     Replica self = replica(node);
-    Chain proposed = proposals.getOrDefault(self.promised, empty);
-    accepted.forEach((slot, cast) -> {
-      Cast before = self.accepted.get(slot);
-      boolean same = before != null && before.in == cast.in && before.entry.equals(cast.entry);
-      boolean isProposed = cast.in == self.promised && cast.entry.begins(proposed);
+    LogChain proposed = proposals.getOrDefault(self.promised, empty);
+    accepted.forEach((slot, value) -> {
+      AcceptedValue before = self.accepted.get(slot);
+      boolean same = before != null && before.in == value.in && before.entry.equals(value.entry);
+      boolean isProposed = value.in == self.promised && value.entry.isPrefixOf(proposed);
       // Linking a buffered entry also accepts all earlier entries in its ballot.
       boolean isImplied =
           self.accepted.tailMap(slot + 1).values().stream()
-              .anyMatch(later -> later.in == cast.in && cast.entry.begins(later.entry));
-      allow(same || isProposed || isImplied, node, "Accept", cast + " in ballot " + self.promised);
+              .anyMatch(later -> later.in == value.in && value.entry.isPrefixOf(later.entry));
+      allow(same || isProposed || isImplied, node, "Accept", value + " in ballot " + self.promised);
     });
     self.accepted
         .tailMap(commit + 1)
-        .forEach((slot, cast) ->
+        .forEach((slot, value) ->
             allow(
-                accepted.containsKey(slot) || !log.begins(cast.entry),
+                accepted.containsKey(slot) || !log.isPrefixOf(value.entry),
                 node,
                 "forget",
-                cast + ", which extends its " + log));
+                value + ", which extends its " + log));
     self.log = log;
     self.accepted = accepted;
   }
 
   /** Checks that an outgoing Promise reports the acceptor's ballot and votes. */
-  void tell(NodeId node, Promise promise) {
+  void sendPromise(NodeId node, Promise promise) {
     Replica self = replica(node);
     List<Vote> votes = new ArrayList<>();
     self.accepted
         .tailMap(promise.commit() + 1)
-        .forEach((slot, cast) -> votes.add(new Vote(slot, cast.in, cast.entry.epoch(), true)));
+        .forEach((slot, value) -> votes.add(new Vote(slot, value.in, value.entry.epoch(), true)));
     allow(promise.ballot() == self.promised, node, "promise", promise + " after " + self.promised);
     allow(votes.equals(promise.votes()), node, "promise", promise + ", but its votes are " + votes);
   }
 
   /** Checks an outgoing Accepted against {@code durable}, the log on disk when it is sent. */
-  void acknowledge(NodeId node, Accepted said, Chain durable) {
+  void acknowledge(NodeId node, Accepted message, LogChain durable) {
     Replica self = replica(node);
-    Chain proposed = proposals.getOrDefault(said.ballot(), empty);
+    LogChain proposed = proposals.getOrDefault(message.ballot(), empty);
     boolean has =
-        said.ballot() == self.promised
-            && said.through() <= Math.max(durable.slot(), self.commit)
-            && (said.through() <= self.commit || durable.upTo(said.through()).begins(proposed));
-    for (long slot : said.beyond()) {
-      Cast cast = self.accepted.get(slot);
-      has &= cast != null && cast.in == said.ballot();
+        message.ballot() == self.promised
+            && message.through() <= Math.max(durable.slot(), self.commit)
+            && (message.through() <= self.commit
+                || durable.upTo(message.through()).isPrefixOf(proposed));
+    for (long slot : message.beyond()) {
+      AcceptedValue value = self.accepted.get(slot);
+      has &= value != null && value.in == message.ballot();
     }
-    allow(has, node, "acknowledge", said + ", but only this is durable: " + durable);
+    allow(has, node, "acknowledge", message + ", but only this is durable: " + durable);
   }
 
   /** Records an Accepted message that the leader has received. */
-  void hearAccepted(NodeId leader, NodeId from, Accepted answer) {
+  void receiveAccepted(NodeId leader, NodeId from, Accepted response) {
     Acks heard =
-        acks.computeIfAbsent(new Ballot(answer.ballot(), leader), ballot -> new HashMap<>())
+        acks.computeIfAbsent(new Ballot(response.ballot(), leader), ballot -> new HashMap<>())
             .computeIfAbsent(from, node -> new Acks());
-    heard.through = Math.max(heard.through, answer.through());
-    heard.beyond.addAll(answer.beyond());
+    heard.through = Math.max(heard.through, response.through());
+    heard.beyond.addAll(response.beyond());
   }
 
   /** Advances the leader's commit slot, checking that each slot has a quorum. */
-  void count(NodeId node, long slot, Chain durable) {
+  void count(NodeId node, long slot, LogChain durable) {
     Replica self = replica(node);
     Map<NodeId, Acks> heard = acks.getOrDefault(new Ballot(self.promised, node), Map.of());
     for (long each = self.commit + 1; each <= slot; each++) {
@@ -267,18 +268,18 @@ final class Specification {
                       : heard.containsKey(voter) && heard.get(voter).has(wanted));
       allow(enough, node, "Count", "slot " + each + ", acknowledged by " + heard.keySet());
     }
-    Chain reached = self.log.upTo(slot);
+    LogChain reached = self.log.upTo(slot);
     if (slot > decided.slot()) {
-      allow(decided.begins(reached), node, "Count", "conflicts with the committed log");
+      allow(decided.isPrefixOf(reached), node, "Count", "conflicts with the committed log");
       decided = reached;
     }
     self.commit = slot;
   }
 
   /** Advances a learner's commit slot, checking that a leader has decided that prefix. */
-  void learn(NodeId node, Chain reached) {
+  void learn(NodeId node, LogChain reached) {
     allow(
-        reached.begins(decided),
+        reached.isPrefixOf(decided),
         node,
         "learn",
         reached + ", which is not a prefix of the decided " + decided);
@@ -287,7 +288,11 @@ final class Specification {
 
   /** Resets a replica to its durable state. */
   void restart(
-      NodeId node, long promised, @Nullable NodeId to, Chain log, SortedMap<Long, Cast> accepted) {
+      NodeId node,
+      long promised,
+      @Nullable NodeId to,
+      LogChain log,
+      SortedMap<Long, AcceptedValue> accepted) {
     Replica self = replica(node);
     self.promised = promised;
     self.to = to;
@@ -297,8 +302,8 @@ final class Specification {
     self.commit = 0;
   }
 
-  private Chain before(Chain added) {
-    Chain before = added.before();
+  private LogChain before(LogChain added) {
+    LogChain before = added.parent();
     return before == null ? empty : before;
   }
 }

@@ -5,7 +5,7 @@
  * replica.
  *
  * <p>{@link io.quorate.paxos.model.Specification} implements the model's variables and actions, and
- * {@link io.quorate.paxos.model.PaxosExplainer} maps replica steps to those actions.
+ * {@link io.quorate.paxos.model.PaxosRefinementMapping} maps replica steps to those actions.
  *
  * <p>Starting point: {@link io.quorate.paxos.model.RefinementTest}.
  */

@@ -53,7 +53,7 @@ final class PaxosMutants {
   }
 
   /** A restart loses the entries accepted after a gap. */
-  static SourceMutant aheadForgotten() {
+  static SourceMutant bufferedVotesLost() {
     return mutant(
         "forget votes at a restart (rule: Promise only what is durable)",
         LOG,
@@ -98,16 +98,16 @@ final class PaxosMutants {
   }
 
   /** The quorums of phase 1 and phase 2 need not intersect. */
-  static SourceMutant quorumsApart() {
+  static SourceMutant disjointQuorums() {
     return mutant(
         "allow disjoint quorums (rule: Let quorums of both phases meet)",
         PROTOCOL + "Quorums",
-        "Math.max(voters / 2 + 1, voters - accepting(voters) + 1)",
+        "Math.max(voters / 2 + 1, voters - phase2Size(voters) + 1)",
         "voters / 2 + 1");
   }
 
   /** A learner assumes that its log matches the leader's. */
-  static SourceMutant learnedUnseen() {
+  static SourceMutant otherBallotCommitted() {
     return mutant(
         "commit a value from another ballot (rule: Learn only what was accepted in the leader's"
             + " ballot)",
@@ -117,11 +117,11 @@ final class PaxosMutants {
   }
 
   /** A replica that has lost votes still sends promises. */
-  static SourceMutant forgetfulPromise() {
+  static SourceMutant promiseWhileRecovering() {
     return mutant(
         "promise while recovering (rule: Promise only with a whole memory)",
         REPLICA,
-        "if (!state.isWhole()) {\n      return \"the acceptor",
+        "if (!state.isIntact()) {\n      return \"the acceptor",
         "if (false) {\n      return \"the acceptor");
   }
 
@@ -135,11 +135,11 @@ final class PaxosMutants {
   }
 
   /** A corrupt value is discarded although another replica may have a copy. */
-  static SourceMutant damageDenied() {
+  static SourceMutant corruptEntryDiscarded() {
     return mutant(
         "discard a corrupt value too early (rule: Give up only what no quorum has had)",
         PROPOSER,
-        "} else if (mayBeDecided(open, vote)) {",
+        "} else if (mayBeDecided(current, vote)) {",
         "} else if (false) {");
   }
 
@@ -184,19 +184,22 @@ final class PaxosMutants {
   static SourceMutant oldVotersAwaited() {
     return mutant(
         "wait for voters that have left (rule: End a change without the old voters)",
-        PROTOCOL + "log.Deciders",
+        PROTOCOL + "log.ActiveConfigurations",
         "return views.get(i).slot();",
         "return 0;");
   }
 
   /** The only replica that can lead keeps requesting a ballot that is already promised. */
-  static SourceMutant refusedBallotUnheard() {
+  static SourceMutant rejectedBallotIgnored() {
     return mutant(
-        "forget a ballot that was refused", REPLICA, "proposer.hear(question.ballot());", "");
+        "forget a ballot that was refused",
+        REPLICA,
+        "proposer.observeBallot(request.ballot());",
+        "");
   }
 
   /** A leader ignores a corrupt entry that only its followers need. */
-  static SourceMutant onlyOwnNeeds() {
+  static SourceMutant followerRepairIgnored() {
     return mutant(
         "stall followers until the next snapshot (rule: Let another lead who has what is needed)",
         REPLICA,
@@ -209,8 +212,8 @@ final class PaxosMutants {
     return mutant(
         "commit fetched votes (rule: Learn only what the sender knows to be decided)",
         PROPOSER,
-        "promise == null ? 0 : Math.min(promise.commit(), answer.commit())",
-        "commitOf(furthest(open))");
+        "promise == null ? 0 : Math.min(promise.commit(), response.commit())",
+        "commitOf(furthest(current))");
   }
 
   /** A repeated promise raises the commit slot for entries that were sent before it. */
@@ -218,19 +221,19 @@ final class PaxosMutants {
     return mutant(
         "replace a promise (rule: Learn only what the sender knows to be decided)",
         PROPOSER,
-        "open.promises.putIfAbsent(from, promise);",
-        "open.promises.put(from, promise);");
+        "current.promises.putIfAbsent(from, promise);",
+        "current.promises.put(from, promise);");
   }
 
   /** A promise that was made before a disk was lost counts for a later attempt at its ballot. */
   static SourceMutant stalePromiseCounted() {
     return SourceMutant.named(
             "count a stale promise (rule: Count a promise only for the attempt that asked for it)")
-        .replace(PROPOSER, "promise.attempt() != open.attempt", "false")
+        .replace(PROPOSER, "promise.attempt() != current.attempt", "false")
         .replace(
             PROPOSER,
             "Math.max(log.promised(), highestRequested)",
-            "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
+            "Math.max(log.promised(), campaign == null ? 0 : highestRequested)");
   }
 
   /** A recovering replica does not learn of a ballot whose attempt was abandoned. */
@@ -239,7 +242,7 @@ final class PaxosMutants {
         "hide an abandoned ballot (rule: Count a promise only for the attempt that asked for it)",
         PROPOSER,
         "Math.max(log.promised(), highestRequested)",
-        "Math.max(log.promised(), bid == null ? 0 : highestRequested)");
+        "Math.max(log.promised(), campaign == null ? 0 : highestRequested)");
   }
 
   /** The commands of a value that breaks the hash chain are proposed again in the new ballot. */
@@ -267,7 +270,7 @@ final class PaxosMutants {
     return mutant(
             "trust the log after a lost tail (rule: Distrust the log after lost writes)",
             LOG,
-            "memory.isWhole() ? hard.renewals() : List.<Renewal>of()",
+            "memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()",
             "hard.renewals()")
         .replace(
             LOG,
@@ -289,7 +292,7 @@ final class PaxosMutants {
     return mutant(
         "answer a Fetch after a lost tail (rule: Distrust the log after lost writes)",
         REPLICA,
-        "from.equals(log.promisedTo()) && state.isWhole()",
+        "from.equals(log.promisedTo()) && state.isIntact()",
         "from.equals(log.promisedTo())");
   }
 
@@ -326,7 +329,7 @@ final class PaxosMutants {
     return mutant(
         "ignore the voters of a snapshot (rule: Ask every configuration that may decide)",
         PROPOSER,
-        "if (open.decidingAt != log.commit()) {",
+        "if (current.configurationsSlot != log.commit()) {",
         "if (false) {");
   }
 
@@ -335,7 +338,7 @@ final class PaxosMutants {
     return mutant(
         "follow a deposed leader (rule: Refuse leaders older than what was learned)",
         PROPOSER,
-        "log.promise(Math.max(log.promised(), open.ballot - 1), null);",
+        "log.promise(Math.max(log.promised(), current.ballot - 1), null);",
         "");
   }
 
@@ -343,7 +346,7 @@ final class PaxosMutants {
   static SourceMutant joiningMemberNotAsked() {
     return mutant(
         "ask only the voters for their ballots (rule: Promise only with a whole memory)",
-        PROTOCOL + "Recovery",
+        PROTOCOL + "AcceptorRecovery",
         "member.part() != Part.LEARNER",
         "member.part().votes()");
   }
@@ -353,33 +356,33 @@ final class PaxosMutants {
     return mutant(
         "ignore the attempt (rule: Count a promise only for the attempt that asked for it)",
         PROPOSER,
-        "promise.attempt() != open.attempt",
+        "promise.attempt() != current.attempt",
         "false");
   }
 
   /** Votes that were fetched for an earlier attempt are committed under a newer promise. */
   static SourceMutant earlierFetchLearned() {
     return mutant(
-        "commit an old Fetched (rule: Learn only what the sender knows to be decided)",
+        "commit an old FetchResponse (rule: Learn only what the sender knows to be decided)",
         PROPOSER,
-        "Math.min(promise.commit(), answer.commit())",
+        "Math.min(promise.commit(), response.commit())",
         "promise.commit()");
   }
 
   /** A replica recovers from a lost disk after one answer from each member. */
-  static SourceMutant recalledOnce() {
+  static SourceMutant peersQueriedOnce() {
     return mutant(
         "ask each member once (rule: Ask twice after a lost disk)",
-        PROTOCOL + "Recovery",
-        "silent.removeAll(confirmed);",
-        "silent.removeAll(answered);");
+        PROTOCOL + "AcceptorRecovery",
+        "pendingPeers.removeAll(confirmed);",
+        "pendingPeers.removeAll(answered);");
   }
 
   /** A duplicate of a member's first answer counts as its second one. */
-  static SourceMutant repeatedRecollectionCounted() {
+  static SourceMutant duplicateResponseCounted() {
     return mutant(
         "count an answer twice (rule: Ask twice after a lost disk)",
-        PROTOCOL + "Recovery",
+        PROTOCOL + "AcceptorRecovery",
         "} else if (round == answered.size()) {",
         "} else {");
   }
@@ -405,6 +408,6 @@ final class PaxosMutants {
         "lead without being a voter (rule: Lead only as a voter)",
         PROPOSER,
         "membersAfter(kept, values).isVoter",
-        "log.deciders().widest().isVoter");
+        "log.activeConfigurations().widest().isVoter");
   }
 }

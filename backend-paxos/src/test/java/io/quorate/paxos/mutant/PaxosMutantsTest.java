@@ -6,12 +6,12 @@ import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.paxos.protocol.AcceptTest;
 import io.quorate.paxos.protocol.CompactionTest;
-import io.quorate.paxos.protocol.DecideTest;
+import io.quorate.paxos.protocol.LeaderTest;
 import io.quorate.paxos.protocol.LeaseTest;
 import io.quorate.paxos.protocol.LostTruncationTest;
 import io.quorate.paxos.protocol.PromiseTest;
-import io.quorate.paxos.protocol.ProposeTest;
-import io.quorate.paxos.story.DamagedLogStoriesTest;
+import io.quorate.paxos.protocol.ProposerTest;
+import io.quorate.paxos.story.DamagedLogScenariosTest;
 import io.quorate.paxos.story.PaxosScenariosTest;
 import io.quorate.paxos.story.SlowElectionTest;
 import io.quorate.paxos.story.StalePromiseTest;
@@ -29,19 +29,19 @@ final class PaxosMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         story(
-            PaxosMutants.onlyOwnNeeds(),
-            DamagedLogStoriesTest.class,
-            "aLeaderThatCannotFeedLetsAnotherLead",
+            PaxosMutants.followerRepairIgnored(),
+            DamagedLogScenariosTest.class,
+            "leaderWithUnrepairableEntryTransfersLeadership",
             "the new member has caught up"),
         story(
-            MemberMutants.cutBehindSentSnapshot(),
+            MemberMutants.compactPastSentSnapshot(),
             CompactionTest.class,
-            "theLogBehindASentSnapshotIsKept",
+            "retainsLogAfterSentSnapshot",
             "first retained slot"),
         story(
-            MemberMutants.snapshotNamesNobody(),
+            MemberMutants.snapshotMembersIgnored(),
             AcceptTest.class,
-            "aSnapshotNamesTheMembersOfADamagedEntry",
+            "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
         story(
             PaxosMutants.acceptBelowPromise(),
@@ -51,58 +51,58 @@ final class PaxosMutantsTest implements MutantSuite {
         story(
             PaxosMutants.promiseNotWritten(), PromiseTest.class, "aPromiseIsKeptAfterARestart", ""),
         story(
-            PaxosMutants.aheadForgotten(),
+            PaxosMutants.bufferedVotesLost(),
             AcceptTest.class,
-            "whatIsAcceptedBesideAnOlderValueIsToldAfterARestart",
+            "reportsBufferedVoteAfterRestart",
             ""),
         story(PaxosMutants.ballotForTwo(), PromiseTest.class, "aBallotIsPromisedToOneProposer", ""),
         story(
-            PaxosMutants.anyValue(), ProposeTest.class, "theValueOfTheHighestBallotIsProposed", ""),
+            PaxosMutants.anyValue(),
+            ProposerTest.class,
+            "theValueOfTheHighestBallotIsProposed",
+            ""),
         story(
             PaxosMutants.ballotsAddedUp(),
-            DecideTest.class,
+            LeaderTest.class,
             "acceptancesOfDifferentBallotsDoNotAddUp",
             ""),
-        story(PaxosMutants.gapLeft(), ProposeTest.class, "aGapIsFilledWithANoOp", ""),
+        story(PaxosMutants.gapLeft(), ProposerTest.class, "aGapIsFilledWithANoOp", ""),
         story(
             PaxosMutants.appliedOutOfOrder(),
-            DecideTest.class,
+            LeaderTest.class,
             "slotsAreDecidedInAnyOrderAndAppliedInOrder",
             "the first slot is undecided"),
         story(
-            PaxosMutants.quorumsApart(),
-            ProposeTest.class,
-            "theFewerDecideTheMoreMustPromise",
+            PaxosMutants.disjointQuorums(),
+            ProposerTest.class,
+            "smallerAcceptQuorumRequiresMorePromises",
             "three of five promises"),
         story(
-            PaxosMutants.learnedUnseen(),
+            PaxosMutants.otherBallotCommitted(),
             AcceptTest.class,
-            "whatAnEarlierLeaderProposedIsNotLearnedFromALaterOne",
+            "doesNotCommitValueFromEarlierBallot",
             ""),
         story(
-            PaxosMutants.forgetfulPromise(),
+            PaxosMutants.promiseWhileRecovering(),
             PromiseTest.class,
-            "whoHasForgottenWhatItAcceptedPromisesNothing",
+            "recoveringAcceptorDoesNotPromise",
             ""),
         story(
             PaxosMutants.votersNotAsked(),
-            ProposeTest.class,
-            "votersThatAValueNamesAreAskedToo",
+            ProposerTest.class,
+            "preparesVotersOfAcceptedConfiguration",
             ""),
         story(
-            PaxosMutants.damageDenied(),
-            ProposeTest.class,
-            "aDamagedValueIsGivenUpOnceNoQuorumCanHaveHadIt",
+            PaxosMutants.corruptEntryDiscarded(),
+            ProposerTest.class,
+            "discardsCorruptValueThatNoQuorumAccepted",
             "n3 may have a copy"),
         story(
-            PaxosMutants.ownDiskNotAwaited(),
-            DecideTest.class,
-            "itsOwnAcceptanceCountsOnceItIsDurable",
-            ""),
+            PaxosMutants.ownDiskNotAwaited(), LeaderTest.class, "ownVoteCountsOnlyWhenDurable", ""),
         story(
             PaxosMutants.membersBeyondGap(),
-            DecideTest.class,
-            "nobodyLeavesWithTheSecondCopyOfASlot",
+            LeaderTest.class,
+            "removalWaitsUntilRemainingVotersHaveTheLog",
             "only n1"),
         story(
             PaxosMutants.oldVotersAwaited(),
@@ -110,18 +110,18 @@ final class PaxosMutantsTest implements MutantSuite {
             "theNewVotersNeedNoOldOne",
             ""),
         story(
-            PaxosMutants.refusedBallotUnheard(),
-            ProposeTest.class,
-            "whoRefusesALaggardAsksAboveItsBallot",
+            PaxosMutants.rejectedBallotIgnored(),
+            ProposerTest.class,
+            "exceedsBallotOfRejectedLaggingProposer",
             "must exceed"),
         story(
             PaxosMutants.fetchedVotesLearned(),
-            ProposeTest.class,
+            ProposerTest.class,
             "fetchedVotesAreNotDecidedByAnotherAcceptorsPromise",
             "not the decided value"),
         story(
             PaxosMutants.repeatedPromiseCounted(),
-            ProposeTest.class,
+            ProposerTest.class,
             "fetchedVotesAreNotDecidedByARepeatedPromise",
             "before it learned"),
         story(
@@ -131,12 +131,12 @@ final class PaxosMutantsTest implements MutantSuite {
             "without the committed"),
         story(
             PaxosMutants.predecessorNotLoaded(),
-            ProposeTest.class,
-            "aDamagedValueIsReplacedBehindAnEntryThatIsOnlyOnDisk",
+            ProposerTest.class,
+            "loadsPredecessorToReplaceCorruptValue",
             "the read of slot 1"),
         story(
             PaxosMutants.oldAttemptRevived(),
-            ProposeTest.class,
+            ProposerTest.class,
             "anOldAttemptBeyondAGapIsNotRevived",
             "stale value after the gap"),
         story(
@@ -171,12 +171,12 @@ final class PaxosMutantsTest implements MutantSuite {
             ""),
         story(
             PaxosMutants.snapshotVotersNotAsked(),
-            ProposeTest.class,
+            ProposerTest.class,
             "votersOfASnapshotThatArrivesDuringPhaseOneAreAsked",
             "no longer a voter"),
         story(
             PaxosMutants.deposedLeaderFollowed(),
-            ProposeTest.class,
+            ProposerTest.class,
             "aDeposedLeaderIsRefusedAfterALaterCommitWasLearned",
             "never proposed"),
         story(
@@ -186,7 +186,7 @@ final class PaxosMutantsTest implements MutantSuite {
             "n4 may hold"),
         story(
             PaxosMutants.abandonedBallotNotReported(),
-            ProposeTest.class,
+            ProposerTest.class,
             "anAbandonedBallotIsReportedToARecoveringReplica",
             ""),
         story(
@@ -201,16 +201,16 @@ final class PaxosMutantsTest implements MutantSuite {
             "without the committed"),
         story(
             PaxosMutants.earlierFetchLearned(),
-            ProposeTest.class,
+            ProposerTest.class,
             "votesFetchedForAnEarlierAttemptAreNotDecided",
             "earlier attempt"),
         story(
-            PaxosMutants.recalledOnce(),
+            PaxosMutants.peersQueriedOnce(),
             TwoLostDisksTest.class,
             "aBallotThatOnlyOneSurvivorRemembersIsNotMissed",
             "does not hold"),
         story(
-            PaxosMutants.repeatedRecollectionCounted(),
+            PaxosMutants.duplicateResponseCounted(),
             PromiseTest.class,
             "aRepeatedAnswerDoesNotCountAsTheSecondOne",
             "only once"),
@@ -221,11 +221,15 @@ final class PaxosMutantsTest implements MutantSuite {
             "a leader is elected"),
         story(
             PaxosMutants.nonVoterLeads(),
-            ProposeTest.class,
+            ProposerTest.class,
             "aProposerThatFindsItsOwnRemovalDoesNotLead",
             "recovered without n1"),
         story(PaxosMutants.leaseKept(), LeaseTest.class, "aHandoverEndsTheLease", ""),
-        story(PaxosMutants.leaseForgotten(), LeaseTest.class, "aRestartCountsAsASignOfLife", ""),
+        story(
+            PaxosMutants.leaseForgotten(),
+            LeaseTest.class,
+            "restartedAcceptorWaitsForLeaseExpiry",
+            ""),
         story(
             MemberMutants.learnersVote(),
             PaxosScenariosTest.class,

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 final class PaxosStormMutantsTest implements MutantSuite {
 
   /** Election storms in a group of three. */
-  static final class StormsOfThree implements LongFunction<@Nullable String> {
+  static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       Simulation storms = Simulation.of(PaxosWorlds.swarm()).faults("election").nodes(3);
@@ -27,7 +27,7 @@ final class PaxosStormMutantsTest implements MutantSuite {
   }
 
   /** Election storms in a group of five. */
-  static final class StormsOfFive implements LongFunction<@Nullable String> {
+  static final class FiveNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       Simulation storms = Simulation.of(PaxosWorlds.swarm()).faults("election").nodes(5);
@@ -40,9 +40,11 @@ final class PaxosStormMutantsTest implements MutantSuite {
     return List.of(
         new MutantCase(
             PaxosMutants.fetchedVotesLearned(),
-            new Worlds(StormsOfFive.class, 1, 100),
+            new Worlds(FiveNodeElectionStorm.class, 1, 100),
             "undecided votes were committed"),
         new MutantCase(
-            PaxosMutants.stalePromiseCounted(), new Worlds(StormsOfThree.class, 1, 150), ""));
+            PaxosMutants.stalePromiseCounted(),
+            new Worlds(ThreeNodeElectionStorm.class, 1, 150),
+            ""));
   }
 }

@@ -2,10 +2,10 @@
 
 package io.quorate.paxos.protocol;
 
-import static io.quorate.paxos.protocol.Fixture.N2;
-import static io.quorate.paxos.protocol.Fixture.N3;
-import static io.quorate.paxos.protocol.Fixture.accept;
-import static io.quorate.paxos.protocol.Fixture.vote;
+import static io.quorate.paxos.protocol.PaxosFixture.N2;
+import static io.quorate.paxos.protocol.PaxosFixture.N3;
+import static io.quorate.paxos.protocol.PaxosFixture.accept;
+import static io.quorate.paxos.protocol.PaxosFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.group.Configuration;
@@ -13,9 +13,9 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.paxos.message.PaxosMessage.Accept;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
 import io.quorate.paxos.message.PaxosMessage.Fetch;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
@@ -29,29 +29,29 @@ public final class AcceptTest {
     return new Accepted(ballot, through, List.of(beyond), 0, false);
   }
 
-  private static Alive alive(long ballot, long last, long commit) {
-    return new Alive(ballot, last, commit, 1, Long.MAX_VALUE, 0);
+  private static Heartbeat heartbeat(long ballot, long last, long commit) {
+    return new Heartbeat(ballot, last, commit, 1, Long.MAX_VALUE, 0);
   }
 
   @Test // Rule: Accept nothing below the promise
   public void nothingIsAcceptedBelowThePromise() {
-    Fixture f = Fixture.ofThree().receive(N3, new Prepare(3, 0, 0, false)).persist();
+    PaxosFixture f = PaxosFixture.ofThree().receive(N3, new Prepare(3, 0, 0, false)).persist();
     f.receive(N2, accept(2, 1, 2)).persist();
-    assertThat(f.lastTo(N2, Outbid.class)).isEqualTo(new Outbid(2, 3));
+    assertThat(f.lastTo(N2, Nack.class)).isEqualTo(new Nack(2, 3));
     assertThat(f.epochs()).isEmpty();
   }
 
   @Test // Rule: Promise only what is durable
-  public void anAcceptanceLeavesOnceItIsDurable() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(2, 1, 1, 2));
+  public void sendsAcceptedOnlyWhenDurable() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(2, 1, 1, 2));
     assertThat(f.sentTo(N2, Accepted.class)).isEmpty();
     assertThat(f.persist().lastTo(N2, Accepted.class)).isEqualTo(accepted(2, 2));
     assertThat(f.start().status().epoch()).isEqualTo(2);
   }
 
   @Test
-  public void whatComesBeyondAGapIsAcceptedByItself() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
+  public void acceptsEntryAfterGap() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
     f.receive(N2, accept(1, 3, 1, 1, 1)).persist();
     assertThat(f.lastTo(N2, Accepted.class)).isEqualTo(accepted(1, 1, 3L));
     f.start().receive(N2, accept(1, 2, 1, 1)).persist();
@@ -62,8 +62,8 @@ public final class AcceptTest {
   }
 
   @Test // Rule: Propose what was accepted last
-  public void whatIsAcceptedBesideAnOlderValueIsToldAfterARestart() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
+  public void reportsBufferedVoteAfterRestart() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 3, 1, 4, 4)).persist();
     assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(4, 0, 3L));
     f.start().receive(N2, new Prepare(5, 3, 0, false)).persist();
@@ -72,37 +72,39 @@ public final class AcceptTest {
   }
 
   @Test // Entries that link to the replaced value are dropped too.
-  public void theValueOfALaterBallotTakesThePlaceOfAnother() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
+  public void laterBallotOverwritesValue() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 2, 1, 4)).persist();
     assertThat(f.epochs()).containsExactly(1L, 4L);
     assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(4, 2));
   }
 
   @Test // Rule: Learn only what was accepted in the leader's ballot
-  public void whatAnEarlierLeaderProposedIsNotLearnedFromALaterOne() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
-    f.receive(N3, alive(4, 2, 2)).persist();
+  public void doesNotCommitValueFromEarlierBallot() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
+    f.receive(N3, heartbeat(4, 2, 2)).persist();
     assertThat(f.out().commits).isEmpty();
-    f.receive(N3, accept(4, 2, 1, 4)).receive(N3, alive(4, 2, 2)).persist();
+    f.receive(N3, accept(4, 2, 1, 4)).receive(N3, heartbeat(4, 2, 2)).persist();
     assertThat(f.out().commits).containsExactly(2L);
   }
 
   @Test
-  public void whatWasMissedIsAskedFor() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(1, 1, 1)).receive(N2, alive(1, 4, 0));
+  public void fetchesMissedEntries() {
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).receive(N2, heartbeat(1, 4, 0));
     assertThat(f.sentTo(N2, Fetch.class)).as("the entries may still be in flight").isEmpty();
-    f.pass(50).receive(N2, alive(1, 4, 0));
+    f.pass(50).receive(N2, heartbeat(1, 4, 0));
     assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 2, 4));
     f.receive(N2, accept(1, 2, 1, 1));
     assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(1, 3, 4));
   }
 
   @Test
-  public void aSnapshotNamesTheMembersOfADamagedEntry() {
+  public void snapshotRestoresCorruptConfiguration() {
     SnapshotRef snapshot = LogWithLearner.snapshot();
-    Fixture n1 = Fixture.ofThree().receive(N2, new Accept(1, 0, 3, LogWithLearner.entries()));
-    n1.persist().damaged(2).start().receive(N2, new Alive(1, 3, 3, 1, Long.MAX_VALUE, 0));
+    PaxosFixture n1 =
+        PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 3, LogWithLearner.entries()));
+    n1.persist().damaged(2).start().receive(N2, new Heartbeat(1, 3, 3, 1, Long.MAX_VALUE, 0));
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
     n1.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
@@ -112,7 +114,7 @@ public final class AcceptTest {
 
   @Test // Rule: Report every vote in the ballot that counted it
   public void anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot() {
-    Fixture f = Fixture.ofThree().receive(N2, accept(3, 2, 1, 3));
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(3, 2, 1, 3));
     f.receive(N3, accept(5, 3, 1, 3, 5)).receive(N3, accept(5, 1, 1)).persist();
     assertThat(f.lastTo(N3, Accepted.class)).isEqualTo(accepted(5, 3));
 
@@ -125,7 +127,8 @@ public final class AcceptTest {
 
   @Test // Rule: Report every vote in the ballot that counted it
   public void aVoteKeepsItsBallotIfTheCommitMarkerIsLost() {
-    Fixture f = Fixture.ofThree().receive(N3, accept(5, 1, 1)).receive(N3, alive(5, 2, 1));
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N3, accept(5, 1, 1)).receive(N3, heartbeat(5, 2, 1));
     f.pass(5_000).receive(N2, new Prepare(6, 1, 0, false)).persist();
 
     f.withoutCommitMarker().start().receive(N2, new Prepare(7, 1, 0, false)).persist();
@@ -136,9 +139,11 @@ public final class AcceptTest {
   @Test // Rule: Report every vote in the ballot that counted it
   public void aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry() {
     SnapshotRef snapshot =
-        Fixture.snapshot(
-            Fixture.entries(1, 1).getLast(), Configuration.ofVoters(List.of(Fixture.N1, N2, N3)));
-    Fixture f = Fixture.ofThree().receive(N3, accept(5, 1, 1, 1, 1)).persist().damaged(1).start();
+        PaxosFixture.snapshot(
+            PaxosFixture.entries(1, 1).getLast(),
+            Configuration.ofVoters(List.of(PaxosFixture.N1, N2, N3)));
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N3, accept(5, 1, 1, 1, 1)).persist().damaged(1).start();
     f.receive(N3, new SnapshotChunk(5, snapshot, 0, new byte[4]));
     f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
 

@@ -2,8 +2,8 @@
 
 package io.quorate.paxos.protocol;
 
-import static io.quorate.paxos.protocol.Fixture.N2;
-import static io.quorate.paxos.protocol.Fixture.N3;
+import static io.quorate.paxos.protocol.PaxosFixture.N2;
+import static io.quorate.paxos.protocol.PaxosFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which entries the leader retains for an acceptor that needs a snapshot. */
 public final class CompactionTest {
-  private final Fixture leader = Fixture.ofThree().lead();
+  private final PaxosFixture leader = PaxosFixture.ofThree().lead();
 
   /** Commits one more slot without n3, takes a snapshot, and returns the slot. */
   private long snapshot() {
@@ -37,7 +37,7 @@ public final class CompactionTest {
   }
 
   @Test
-  public void theLogBehindASentSnapshotIsKept() {
+  public void retainsLogAfterSentSnapshot() {
     long sent = sendSnapshot();
     snapshot();
     for (long has = sent; has < sent + 3; has++) {
@@ -48,7 +48,7 @@ public final class CompactionTest {
   }
 
   @Test
-  void nothingIsKeptForWhoDiedDuringItsTransfer() {
+  void retainsNoLogForDeadSnapshotReceiver() {
     long last = sendSnapshot();
     for (int beat = 0; beat < 200; beat++) {
       leader.tick().accepted(N2, last).persist();

@@ -2,8 +2,8 @@
 
 package io.quorate.paxos.protocol;
 
-import static io.quorate.paxos.protocol.Fixture.N2;
-import static io.quorate.paxos.protocol.Fixture.N3;
+import static io.quorate.paxos.protocol.PaxosFixture.N2;
+import static io.quorate.paxos.protocol.PaxosFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -13,8 +13,8 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.paxos.PaxosConfig;
 import io.quorate.paxos.PaxosConfig.Leases;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
-import io.quorate.paxos.message.PaxosMessage.Alive;
-import io.quorate.paxos.message.PaxosMessage.Outbid;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.TakeOver;
@@ -24,37 +24,37 @@ import org.junit.jupiter.api.Test;
 /** Tests lease reads and the rules that make them safe. */
 public final class LeaseTest {
   private static final PaxosConfig LEASES = PaxosConfig.defaults().with(new Leases(true, 0.1));
-  private static final Alive SIGN_OF_LIFE = new Alive(1, 0, 0, 1, Long.MAX_VALUE, 0);
+  private static final Heartbeat HEARTBEAT = new Heartbeat(1, 0, 0, 1, Long.MAX_VALUE, 0);
 
-  private static Fixture group() {
-    return Fixture.ofGroup(3).config(LEASES).start();
+  private static PaxosFixture group() {
+    return PaxosFixture.ofGroup(3).config(LEASES).start();
   }
 
   /** Returns a leader that has committed its entire log. */
-  private static Fixture leader() {
-    Fixture f = group().lead();
+  private static PaxosFixture leader() {
+    PaxosFixture f = group().lead();
     return f.accepted(N2, f.status().lastSlot());
   }
 
-  private static void answerLastRound(Fixture f) {
-    long round = f.lastTo(N2, Alive.class).round();
+  private static void answerLastRound(PaxosFixture f) {
+    long round = f.lastTo(N2, Heartbeat.class).round();
     f.receive(N2, new Accepted(f.status().epoch(), f.status().lastSlot(), List.of(), round, false));
   }
 
-  private static boolean promises(Fixture f, Prepare question) {
-    return !f.receive(N3, question).persist().sentTo(N3, Promise.class).isEmpty();
+  private static boolean promises(PaxosFixture f, Prepare request) {
+    return !f.receive(N3, request).persist().sentTo(N3, Promise.class).isEmpty();
   }
 
   @Test
   public void leaseReadsAreOffByDefault() {
-    Fixture f = Fixture.ofThree().lead();
+    PaxosFixture f = PaxosFixture.ofThree().lead();
     long read = f.read(ReadConsistency.LEASE);
     assertThat(f.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
   @Test // The lease starts when the heartbeat is sent.
   public void aLeaseServesAtOnceUntilItEnds() {
-    Fixture f = leader().tick().pass(20);
+    PaxosFixture f = leader().tick().pass(20);
     answerLastRound(f);
     f.pass(114); // 134 ms after the heartbeat; the lease lasts 150 ms - 10% = 135 ms
     long within = f.read(ReadConsistency.LEASE);
@@ -68,7 +68,7 @@ public final class LeaseTest {
 
   @Test // Rule: Drop the lease with a handover
   public void aHandoverEndsTheLease() {
-    Fixture f = leader();
+    PaxosFixture f = leader();
     f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N2)));
     answerLastRound(f);
     assertThat(f.sentTo(N2, TakeOver.class)).hasSize(1);
@@ -79,35 +79,35 @@ public final class LeaseTest {
   }
 
   @Test // Rule: Drop the lease with a handover
-  public void anOrderToTakeOverIsGoodForTheNextBallotAlone() {
-    Fixture f = group().receive(N2, SIGN_OF_LIFE).persist();
-    f.receive(N3, new Outbid(1, 7)).receive(N2, new TakeOver(1)).persist();
+  public void takeOverIsValidOnlyForNextBallot() {
+    PaxosFixture f = group().receive(N2, HEARTBEAT).persist();
+    f.receive(N3, new Nack(1, 7)).receive(N2, new TakeOver(1)).persist();
     assertThat(f.sentTo(N3, Prepare.class)).as("the leader of ballot 7 may have a lease").isEmpty();
-    Fixture next = group().receive(N2, SIGN_OF_LIFE).receive(N2, new TakeOver(1)).persist();
+    PaxosFixture next = group().receive(N2, HEARTBEAT).receive(N2, new TakeOver(1)).persist();
     Prepare sent = next.lastTo(N3, Prepare.class);
     assertThat(sent).isEqualTo(new Prepare(2, 0, 0, true, sent.attempt()));
   }
 
   @Test // Rule: Outwait a lease before promising
-  public void aRestartCountsAsASignOfLife() {
-    Prepare question = new Prepare(5, 9, 0, false);
-    assertThat(promises(group().pass(149), question)).isFalse();
-    assertThat(promises(group().pass(150), question)).isTrue();
+  public void restartedAcceptorWaitsForLeaseExpiry() {
+    Prepare request = new Prepare(5, 9, 0, false);
+    assertThat(promises(group().pass(149), request)).isFalse();
+    assertThat(promises(group().pass(150), request)).isTrue();
   }
 
   @Test // Rule: Outwait a lease before promising
-  public void aLostConnectionEndsNoLease() {
-    Fixture f = group().receive(N2, SIGN_OF_LIFE).persist();
+  public void disconnectDoesNotEndLease() {
+    PaxosFixture f = group().receive(N2, HEARTBEAT).persist();
     for (int i = 0; i < 10; i++) {
-      f.pass(100).receive(N2, SIGN_OF_LIFE);
+      f.pass(100).receive(N2, HEARTBEAT);
     }
     f.step(new Event.Disconnected(N2));
     assertThat(promises(f.pass(149), new Prepare(5, 9, 0, false))).isFalse();
   }
 
   @Test // Rule: Outwait a lease before promising
-  public void hearingOfAHigherBallotEndsNoLease() {
-    Fixture f = group().pass(1_000).receive(N2, SIGN_OF_LIFE).receive(N3, new Outbid(1, 4));
+  public void higherBallotDoesNotEndLease() {
+    PaxosFixture f = group().pass(1_000).receive(N2, HEARTBEAT).receive(N3, new Nack(1, 4));
     assertThat(promises(f.pass(149), new Prepare(4, 9, 0, false))).isFalse();
     assertThat(promises(f, new Prepare(5, 9, 0, false))).isFalse();
     assertThat(promises(f.pass(1), new Prepare(5, 9, 0, false))).isTrue();

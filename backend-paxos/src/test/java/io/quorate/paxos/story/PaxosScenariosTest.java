@@ -33,7 +33,7 @@ public final class PaxosScenariosTest implements QuorumContract {
   }
 
   @Test // Rule: Promise only with a whole memory
-  public void norDoesOneWhenNothingTellsOfTheLoss() {
+  public void recoverySurvivesRestartsAfterLostMarker() {
     restartTwiceAfter("lose-marker");
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a promise that is still in flight while its sender loses its disk and recovers. */
 public final class StalePromiseTest {
-  private static final Duration SOON = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration PROMISE_DELAY = Duration.ofSeconds(8);
 
   private final Scenario s = Scenario.of(PaxosWorlds.with(PaxosConfig.defaults())).start();
@@ -61,8 +61,9 @@ public final class StalePromiseTest {
   /** Delays the Prepare so that it arrives after the proposer has restarted. */
   private long startAttemptWithDelayedPrepare() {
     long ballot = startAttempt();
-    link(proposer, acceptor).single(1, SOON.toNanos());
-    s.until(() -> status(proposer).role() == Role.CANDIDATE, SOON, "the proposer starts phase 1");
+    link(proposer, acceptor).single(1, TIMEOUT.toNanos());
+    s.until(
+        () -> status(proposer).role() == Role.CANDIDATE, TIMEOUT, "the proposer starts phase 1");
     return ballot;
   }
 
@@ -91,7 +92,7 @@ public final class StalePromiseTest {
 
   private void awaitRecovery(SimNode node) {
     s.run(Duration.ofMillis(10));
-    s.until(() -> status(node).role() == Role.FOLLOWER, SOON, node.id() + " recovers");
+    s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");
   }
 
   /** Commits a write while the proposer is cut off and retrying, then checks that it survives. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests recovery when two of five replicas lose their disks. */
 public final class TwoLostDisksTest {
-  private static final Duration SOON = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Scenario s = Scenario.of(PaxosWorlds.with(PaxosConfig.defaults())).nodes(5).start();
   private final SimNode leader = s.leader();
@@ -52,7 +52,7 @@ public final class TwoLostDisksTest {
     acceptor.loseDisk();
 
     s.heal();
-    s.run(SOON);
+    s.run(TIMEOUT);
 
     assertThat(Objects.requireNonNull(proposer.status()).role()).isEqualTo(Role.FOLLOWER);
     assertThat(Objects.requireNonNull(acceptor.status()).role()).isEqualTo(Role.FOLLOWER);
@@ -64,10 +64,10 @@ public final class TwoLostDisksTest {
     link(proposer, leader).cut();
     link(proposer, bystander).cut();
     link(proposer, survivor).cut();
-    link(leader, proposer).dropKind("Alive");
-    link(acceptor, leader).dropKind("Outbid");
+    link(leader, proposer).dropKind("Heartbeat");
+    link(acceptor, leader).dropKind("Nack");
     leader.order(new AdminCommand.TransferLeadership(proposer.id()));
-    s.until(() -> ballotOf(acceptor) == ballot, SOON, "the acceptor promises");
+    s.until(() -> ballotOf(acceptor) == ballot, TIMEOUT, "the acceptor promises");
     s.run(Duration.ofMillis(5));
 
     link(proposer, acceptor).cut();
@@ -80,26 +80,26 @@ public final class TwoLostDisksTest {
   private void loseProposerDiskAfterItsElection(long ballot) {
     link(survivor, leader).cut();
     link(proposer, survivor).mend();
-    s.until(proposer::isLeader, SOON, "the proposer wins");
+    s.until(proposer::isLeader, TIMEOUT, "the proposer wins");
     s.run(Duration.ofMillis(5));
     assertThat(ballotOf(proposer)).isEqualTo(ballot);
 
     proposer.loseDisk();
     link(survivor, proposer).cut();
     link(proposer, acceptor).mend();
-    link(acceptor, leader).passKind("Outbid");
+    link(acceptor, leader).passKind("Nack");
     s.restart(proposer);
     s.run(Duration.ofMillis(500));
   }
 
   /** If the old leader commits the write, no other replica learns of the commit. */
   private Pending writeAndCrashTheLeader() {
-    link(leader, acceptor).dropKind("Alive");
-    link(leader, bystander).dropKind("Alive");
+    link(leader, acceptor).dropKind("Heartbeat");
+    link(leader, bystander).dropKind("Heartbeat");
     Pending write = s.client(1).put(1, 2);
     s.run(Duration.ofMillis(50));
     s.crash(leader);
-    s.run(SOON);
+    s.run(TIMEOUT);
     return write;
   }
 

@@ -61,7 +61,7 @@ final class PaxosSeedsTest implements FlexibleQuorumContract {
 
   /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
-  void groupsThatChangeStayRight() {
+  void staysCorrectDuringMembershipChanges() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 12))
         .containsKeys("members.joint", "members.leader leaves");
@@ -70,7 +70,7 @@ final class PaxosSeedsTest implements FlexibleQuorumContract {
   /** Tests Flexible Paxos. Disk loss is excluded, because a quorum of two survives only one. */
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
-  void fiveStayRightWithAnotherQuorumThanAMajority(int acceptQuorum) {
+  void staysCorrectWithFlexibleQuorums(int acceptQuorum) {
     Simulation flexible =
         Simulation.of(PaxosWorlds.with(PaxosConfig.defaults().withAcceptQuorum(acceptQuorum)))
             .nodes(5)

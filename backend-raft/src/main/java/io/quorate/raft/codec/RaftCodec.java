@@ -38,12 +38,13 @@ import io.quorate.raft.codec.proto.TermReplyHead;
 import io.quorate.raft.codec.proto.TimeoutNowHead;
 import io.quorate.raft.codec.proto.VoteReplyHead;
 import io.quorate.raft.message.RaftMessage;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
+import io.quorate.raft.message.RaftMessage.ElectionMessage;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
-import io.quorate.raft.message.RaftMessage.OfElection;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.ReadIndex;
@@ -52,7 +53,6 @@ import io.quorate.raft.message.RaftMessage.RepairGoal;
 import io.quorate.raft.message.RaftMessage.RepairQuery;
 import io.quorate.raft.message.RaftMessage.RequestVote;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
-import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.message.RaftMessage.StaleTerm;
 import io.quorate.raft.message.RaftMessage.TermQuery;
@@ -79,11 +79,11 @@ public final class RaftCodec implements MessageCodec {
     RaftHead.Builder head = RaftHead.newBuilder().setTerm(raft.term());
     List<byte[]> attachments = List.of();
     switch (raft) {
-      case Append append -> {
+      case AppendEntries append -> {
         head.setAppend(append(append));
         attachments = frames(append.entries());
       }
-      case SnapshotChunk chunk -> {
+      case InstallSnapshot chunk -> {
         head.setSnapshotChunk(
             SnapshotChunkHead.newBuilder()
                 .setSnapshot(snapshot(chunk.snapshot()))
@@ -110,14 +110,14 @@ public final class RaftCodec implements MessageCodec {
               SnapshotAckHead.newBuilder()
                   .setSnapshotId(ack.snapshotId())
                   .setNextOffset(ack.nextOffset()));
-      case ReadIndex question ->
-          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(question.requestId()));
+      case ReadIndex request ->
+          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->
           head.setReadIndexReply(
               ReadIndexReplyHead.newBuilder()
                   .setRequestId(reply.requestId())
                   .setSlot(reply.slot()));
-      case OfElection election -> encodeElection(election, head);
+      case ElectionMessage election -> encodeElection(election, head);
       case StaleTerm ignored -> head.setStaleTerm(StaleTermHead.getDefaultInstance());
       case TimeoutNow ignored -> head.setTimeoutNow(TimeoutNowHead.getDefaultInstance());
       case RepairQuery query ->
@@ -143,32 +143,32 @@ public final class RaftCodec implements MessageCodec {
     return new WireMessage(head.build().toByteArray(), attachments);
   }
 
-  private static void encodeElection(OfElection message, RaftHead.Builder head) {
+  private static void encodeElection(ElectionMessage message, RaftHead.Builder head) {
     switch (message) {
-      case PreVote question ->
+      case PreVote request ->
           head.setPreVote(
               PreVoteHead.newBuilder()
-                  .setLastSlot(question.lastSlot())
-                  .setLastTerm(question.lastTerm()));
+                  .setLastSlot(request.lastSlot())
+                  .setLastTerm(request.lastTerm()));
       case PreVoteReply reply ->
           head.setPreVoteReply(
               PreVoteReplyHead.newBuilder()
                   .setForTerm(reply.forTerm())
                   .setGranted(reply.granted()));
-      case RequestVote question ->
+      case RequestVote request ->
           head.setRequestVote(
               RequestVoteHead.newBuilder()
-                  .setLastSlot(question.lastSlot())
-                  .setLastTerm(question.lastTerm())
-                  .setTransfer(question.transfer())
-                  .setNonce(question.nonce()));
+                  .setLastSlot(request.lastSlot())
+                  .setLastTerm(request.lastTerm())
+                  .setTransfer(request.transfer())
+                  .setNonce(request.nonce()));
       case VoteReply reply ->
           head.setVoteReply(
               VoteReplyHead.newBuilder().setGranted(reply.granted()).setNonce(reply.nonce()));
     }
   }
 
-  private static AppendHead append(Append append) {
+  private static AppendHead append(AppendEntries append) {
     AppendHead.Builder head =
         AppendHead.newBuilder()
             .setPrevSlot(append.prevSlot())
@@ -284,11 +284,11 @@ public final class RaftCodec implements MessageCodec {
           case KIND_NOT_SET ->
               throw new MalformedMessage("the message type is unknown to this release");
         };
-    boolean carries =
-        message instanceof Append
-            || message instanceof SnapshotChunk
+    boolean hasPayload =
+        message instanceof AppendEntries
+            || message instanceof InstallSnapshot
             || message instanceof FetchReply;
-    if (!carries && !wire.attachments().isEmpty()) {
+    if (!hasPayload && !wire.attachments().isEmpty()) {
       throw new MalformedMessage(message.name() + " must not have attachments");
     }
     return message;
@@ -316,7 +316,7 @@ public final class RaftCodec implements MessageCodec {
     return new VoteReply(term, head.getVoteReply().getGranted(), head.getVoteReply().getNonce());
   }
 
-  private static Append append(long term, AppendHead head, List<byte[]> attachments)
+  private static AppendEntries append(long term, AppendHead head, List<byte[]> attachments)
       throws MalformedMessage {
     long prevSlot = notNegative(head.getPrevSlot(), "slot");
     long lastTerm = notNegative(head.getPrevTerm(), "term");
@@ -338,7 +338,7 @@ public final class RaftCodec implements MessageCodec {
     }
     @Nullable ChainHash prevHash = head.hasPrevHash() ? hash(head.getPrevHash()) : null;
     long age = notNegative(head.getQuorumAgeNanos(), "age");
-    return new Append(
+    return new AppendEntries(
         term,
         prevSlot,
         head.getPrevTerm(),
@@ -391,7 +391,7 @@ public final class RaftCodec implements MessageCodec {
         notNegative(head.getRound(), "round"));
   }
 
-  private static SnapshotChunk chunk(long term, SnapshotChunkHead head, List<byte[]> attachments)
+  private static InstallSnapshot chunk(long term, SnapshotChunkHead head, List<byte[]> attachments)
       throws MalformedMessage {
     SnapshotHead snapshot = head.getSnapshot();
     if (attachments.size() != 1 || snapshot.getSha256().size() != SHA256_BYTES) {
@@ -404,7 +404,7 @@ public final class RaftCodec implements MessageCodec {
       throw new MalformedMessage(
           "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
-    return new SnapshotChunk(
+    return new InstallSnapshot(
         term,
         new SnapshotRef(
             snapshot.getId(),

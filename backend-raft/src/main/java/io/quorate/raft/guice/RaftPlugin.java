@@ -58,7 +58,7 @@ public final class RaftPlugin implements BackendPlugin {
     Duration rest =
         section
             .renamedFrom("rest")
-            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
+            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.MAX_PAUSE);
     boolean preVote = section.flag("pre-vote", Safeguards.defaults().preVote());
     boolean checkQuorum = section.flag("check-quorum", Safeguards.defaults().checkQuorum());
     double drift = clockDrift(shared, Safeguards.defaults().clockDriftMax());
@@ -72,21 +72,21 @@ public final class RaftPlugin implements BackendPlugin {
   }
 
   private static Pipeline pipeline(ConfigSection section) {
-    Pipeline byDefault = Pipeline.defaults();
+    Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
-        (int) bytes(section, "append-size-max", byDefault.appendBytesMax(), 64L << 20),
-        section.number("appends-in-flight-max", byDefault.appendsInFlightMax(), 1, 1024),
-        bytes(section, "append-bytes-in-flight-max", byDefault.appendBytesInFlightMax(), 4L << 30),
-        section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
-        bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
-        bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));
+        (int) bytes(section, "append-size-max", defaults.appendBytesMax(), 64L << 20),
+        section.number("appends-in-flight-max", defaults.appendsInFlightMax(), 1, 1024),
+        bytes(section, "append-bytes-in-flight-max", defaults.appendBytesInFlightMax(), 4L << 30),
+        section.number("batches-in-flight-max", defaults.batchesInFlightMax(), 1, 65536),
+        bytes(section, "uncommitted-bytes-max", defaults.uncommittedBytesMax(), 4L << 30),
+        bytes(section, "log-window", defaults.logWindowBytes(), 16L << 30));
   }
 
   private static Snapshots snapshots(ConfigSection section) {
-    Snapshots byDefault = Snapshots.defaults();
+    Snapshots defaults = Snapshots.defaults();
     return new Snapshots(
-        (int) bytes(section, "snapshot-chunk", byDefault.chunkBytes(), 64L << 20),
-        section.size("retain-bytes", new DataSize(byDefault.retainBytes())).bytes(),
-        section.number("retain-slots", (int) byDefault.retainSlots(), 0, Integer.MAX_VALUE));
+        (int) bytes(section, "snapshot-chunk", defaults.chunkBytes(), 64L << 20),
+        section.size("retain-bytes", new DataSize(defaults.retainBytes())).bytes(),
+        section.number("retain-slots", (int) defaults.retainSlots(), 0, Integer.MAX_VALUE));
   }
 }

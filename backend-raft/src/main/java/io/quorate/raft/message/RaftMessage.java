@@ -34,7 +34,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /** A leader election message. */
-  sealed interface OfElection extends RaftMessage {}
+  sealed interface ElectionMessage extends RaftMessage {}
 
   /** A message that only the leader of the term handles. */
   sealed interface ToLeader extends RaftMessage {}
@@ -43,7 +43,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Asks whether the receiver would vote for the sender in {@code term + 1} (dissertation §9.6). It
    * changes no persistent state on either side and waits for no write.
    */
-  record PreVote(long term, long lastSlot, long lastTerm) implements OfElection {
+  record PreVote(long term, long lastSlot, long lastTerm) implements ElectionMessage {
     @Override
     public String name() {
       return "PreVote";
@@ -55,7 +55,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param forTerm the term for which the pre-vote was requested
    */
-  record PreVoteReply(long term, long forTerm, boolean granted) implements OfElection {
+  record PreVoteReply(long term, long forTerm, boolean granted) implements ElectionMessage {
     @Override
     public String name() {
       return "PreVoteReply";
@@ -70,7 +70,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * @param nonce random for each start of the candidate; 0 from earlier releases
    */
   record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
-      implements OfElection {
+      implements ElectionMessage {
     /** A request without a nonce, as earlier releases send it. */
     public RequestVote(long term, long lastSlot, long lastTerm, boolean transfer) {
       this(term, lastSlot, lastTerm, transfer, 0);
@@ -87,7 +87,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param nonce the request's nonce; 0 from earlier releases, or if the terms differ
    */
-  record VoteReply(long term, boolean granted, long nonce) implements OfElection {
+  record VoteReply(long term, boolean granted, long nonce) implements ElectionMessage {
     /** A reply without a nonce. */
     public VoteReply(long term, boolean granted) {
       this(term, granted, 0);
@@ -118,7 +118,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *     io.quorate.core.quorum.Quiescence}
    * @param entries contiguous entries starting at {@code prevSlot + 1}
    */
-  record Append(
+  record AppendEntries(
       long term,
       long prevSlot,
       long prevTerm,
@@ -131,7 +131,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
       List<Entry> entries)
       implements RaftMessage {
     /** Creates a message that announces no pause. */
-    public Append(
+    public AppendEntries(
         long term,
         long prevSlot,
         long prevTerm,
@@ -155,7 +155,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
 
     /** Creates a message with no pause and no echoed round. */
-    public Append(
+    public AppendEntries(
         long term,
         long prevSlot,
         long prevTerm,
@@ -169,7 +169,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
 
     @Override
     public String name() {
-      return entries.isEmpty() ? "Heartbeat" : "Append";
+      return entries.isEmpty() ? "Heartbeat" : "AppendEntries";
     }
 
     @Override
@@ -240,7 +240,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * A failed AppendEntries reply: the sender has no entry of {@code prevTerm} at {@code prevSlot}.
    * It acknowledges no entries.
    *
-   * @param prevSlot the value from the rejected {@link Append}
+   * @param prevSlot the value from the rejected {@link AppendEntries}
    * @param hintSlot the last slot at which the logs may still match: the highest slot up to {@code
    *     prevSlot} whose term is at most {@code prevTerm}
    * @param hintTerm the term of the sender's entry at {@code hintSlot}
@@ -264,11 +264,11 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /** The InstallSnapshot request: one chunk of a snapshot that replaces compacted entries (§7). */
-  record SnapshotChunk(long term, SnapshotRef snapshot, long offset, byte[] bytes)
+  record InstallSnapshot(long term, SnapshotRef snapshot, long offset, byte[] bytes)
       implements RaftMessage {
     @Override
     public String name() {
-      return "SnapshotChunk";
+      return "InstallSnapshot";
     }
 
     @Override
@@ -278,7 +278,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
 
     @Override
     public String toString() {
-      return "SnapshotChunk(" + snapshot + " at " + offset + ", " + bytes.length + " bytes)";
+      return "InstallSnapshot(" + snapshot + " at " + offset + ", " + bytes.length + " bytes)";
     }
   }
 

@@ -18,19 +18,20 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Defects;
+import io.quorate.core.quorum.FatalLogChecks;
 import io.quorate.core.quorum.ForwardedReads;
-import io.quorate.core.quorum.LoadIds;
+import io.quorate.core.quorum.HeartbeatAckTimes;
+import io.quorate.core.quorum.LoadIdGenerator;
 import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RequestRouter;
-import io.quorate.core.quorum.RoundEchoes;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.ReadIndex;
@@ -39,7 +40,6 @@ import io.quorate.raft.message.RaftMessage.RepairGoal;
 import io.quorate.raft.message.RaftMessage.RepairQuery;
 import io.quorate.raft.message.RaftMessage.RequestVote;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
-import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.message.RaftMessage.StaleTerm;
 import io.quorate.raft.message.RaftMessage.TermQuery;
@@ -47,12 +47,12 @@ import io.quorate.raft.message.RaftMessage.TermReply;
 import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import io.quorate.raft.message.RaftMessage.ToLeader;
 import io.quorate.raft.message.RaftMessage.VoteReply;
-import io.quorate.raft.protocol.election.Elections;
-import io.quorate.raft.protocol.election.Phase;
+import io.quorate.raft.protocol.election.LeaderElection;
+import io.quorate.raft.protocol.election.RaftRole;
 import io.quorate.raft.protocol.election.SoftState;
 import io.quorate.raft.protocol.log.RaftLog;
 import io.quorate.raft.protocol.repair.EntryRepair;
-import io.quorate.raft.protocol.repair.EntrySupplier;
+import io.quorate.raft.protocol.repair.RepairRequestHandler;
 import io.quorate.raft.protocol.replication.AppendHandler;
 import io.quorate.raft.protocol.replication.Progress;
 import java.util.List;
@@ -64,7 +64,7 @@ import org.jspecify.annotations.Nullable;
  * One Raft replica. It applies the rules for all servers in Figure 2 (§5.1) and dispatches each
  * input. A step ends with at most one write, which holds back the messages that depend on it.
  *
- * <p>Invariants: a {@link Leadership} exists exactly while the phase is {@code LEADER}. Handlers
+ * <p>Invariants: a {@link LeaderState} exists exactly while the phase is {@code LEADER}. Handlers
  * see only messages of the current term, except for pre-votes and term queries.
  */
 public final class RaftReplica implements ReplicaCore {
@@ -73,19 +73,19 @@ public final class RaftReplica implements ReplicaCore {
   private final RaftLog log;
   private final SoftState state;
   private final AdaptiveTimeout timeout;
-  private final Elections elections;
+  private final LeaderElection elections;
   private final AppendHandler appends;
   private final RequestRouter router;
-  private final RoundEchoes echoes = new RoundEchoes();
-  private final Snapshots snapshots;
-  private final HeadRepair headRepair;
+  private final HeartbeatAckTimes echoes = new HeartbeatAckTimes();
+  private final SnapshotHandler snapshots;
+  private final DataLossRecovery recovery;
   private final LogRepair repair;
   private final EntryRepair entryRepair;
-  private final EntrySupplier supplier;
-  private final LoadIds loads = new LoadIds();
+  private final RepairRequestHandler sender;
+  private final LoadIdGenerator loads = new LoadIdGenerator();
   private final long liveNanos;
 
-  private @Nullable Leadership leadership;
+  private @Nullable LeaderState leadership;
   private long applied;
   private Now lastNow = new Now(0, 0);
 
@@ -113,10 +113,10 @@ public final class RaftReplica implements ReplicaCore {
             config.timing().heartbeatInterval().toNanos(),
             seat.random().nextLong() >>> 2);
     this.router = new RequestRouter("raft", config.safeguards().leaseReads(), log, state, reads);
-    this.snapshots = new Snapshots(config.snapshots(), log, state);
+    this.snapshots = new SnapshotHandler(config.snapshots(), log, state);
     long nonce = seat.random().nextLong();
-    this.elections = new Elections(config, log, state, timeout, seat.random(), nonce);
-    this.headRepair = new HeadRepair(log, state, nonce, timing.heartbeatInterval().toNanos());
+    this.elections = new LeaderElection(config, log, state, timeout, seat.random(), nonce);
+    this.recovery = new DataLossRecovery(log, state, nonce, timing.heartbeatInterval().toNanos());
     this.repair =
         new LogRepair(
             "raft repair",
@@ -125,12 +125,12 @@ public final class RaftReplica implements ReplicaCore {
             new EntryRepair.Messages(log),
             2 * timing.heartbeatInterval().toNanos());
     this.entryRepair = new EntryRepair(log, state, repair);
-    this.supplier = new EntrySupplier(log, state, config.pipeline().appendBytesMax());
+    this.sender = new RepairRequestHandler(log, state, config.pipeline().appendBytesMax());
   }
 
   @Override
   public void restore(DurableState durable, Now now, Effects out) {
-    if (Defects.haltsWithoutSnapshot(durable, out)) {
+    if (FatalLogChecks.haltIfSnapshotMissing(durable, out)) {
       return;
     }
     log.restore(durable);
@@ -140,7 +140,7 @@ public final class RaftReplica implements ReplicaCore {
     applied = log.commit();
     if (!log.memory().isWhole()) {
       state.headCertain(false);
-      out.trace(new Trace.Noted("raft repair", headRepair.reason()));
+      out.trace(new Trace.Noted("raft repair", recovery.reason()));
     }
     elections.start(now);
     elections.announce(out);
@@ -176,7 +176,7 @@ public final class RaftReplica implements ReplicaCore {
     log.evict();
     announceMembers(out);
     Check.that(
-        (leadership != null) == (state.phase() == Phase.LEADER),
+        (leadership != null) == (state.phase() == RaftRole.LEADER),
         "phase %s is inconsistent with the leader state (%s)",
         state.phase(),
         leadership == null ? "none" : "some");
@@ -194,7 +194,7 @@ public final class RaftReplica implements ReplicaCore {
     if (repair.deadlineNanos() <= now.monotonicNanos()) {
       entryRepair.tick(loads.next(), now, out);
     }
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     NodeId successor = repair.takeSuccessor();
     if (entryRepair.mustDiscard()) {
       if (leading != null) {
@@ -210,7 +210,7 @@ public final class RaftReplica implements ReplicaCore {
 
   /** Returns the last slot that neither the state machine nor a live follower still needs. */
   private long unneeded(Now now) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     return leading == null
         ? applied
         : Math.min(applied, leading.followers().commonSlot(heardRecently(now)));
@@ -222,7 +222,7 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private void onTick(Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.tick(diskStalled(now), state.diskFull(), now, out);
       return;
@@ -247,12 +247,12 @@ public final class RaftReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
-    if (message instanceof PreVote question) {
-      elections.onPreVote(from, question, now, out);
+    if (message instanceof PreVote request) {
+      elections.onPreVote(from, request, now, out);
       return;
     }
-    if (message instanceof TermQuery question) {
-      out.send(new Outgoing(from, new TermReply(log.term(), question.nonce())));
+    if (message instanceof TermQuery request) {
+      out.send(new Outgoing(from, new TermReply(log.term(), request.nonce())));
       return;
     }
     if (message.term() < log.term() && !countsInAnyTerm(message)) {
@@ -260,7 +260,7 @@ public final class RaftReplica implements ReplicaCore {
       return;
     }
     if (message.term() > log.term()) {
-      if (message instanceof RequestVote question && elections.refusesUnheard(question, now)) {
+      if (message instanceof RequestVote request && elections.rejectsDisruptiveVote(request, now)) {
         out.trace(new Trace.Ignored(from, message.name(), "the current leader is still active"));
         out.send(new Outgoing(from, new VoteReply(log.term(), false)));
         return;
@@ -279,8 +279,8 @@ public final class RaftReplica implements ReplicaCore {
     return from.equals(state.leader())
         || message instanceof PreVote
         || message instanceof RequestVote
-        || message instanceof Append
-        || message instanceof SnapshotChunk;
+        || message instanceof AppendEntries
+        || message instanceof InstallSnapshot;
   }
 
   /**
@@ -294,10 +294,10 @@ public final class RaftReplica implements ReplicaCore {
   /** Sends the current term to a stale leader or candidate (§5.1). */
   private void onEarlierTerm(NodeId from, RaftMessage message, Effects out) {
     switch (message) {
-      case Append append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
-      case SnapshotChunk chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
-      case RequestVote question -> out.send(new Outgoing(from, new VoteReply(log.term(), false)));
-      case PreVote question -> throw new AssertionError("must be handled before the term check");
+      case AppendEntries append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
+      case InstallSnapshot chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
+      case RequestVote request -> out.send(new Outgoing(from, new VoteReply(log.term(), false)));
+      case PreVote request -> throw new AssertionError("must be handled before the term check");
       case PreVoteReply reply -> throw new AssertionError("must bypass the stale term check");
       case VoteReply ignored -> {}
       case AppendOk ignored -> {}
@@ -312,7 +312,7 @@ public final class RaftReplica implements ReplicaCore {
       case FetchEntries ask -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case FetchReply ignored -> {}
       case SnapshotWanted ignored -> {}
-      case TermQuery question -> throw new AssertionError("must be handled before the term check");
+      case TermQuery request -> throw new AssertionError("must be handled before the term check");
       case TermReply reply -> throw new AssertionError("must bypass the stale term check");
     }
     out.trace(
@@ -324,35 +324,35 @@ public final class RaftReplica implements ReplicaCore {
 
   private void dispatch(NodeId from, RaftMessage message, Now now, Effects out) {
     switch (message) {
-      case PreVote question -> throw new AssertionError("must be handled before the term check");
+      case PreVote request -> throw new AssertionError("must be handled before the term check");
       case PreVoteReply reply -> elections.onPreVoteReply(from, reply, now, out);
-      case RequestVote question -> elections.onRequestVote(from, question, now, out);
+      case RequestVote request -> elections.onRequestVote(from, request, now, out);
       case VoteReply reply -> {
         if (elections.onVoteReply(from, reply, now, out)) {
           lead(now, out);
         }
       }
-      case Append append -> onAppend(from, append, now, out);
-      case SnapshotChunk chunk -> onSnapshotChunk(from, chunk, now, out);
+      case AppendEntries append -> onAppend(from, append, now, out);
+      case InstallSnapshot chunk -> onSnapshotChunk(from, chunk, now, out);
       case TimeoutNow order -> onTimeoutNow(from, order, now, out);
       case ReadIndexReply reply ->
           router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
-      case RepairGoal goal -> headRepair.onGoal(from, goal, out);
+      case RepairGoal goal -> recovery.onGoal(from, goal, out);
       case StaleTerm notice ->
           out.trace(new Trace.Ignored(from, notice.name(), "the term is already up to date"));
-      case ToLeader told -> toLeader(from, told, now, out);
-      case FetchEntries ask -> supplier.onFetch(from, ask, loads.next(), out);
+      case ToLeader routed -> toLeader(from, routed, now, out);
+      case FetchEntries ask -> sender.onFetch(from, ask, loads.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, unneeded(now), now, out);
-      case TermQuery question -> throw new AssertionError("must be handled before the term check");
+      case TermQuery request -> throw new AssertionError("must be handled before the term check");
       case TermReply reply -> {
-        headRepair.onTerm(from, reply, out);
-        completeRepair(now, out);
+        recovery.onTerm(from, reply, out);
+        completeRecovery(now, out);
       }
     }
   }
 
   private void toLeader(NodeId from, ToLeader message, Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     Progress follower = leading == null ? null : leading.followers().find(from);
     if (leading == null || follower == null) {
       out.trace(new Trace.Ignored(from, message.name(), "not the leader of this term"));
@@ -361,8 +361,8 @@ public final class RaftReplica implements ReplicaCore {
     leading.onMessage(follower, message, now, out);
   }
 
-  private void onAppend(NodeId from, Append append, Now now, Effects out) {
-    elections.hearLeader(from, append.pauseNanos(), now, out);
+  private void onAppend(NodeId from, AppendEntries append, Now now, Effects out) {
+    elections.onLeaderContact(from, append.pauseNanos(), now, out);
     long through = appends.onAppend(from, append, now, out);
     if (append.quorumAgeNanos() != Long.MAX_VALUE && append.commit() <= log.commit()) {
       // The message's delay is unknown, but it was sent after our echo.
@@ -370,20 +370,20 @@ public final class RaftReplica implements ReplicaCore {
       state.freshAt(left - append.quorumAgeNanos());
     }
     echoes.echo(log.term(), append.round(), now.monotonicNanos());
-    headRepair.onLeader(from, through, now, out);
-    completeRepair(now, out);
+    recovery.onLeader(from, through, now, out);
+    completeRecovery(now, out);
   }
 
   private void onTimeoutNow(NodeId from, TimeoutNow order, Now now, Effects out) {
-    if (!from.equals(state.leader()) || state.phase() != Phase.FOLLOWER) {
+    if (!from.equals(state.leader()) || state.phase() != RaftRole.FOLLOWER) {
       out.trace(new Trace.Ignored(from, order.name(), "the sender is not the current leader"));
       return;
     }
     elections.onTimeoutNow(from, diskStalled(now), now, out);
   }
 
-  private void completeRepair(Now now, Effects out) {
-    if (headRepair.completes(out)) {
+  private void completeRecovery(Now now, Effects out) {
+    if (recovery.tryComplete(out)) {
       elections.announce(out);
       elections.restartTimer(now);
     }
@@ -391,7 +391,7 @@ public final class RaftReplica implements ReplicaCore {
 
   private void onPersisted(long token, Now now, Effects out) {
     boolean repaired = log.persisted(token);
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.advanceCommit(now, out);
       if (repaired) {
@@ -399,17 +399,17 @@ public final class RaftReplica implements ReplicaCore {
       }
       return;
     }
-    completeRepair(now, out);
+    completeRecovery(now, out);
     if (elections.onDurable(now)) {
       lead(now, out);
     }
   }
 
   private void onLoaded(Event.Loaded loaded, Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (snapshots.onLoaded(loaded.loadId(), loaded.entries())
         || entryRepair.onLoaded(loaded.loadId(), loaded.entries())
-        || supplier.onLoaded(loaded.loadId(), loaded.entries(), out)) {
+        || sender.onLoaded(loaded.loadId(), loaded.entries(), out)) {
       return;
     }
     if (leading == null
@@ -425,7 +425,7 @@ public final class RaftReplica implements ReplicaCore {
 
   private void onSnapshotSaved(SnapshotRef snapshot, Now now, Effects out) {
     log.offer(snapshot);
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     long have = log.commit();
     long pinned = Long.MAX_VALUE;
     if (leading != null) {
@@ -437,23 +437,23 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private void onChunkRead(Event.SnapshotChunk chunk, Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.replicator().onChunkRead(chunk, now, out);
     }
   }
 
   /** Stores a snapshot chunk (§7), unless the log already covers the snapshot. */
-  private void onSnapshotChunk(NodeId from, SnapshotChunk chunk, Now now, Effects out) {
-    elections.hearLeader(from, now, out);
+  private void onSnapshotChunk(NodeId from, InstallSnapshot chunk, Now now, Effects out) {
+    elections.onLeaderContact(from, now, out);
     if (snapshots.onChunk(from, chunk, applied, out)) {
-      headRepair.onLeader(from, chunk.snapshot().slot(), now, out);
+      recovery.onLeader(from, chunk.snapshot().slot(), now, out);
     }
   }
 
   private void lead(Now now, Effects out) {
     List<NodeId> voted = elections.lead(out);
-    leadership = new Leadership(config, log, self, timeout, loads, now);
+    leadership = new LeaderState(config, log, self, timeout, loads, now);
     router.lead(leadership.duties(), out);
     leadership.start(voted, now, out);
   }
@@ -464,7 +464,7 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   private void resignIfDue(Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     String why = leading == null ? null : leading.duties().resignation();
     if (why != null) {
       out.trace(new Trace.Noted("raft §6.2 check quorum", "steps down: " + why));
@@ -475,7 +475,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public long deadlineNanos() {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     long role =
         leading != null
             ? leading.duties().heartbeats().deadlineNanos()
@@ -490,7 +490,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public String withoutRoom() {
-    return router.withoutRoom();
+    return router.diskFullReason();
   }
 
   @Override
@@ -500,7 +500,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public ReplicaStatus status() {
-    String reason = state.headCertain() ? state.reason() : headRepair.reason();
-    return router.status(state.phaseWord(), reason, new TreeMap<>(), timeout, lastNow);
+    String reason = state.headCertain() ? state.reason() : recovery.reason();
+    return router.status(state.phaseLabel(), reason, new TreeMap<>(), timeout, lastNow);
   }
 }

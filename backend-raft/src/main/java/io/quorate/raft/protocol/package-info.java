@@ -6,7 +6,7 @@
  * Understandable Consensus Algorithm (2014).
  *
  * <p>Starting points: {@link io.quorate.raft.protocol.RaftReplica} dispatches protocol inputs, and
- * {@link io.quorate.raft.protocol.Leadership} implements the leader.
+ * {@link io.quorate.raft.protocol.LeaderState} implements the leader.
  */
 @NullMarked
 package io.quorate.raft.protocol;

@@ -7,7 +7,7 @@ import io.quorate.raft.RaftConfig;
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.oracle.LeaseGrants;
+import io.quorate.sim.oracle.LeaseChecker;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -21,13 +21,13 @@ public final class RaftWorlds {
     return new SimBackend(
         "raft",
         new ConfigurableBackend<>(
-            RaftVariations::draw,
+            RaftConfigGenerator::generate,
             RaftConfig.defaults(),
             false,
             (config, quorum, clocks) -> forRun(config, clocks)),
         () -> new RaftBackend(RaftConfig.defaults()),
         Traits.REPAIRED_DISKS,
-        () -> List.of(new VoteRules()));
+        () -> List.of(new VoteInvariant()));
   }
 
   private static SimBackend forRun(RaftConfig config, ToLongFunction<NodeId> clocks) {
@@ -39,7 +39,9 @@ public final class RaftWorlds {
         random -> new RaftBackend(config),
         Traits.REPAIRED_DISKS,
         () ->
-            List.of(new VoteRules(), new LeaseRules(new LeaseGrants(config.leaseNanos(), clocks))));
+            List.of(
+                new VoteInvariant(),
+                new LeaseInvariant(new LeaseChecker(config.leaseNanos(), clocks))));
   }
 
   /** Returns a backend with the given settings. */
@@ -48,6 +50,6 @@ public final class RaftWorlds {
         "raft",
         random -> new RaftBackend(config),
         Traits.REPAIRED_DISKS,
-        () -> List.of(new VoteRules()));
+        () -> List.of(new VoteInvariant()));
   }
 }

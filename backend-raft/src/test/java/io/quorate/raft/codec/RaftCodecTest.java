@@ -12,11 +12,12 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.raft.message.RaftMessage;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.ReadIndex;
@@ -25,7 +26,6 @@ import io.quorate.raft.message.RaftMessage.RepairGoal;
 import io.quorate.raft.message.RaftMessage.RepairQuery;
 import io.quorate.raft.message.RaftMessage.RequestVote;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
-import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.message.RaftMessage.StaleTerm;
 import io.quorate.raft.message.RaftMessage.TermQuery;
@@ -61,12 +61,12 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
         new PreVoteReply(3, 4, true),
         new RequestVote(4, 7, 2, true),
         new VoteReply(4, true),
-        new Append(4, 3, 2, hash(3), 5, 17, 1_000_000, entries()),
-        new Append(4, 0, 0, null, 0, 0, Long.MAX_VALUE, List.of()),
+        new AppendEntries(4, 3, 2, hash(3), 5, 17, 1_000_000, entries()),
+        new AppendEntries(4, 0, 0, null, 0, 0, Long.MAX_VALUE, List.of()),
         new AppendOk(4, 9, 17),
         new AppendReject(4, 9, 6, 2, 7, 17),
         new StaleTerm(9),
-        new SnapshotChunk(4, snapshot(), 8, bytes(16)),
+        new InstallSnapshot(4, snapshot(), 8, bytes(16)),
         new SnapshotAck(4, "00000007-3-abc", 24),
         new TimeoutNow(4),
         new ReadIndex(4, 4_611_686_018_427_387_903L),
@@ -86,8 +86,8 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
   @Override
   public List<byte[]> attached(RaftMessage message) {
     return switch (message) {
-      case Append append -> append.entries().stream().map(Entry::frame).toList();
-      case SnapshotChunk chunk -> List.of(chunk.bytes());
+      case AppendEntries append -> append.entries().stream().map(Entry::frame).toList();
+      case InstallSnapshot chunk -> List.of(chunk.bytes());
       default -> List.of();
     };
   }
@@ -97,10 +97,10 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
   void entriesAreChecked() {
     byte[] damaged = entries().get(1).frame().clone();
     damaged[damaged.length - 1] ^= 1;
-    WireMessage whole = codec.encode(new Append(4, 3, 2, null, 0, 0, 0, entries()));
+    WireMessage whole = codec.encode(new AppendEntries(4, 3, 2, null, 0, 0, 0, entries()));
     assertRefused(whole.head(), List.of(whole.attachments().get(0), damaged), "damaged");
     assertRefused(whole.head(), whole.attachments().subList(1, 2), "does not follow");
-    assertRefused(new Append(2, 3, 2, null, 0, 0, 0, entries()), "");
+    assertRefused(new AppendEntries(2, 3, 2, null, 0, 0, 0, entries()), "");
   }
 
   /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */
@@ -108,8 +108,8 @@ final class RaftCodecTest implements CodecContract<RaftMessage> {
   void attachmentsAreChecked() {
     WireMessage ok = codec.encode(new AppendOk(1, 1, 1));
     assertRefused(ok.head(), List.of(new byte[1]), "attachments");
-    assertRefused(new SnapshotChunk(4, snapshot(), 30, bytes(16)), "beyond");
-    WireMessage chunk = codec.encode(new SnapshotChunk(4, snapshot(), 0, bytes(16)));
+    assertRefused(new InstallSnapshot(4, snapshot(), 30, bytes(16)), "beyond");
+    WireMessage chunk = codec.encode(new InstallSnapshot(4, snapshot(), 0, bytes(16)));
     assertRefused(chunk.head(), List.of(), "");
   }
 }

@@ -69,7 +69,7 @@ class RaftPluginTest {
   }
 
   @Test
-  void timeoutsMustAgreeOnlyWhereLeasesRestOnThem() {
+  void timeoutsMustMatchOnlyWithLeaseReads() {
     assertThat(agreement("election-timeout = 500 ms .. 1 s")).isEqualTo(agreement(""));
     assertThat(agreement("clock-drift-max-permille = 20")).isEqualTo(agreement(""));
     String leases = agreement("lease-reads = true");

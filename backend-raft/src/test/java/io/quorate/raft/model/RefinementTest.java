@@ -6,7 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.quorate.raft.backend.RaftBackend;
 import io.quorate.raft.protocol.replication.AppendHandler;
-import io.quorate.raft.world.RaftVariations;
+import io.quorate.raft.world.RaftConfigGenerator;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
@@ -29,31 +29,31 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    RaftExplainer explainer = new RaftExplainer();
+    RaftRefinementMapping explainer = new RaftRefinementMapping();
     SimBackend backend =
         new SimBackend(
             "raft",
-            random -> explained(new RaftBackend(RaftVariations.draw(random)), explainer),
+            random -> withChecker(new RaftBackend(RaftConfigGenerator.generate(random)), explainer),
             Traits.REPAIRED_DISKS, // required for membership changes
             List::of);
     return Simulation.of(backend).faults(FAULTS + ",members");
   }
 
   @Test
-  void theSpecificationExplainsEveryStep() {
-    explain(2, 3);
+  void specificationAllowsEveryStep() {
+    assertRefines(2, 3);
   }
 
   @Test
   @Tag("slow")
-  void theSpecificationExplainsEveryStepOfManyWorlds() {
-    explain(1_000, 500);
+  void specificationAllowsEveryStepForManySeeds() {
+    assertRefines(1_000, 500);
   }
 
   @Test
   @Tag("full")
-  void anAcknowledgementBeforeTheSyncIsNotExplained() {
-    assertNotExplained(
+  void detectsAcknowledgementBeforeSync() {
+    assertViolatesSpecification(
         SourceMutant.named("acknowledge before sync")
             .replace(
                 AppendHandler.class,
@@ -65,30 +65,30 @@ final class RefinementTest extends RefinementSuite {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource
-  void aBrokenRuleIsNotExplained(SourceMutant broken, String action) {
-    assertNotExplained(broken, action);
+  void detectsBrokenRule(SourceMutant broken, String action) {
+    assertViolatesSpecification(broken, action);
   }
 
-  static Stream<Arguments> aBrokenRuleIsNotExplained() {
+  static Stream<Arguments> detectsBrokenRule() {
     return Stream.of(
         arguments(
             SourceMutant.named("count the leader's entries before they are durable")
                 .replace(
-                    "io.quorate.raft.protocol.Leadership",
+                    "io.quorate.raft.protocol.LeaderState",
                     "follower == null ? log.durable()",
                     "follower == null ? log.last()"),
             "to AdvanceCommit"),
         arguments(
             SourceMutant.named("count entries of earlier terms")
                 .replace(
-                    "io.quorate.raft.protocol.Leadership",
+                    "io.quorate.raft.protocol.LeaderState",
                     "reached <= log.commit() || log.termAt(reached) != log.term()",
                     "reached <= log.commit()"),
             "to AdvanceCommit"),
         arguments(
             SourceMutant.named("vote for shorter logs")
                 .replace(
-                    "io.quorate.raft.protocol.election.Elections",
+                    "io.quorate.raft.protocol.election.LeaderElection",
                     "log.isCoveredBy(lastSlot, lastTerm)",
                     "true"),
             "to OnRequestVote"));

@@ -4,7 +4,7 @@ package io.quorate.raft.model;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.sim.refinement.Chain;
+import io.quorate.sim.refinement.LogChain;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -23,29 +23,29 @@ final class Specification {
     long term;
     @Nullable NodeId vote;
     boolean leads;
-    Chain log;
-    Chain durable;
+    LogChain log;
+    LogChain durable;
     long commit;
 
-    Replica(Chain log) {
+    Replica(LogChain log) {
       this.log = log;
       this.durable = log;
     }
   }
 
-  private record Ballot(long term, NodeId candidate) {}
+  private record Candidacy(long term, NodeId candidate) {}
 
   private final Map<NodeId, Replica> replicas = new TreeMap<>();
-  private final Map<Ballot, Chain> asked = new HashMap<>();
-  private final Map<Ballot, Set<NodeId>> votes = new HashMap<>();
-  private final Map<Long, Chain> ledger = new HashMap<>();
+  private final Map<Candidacy, LogChain> asked = new HashMap<>();
+  private final Map<Candidacy, Set<NodeId>> votes = new HashMap<>();
+  private final Map<Long, LogChain> ledger = new HashMap<>();
   private final Map<Long, NodeId> leaders = new HashMap<>();
-  private final Map<Long, Long> told = new HashMap<>();
-  private final Map<Ballot, Map<NodeId, Long>> acked = new HashMap<>();
-  private final Chain empty;
-  private Chain decided;
+  private final Map<Long, Long> announcedCommits = new HashMap<>();
+  private final Map<Candidacy, Map<NodeId, Long>> acked = new HashMap<>();
+  private final LogChain empty;
+  private LogChain decided;
 
-  Specification(Chain empty) {
+  Specification(LogChain empty) {
     this.empty = empty;
     this.decided = empty;
   }
@@ -70,7 +70,7 @@ final class Specification {
     self.term = term;
     self.vote = node;
     self.leads = false;
-    asked.put(new Ballot(term, node), self.log);
+    asked.put(new Candidacy(term, node), self.log);
   }
 
   void enterTerm(NodeId node, long term) {
@@ -84,7 +84,7 @@ final class Specification {
 
   void onRequestVote(NodeId node, NodeId candidate) {
     Replica self = replica(node);
-    Chain offered = asked.get(new Ballot(self.term, candidate));
+    LogChain offered = asked.get(new Candidacy(self.term, candidate));
     allow(
         offered != null,
         node,
@@ -99,13 +99,13 @@ final class Specification {
   }
 
   /** Records a vote that the candidate has received. */
-  void hearVote(NodeId candidate, NodeId voter, long term) {
-    votes.computeIfAbsent(new Ballot(term, candidate), ballot -> new HashSet<>()).add(voter);
+  void receiveVote(NodeId candidate, NodeId voter, long term) {
+    votes.computeIfAbsent(new Candidacy(term, candidate), ballot -> new HashSet<>()).add(voter);
   }
 
   void lead(NodeId node) {
     Replica self = replica(node);
-    Set<NodeId> given = votes.getOrDefault(new Ballot(self.term, node), Set.of());
+    Set<NodeId> given = votes.getOrDefault(new Candidacy(self.term, node), Set.of());
     boolean elected =
         self.log.members().quorumHolds(voter -> voter.equals(node) || given.contains(voter));
     allow(
@@ -120,7 +120,7 @@ final class Specification {
         "the term already has a leader");
     self.leads = true;
     ledger.put(self.term, self.log);
-    told.put(self.term, self.commit);
+    announcedCommits.put(self.term, self.commit);
   }
 
   void stepDown(NodeId node) {
@@ -132,10 +132,10 @@ final class Specification {
   /**
    * Appends entries of the leader's own term. Followers may receive them before they are durable.
    */
-  void onSubmitted(NodeId node, Chain longer) {
+  void onSubmitted(NodeId node, LogChain longer) {
     Replica self = replica(node);
     allow(self.leads, node, "OnSubmitted", "not the leader");
-    for (Chain added = longer; !added.equals(self.log); added = before(added)) {
+    for (LogChain added = longer; !added.equals(self.log); added = before(added)) {
       allow(added.epoch() == self.term, node, "OnSubmitted", added);
       if (!before(added).members().equals(added.members())) {
         configure(node, before(added), added);
@@ -145,9 +145,9 @@ final class Specification {
     ledger.put(self.term, longer);
   }
 
-  private void configure(NodeId node, Chain before, Chain added) {
+  private void configure(NodeId node, LogChain before, LogChain added) {
     Replica self = replica(node);
-    Chain committed = self.log.upTo(self.commit);
+    LogChain committed = self.log.upTo(self.commit);
     boolean first = before.slot() == 0; // the first leader records the initial configuration
     allow(
         first || committed.epoch() == self.term,
@@ -164,49 +164,49 @@ final class Specification {
     allow(overlap, node, "Configure", "another membership change is in progress");
   }
 
-  private Chain before(Chain added) {
-    Chain before = added.before();
+  private LogChain before(LogChain added) {
+    LogChain before = added.parent();
     return before == null ? empty : before;
   }
 
   /** Appends the leader's entries on a follower, which may truncate only conflicting entries. */
-  void onAppend(NodeId node, Chain merged) {
+  void onAppend(NodeId node, LogChain merged) {
     Replica self = replica(node);
-    Chain leaders = ledger.get(self.term);
+    LogChain leaders = ledger.get(self.term);
     allow(
-        !self.leads && leaders != null && merged.begins(leaders),
+        !self.leads && leaders != null && merged.isPrefixOf(leaders),
         node,
         "OnAppend",
         merged + " is not a prefix of the leader's log in term " + self.term);
-    allow(!merged.begins(self.log), node, "OnAppend", "truncates entries that do not conflict");
+    allow(!merged.isPrefixOf(self.log), node, "OnAppend", "truncates entries that do not conflict");
     self.log = merged;
   }
 
   /** Records the log that is now durable. */
-  void onPersisted(NodeId node, Chain log) {
+  void onPersisted(NodeId node, LogChain log) {
     replica(node).durable = log;
   }
 
   /** Checks that an outgoing AppendOk covers only durable entries of the leader's log. */
-  void acknowledge(NodeId node, long match, Chain onDisk) {
+  void acknowledge(NodeId node, long match, LogChain onDisk) {
     Replica self = replica(node);
-    Chain leaders = ledger.get(self.term);
+    LogChain leaders = ledger.get(self.term);
     boolean agrees =
-        leaders != null && match <= onDisk.slot() && onDisk.upTo(match).begins(leaders);
+        leaders != null && match <= onDisk.slot() && onDisk.upTo(match).isPrefixOf(leaders);
     allow(agrees, node, "acknowledge slot " + match, "only this is durable: " + onDisk);
   }
 
   /** Records an AppendOk that the leader has received. */
-  void hearMatch(NodeId leader, NodeId follower, long term, long match) {
+  void receiveAck(NodeId leader, NodeId follower, long term, long match) {
     acked
-        .computeIfAbsent(new Ballot(term, leader), ballot -> new HashMap<>())
+        .computeIfAbsent(new Candidacy(term, leader), ballot -> new HashMap<>())
         .merge(follower, match, Math::max);
   }
 
   void advanceCommit(NodeId node, long slot) {
     Replica self = replica(node);
-    Map<NodeId, Long> matches = acked.getOrDefault(new Ballot(self.term, node), Map.of());
-    Chain reached = self.log.upTo(slot);
+    Map<NodeId, Long> matches = acked.getOrDefault(new Candidacy(self.term, node), Map.of());
+    LogChain reached = self.log.upTo(slot);
     allow(reached.slot() == slot, node, "AdvanceCommit", "the log has no slot " + slot);
     allow(
         reached.epoch() == self.term,
@@ -222,9 +222,9 @@ final class Specification {
                     : matches.getOrDefault(voter, 0L) >= slot);
     allow(durable, node, "AdvanceCommit", "slot " + slot + ", match indexes " + matches);
     self.commit = slot;
-    told.put(self.term, slot);
+    announcedCommits.put(self.term, slot);
     if (slot > decided.slot()) {
-      allow(decided.begins(reached), node, "AdvanceCommit", "conflicts with the committed log");
+      allow(decided.isPrefixOf(reached), node, "AdvanceCommit", "conflicts with the committed log");
       decided = reached;
     }
   }
@@ -232,31 +232,34 @@ final class Specification {
   /** Advances a follower's commit slot, within the prefix that matches the leader's log. */
   void learnCommit(NodeId node, long slot) {
     Replica self = replica(node);
-    Chain leaders = ledger.get(self.term);
+    LogChain leaders = ledger.get(self.term);
     boolean proven =
         leaders != null
             && self.log.slot() >= slot
-            && self.log.upTo(slot).begins(leaders)
-            && told.getOrDefault(self.term, 0L) >= slot;
+            && self.log.upTo(slot).isPrefixOf(leaders)
+            && announcedCommits.getOrDefault(self.term, 0L) >= slot;
     allow(
-        proven, node, "commit slot " + slot, "the leader's commit slot is " + told.get(self.term));
+        proven,
+        node,
+        "commit slot " + slot,
+        "the leader's commit slot is " + announcedCommits.get(self.term));
     self.commit = slot;
   }
 
   // ---- snapshots and restarts
 
   /** Installs a snapshot of a committed prefix. Later entries are kept if the log matches it. */
-  void beginBehind(NodeId node, Chain snapshot) {
+  void installSnapshot(NodeId node, LogChain snapshot) {
     Replica self = replica(node);
-    allow(snapshot.begins(decided), node, "install a snapshot", snapshot + " is not decided");
-    if (!snapshot.begins(self.log)) {
+    allow(snapshot.isPrefixOf(decided), node, "install a snapshot", snapshot + " is not decided");
+    if (!snapshot.isPrefixOf(self.log)) {
       self.log = snapshot;
     }
     self.commit = Math.max(self.commit, snapshot.slot());
   }
 
   /** Resets a replica to its durable state. */
-  void restart(NodeId node, long term, @Nullable NodeId vote, Chain durable) {
+  void restart(NodeId node, long term, @Nullable NodeId vote, LogChain durable) {
     Replica self = replica(node);
     self.term = term;
     self.vote = vote;

@@ -5,7 +5,7 @@
  * replica.
  *
  * <p>{@link io.quorate.raft.model.Specification} implements the model's variables and actions, and
- * {@link io.quorate.raft.model.RaftExplainer} maps replica steps to those actions.
+ * {@link io.quorate.raft.model.RaftRefinementMapping} maps replica steps to those actions.
  *
  * <p>Starting point: {@link io.quorate.raft.model.RefinementTest}.
  */

@@ -27,6 +27,7 @@ final class ClientMutantsTest implements MutantSuite {
   }
 
   private static MutantCase swarm(SourceMutant mutant, long firstSeed, String found) {
-    return new MutantCase(mutant, new Worlds(Grounds.Swarm.class, firstSeed, 1_000), found);
+    return new MutantCase(
+        mutant, new Worlds(MutantSimulations.RandomFaults.class, firstSeed, 1_000), found);
   }
 }

@@ -3,7 +3,7 @@
 package io.quorate.raft.mutant;
 
 import io.quorate.raft.world.RaftWorlds;
-import io.quorate.sim.contract.Disasters;
+import io.quorate.sim.contract.DisasterSimulation;
 import io.quorate.sim.mutant.DisasterMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
@@ -16,15 +16,15 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 final class DisasterMutantsTest implements MutantSuite {
 
-  static final class Histories implements LongFunction<@Nullable String> {
+  static final class DisasterSeeds implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      return Disasters.run(RaftWorlds.swarm(), null, seed).failure();
+      return DisasterSimulation.run(RaftWorlds.swarm(), null, seed).failure();
     }
   }
 
   @Override
   public List<MutantCase> mutants() {
-    return DisasterMutants.foundBy(Histories.class);
+    return DisasterMutants.foundBy(DisasterSeeds.class);
   }
 }

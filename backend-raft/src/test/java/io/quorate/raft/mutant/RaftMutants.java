@@ -10,28 +10,29 @@ import io.quorate.sim.rule.Rule;
 /** Mutants that each break one rule of Raft or of the shared runtime. */
 final class RaftMutants {
   private static final String REPLICA = "io.quorate.raft.protocol.RaftReplica";
-  private static final String LEADERSHIP = "io.quorate.raft.protocol.Leadership";
+  private static final String LEADERSHIP = "io.quorate.raft.protocol.LeaderState";
   private static final String APPENDS = "io.quorate.raft.protocol.replication.AppendHandler";
-  private static final String ELECTIONS = "io.quorate.raft.protocol.election.Elections";
+  private static final String ELECTIONS = "io.quorate.raft.protocol.election.LeaderElection";
   private static final String CONFIGURATION = "io.quorate.core.group.Configuration";
   private static final String ENTRIES = "io.quorate.core.entries.EntryLog";
   private static final String LOG = "io.quorate.raft.protocol.log.RaftLog";
-  private static final String LENDER = "io.quorate.raft.protocol.repair.EntrySupplier";
-  private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
+  private static final String REPAIR_HANDLER =
+      "io.quorate.raft.protocol.repair.RepairRequestHandler";
+  private static final String ROUNDS = "io.quorate.core.quorum.ReadIndexTracker";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
-  private static final String DOOR = "io.quorate.core.runtime.replica.RequestHandler";
-  private static final String FULL_DISKS = "io.quorate.core.quorum.FullDisks";
+  private static final String REQUEST_HANDLER = "io.quorate.core.runtime.replica.RequestHandler";
+  private static final String FULL_DISKS = "io.quorate.core.quorum.FullDiskTracker";
   private static final String WRITER = "io.quorate.core.runtime.storage.LogWriter";
 
   private RaftMutants() {}
 
   /** Sessions expire while the leader is paused and cannot receive keep-alives. */
-  static SourceMutant deafLeader() {
+  static SourceMutant pauseExpiresSessions() {
     return SourceMutant.named("count a leader pause as client inactivity")
         .replace(
             "io.quorate.core.runtime.loop.SessionExpirer",
-            "time.at(apply.timeFloorNanos(), nowNanos) - unheardNanos",
+            "time.at(apply.timeFloorNanos(), nowNanos) - unavailableNanos",
             "time.at(apply.timeFloorNanos(), nowNanos)");
   }
 
@@ -47,9 +48,9 @@ final class RaftMutants {
     return SourceMutant.named("include the candidate's fsync in the election timeout")
         .replace(
             ELECTIONS,
-            "open.count(state.self(), true);\n"
+            "votes.count(state.self(), true);\n"
                 + "      deadlineNanos = now.monotonicNanos() + waitNanos;",
-            "open.count(state.self(), true);");
+            "votes.count(state.self(), true);");
   }
 
   /** The clock is read before the queues are drained, so new inputs get a stale timestamp. */
@@ -62,12 +63,12 @@ final class RaftMutants {
   }
 
   /** Consensus time jumps with the leader's wall clock. */
-  static SourceMutant wallClockBelieved() {
+  static SourceMutant wallClockTrusted() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
-            "Now steady = new GroupTime(read).at(read, ");
+            "Now steady = new ConsensusClock(read).at(read, ");
   }
 
   /** Acknowledgements are sent before the write is durable. */
@@ -126,15 +127,15 @@ final class RaftMutants {
     return SourceMutant.named("truncate on a short append (rule: Truncate only what conflicts)")
         .replace(
             APPENDS,
-            "    return news;\n",
+            "    return appended;\n",
             """
                 Entry last = entries.isEmpty() ? null : entries.get(entries.size() - 1);
-                if (last != null && !news && last.slot() < log.last()
+                if (last != null && !appended && last.slot() < log.last()
                     && last.slot() > log.base().slot()) {
                   log.truncateFrom(last.slot() + 1, last.hash());
-                  news = true;
+                  appended = true;
                 }
-                return news;
+                return appended;
             """);
   }
 
@@ -148,7 +149,7 @@ final class RaftMutants {
   /** A retried command is executed twice. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
-        .replace(SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
+        .replace(SESSIONS, "if (kept != EntryState.NOTHING) {", "if (false) {");
   }
 
   /** A bounded read is served regardless of how stale the replica is. */
@@ -163,7 +164,7 @@ final class RaftMutants {
   /** A local read is served before the client's minimum index is applied. */
   static SourceMutant localBeforeIndex() {
     return SourceMutant.named("serve a local read before its index")
-        .replace(DOOR, "local.minIndex()", "0");
+        .replace(REQUEST_HANDLER, "local.minIndex()", "0");
   }
 
   /** Restoring a snapshot drops the client sessions. */
@@ -239,8 +240,8 @@ final class RaftMutants {
             "confirm a read with a round already in flight (rule: Serve a read by a later round)")
         .replace(
             ROUNDS,
-            "queued.add(new Waiting(null, readId));",
-            "(flying.isEmpty() ? queued : flying).add(new Waiting(null, readId));");
+            "queued.add(new PendingRead(null, readId));",
+            "(inFlight.isEmpty() ? queued : inFlight).add(new PendingRead(null, readId));");
   }
 
   /** Entries of earlier terms are committed by counting replicas (Figure 8 of the paper). */
@@ -262,9 +263,10 @@ final class RaftMutants {
    * A corrupt entry is reported as absent. Detecting this takes two corrupt copies and a replica
    * that never had the entry.
    */
-  static SourceMutant damageDenied() {
+  static SourceMutant corruptEntryDiscarded() {
     return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged entry)")
-        .replace(LENDER, "answer.damaged().add(wanted);", "answer.absent().add(wanted);");
+        .replace(
+            REPAIR_HANDLER, "response.damaged().add(wanted);", "response.absent().add(wanted);");
   }
 
   /** A leader with a full disk stays leader although its followers have free space. */
@@ -282,7 +284,7 @@ final class RaftMutants {
   /** The lease is only checked if the request for a vote itself raises the term. */
   static SourceMutant voteDuringLease() {
     return SourceMutant.named("vote during a lease (rule: Grant no vote during a lease)")
-        .replace(ELECTIONS, "} else if (leaseMayHold(question, now)) {", "} else if (false) {");
+        .replace(ELECTIONS, "} else if (leaseMayHold(request, now)) {", "} else if (false) {");
   }
 
   /**
@@ -290,7 +292,7 @@ final class RaftMutants {
    */
   static SourceMutant echoFromBeforeRestart() {
     return SourceMutant.named("measure staleness from the first round after a restart")
-        .replace("io.quorate.core.quorum.RoundEchoes", "round > firstRound && ", "");
+        .replace("io.quorate.core.quorum.HeartbeatAckTimes", "round > firstRound && ", "");
   }
 
   /** A replica that has lost its disk confirms the reads of a deposed leader. */
@@ -312,7 +314,7 @@ final class RaftMutants {
     return SourceMutant.named(
             "recover under an uncommitted configuration (rule: Ask the voters of a committed"
                 + " configuration)")
-        .replace("io.quorate.raft.protocol.HeadRepair", "|| awaitsCommit()", "");
+        .replace("io.quorate.raft.protocol.DataLossRecovery", "|| awaitsCommit()", "");
   }
 
   /** Two recovering replicas wait for a commit that needs one of them. */
@@ -320,22 +322,24 @@ final class RaftMutants {
     return SourceMutant.named(
             "wait for a joint configuration (rule: Ask the voters of a committed configuration)")
         .replace(
-            "io.quorate.raft.protocol.HeadRepair", "configurations.current().isJoint()", "false");
+            "io.quorate.raft.protocol.DataLossRecovery",
+            "configurations.current().isJoint()",
+            "false");
   }
 
   /** One answer from each voter ends the recovery, so a term can be missed. */
   static SourceMutant termsAskedOnce() {
     return SourceMutant.named("ask for terms once (rule: Ask twice after a lost disk)")
         .replace(
-            "io.quorate.raft.protocol.HeadRepair",
-            "silent.removeAll(confirmed);",
-            "silent.removeAll(answered);");
+            "io.quorate.raft.protocol.DataLossRecovery",
+            "pendingPeers.removeAll(confirmed);",
+            "pendingPeers.removeAll(answered);");
   }
 
   /** A duplicate of a voter's first answer counts as its second. */
   static SourceMutant repeatedTermReplyCounted() {
     return SourceMutant.named("count a repeated TermReply (rule: Ask twice after a lost disk)")
-        .replace("io.quorate.raft.protocol.HeadRepair", "round == answered.size()", "true");
+        .replace("io.quorate.raft.protocol.DataLossRecovery", "round == answered.size()", "true");
   }
 
   /** A vote that was requested before the candidate lost its disk counts afterwards. */
@@ -347,12 +351,13 @@ final class RaftMutants {
   }
 
   /** A member that has lost its data rejoins without being detected. */
-  static SourceMutant greetingUnheard() {
+  static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
         .replace(
-            "io.quorate.core.group.peers.Recollection",
-            "if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {",
-            "if (who != null) {");
+            "io.quorate.core.group.peers.DataLossDetector",
+            "if (met == null || handshake.starts().isEmpty() || needsNewGeneration(handshake,"
+                + " met.last())) {",
+            "if (handshake != null) {");
   }
 
   /** Dissertation, §4.3: joint consensus ignores the old voters. */
@@ -390,7 +395,7 @@ final class RaftMutants {
             REPLICA,
             "log.configurations().current().has(from)",
             "log.configurations().at(log.commit()).configuration().has(from)")
-        .replace(MemberMutants.GREETING, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
+        .replace(MemberMutants.PEER_CHECK, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
   }
 
   /** Dissertation, §4.1: a leader changes the membership before it commits an entry of its term. */
@@ -408,15 +413,15 @@ final class RaftMutants {
    * Dissertation, §4.2.3: a replica that gets no heartbeats, such as a removed one, deposes the
    * leader.
    */
-  static SourceMutant strangersRaiseTerms() {
+  static SourceMutant removedReplicaRaisesTerm() {
     return SourceMutant.named(
             "adopt the term of a removed replica (rule: Refuse candidates while the leader is"
                 + " heard)")
-        .replace(ELECTIONS, "return !question.transfer()", "return false");
+        .replace(ELECTIONS, "return !request.transfer()", "return false");
   }
 
   /** A leader ignores a corrupt entry that only its followers need. */
-  static SourceMutant onlyOwnNeeds() {
+  static SourceMutant followerRepairIgnored() {
     return SourceMutant.named(
             "stall followers until the next snapshot (rule: Let another lead who has what is"
                 + " needed)")

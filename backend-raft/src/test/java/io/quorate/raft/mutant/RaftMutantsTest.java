@@ -4,7 +4,7 @@ package io.quorate.raft.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
 
-import io.quorate.raft.protocol.CommittedBeforeTest;
+import io.quorate.raft.protocol.CommitMarkerRestartTest;
 import io.quorate.raft.protocol.ElectionTest;
 import io.quorate.raft.protocol.LeaseVoteTest;
 import io.quorate.raft.protocol.MemberChangeTest;
@@ -12,10 +12,10 @@ import io.quorate.raft.protocol.ReadTest;
 import io.quorate.raft.protocol.RepairTest;
 import io.quorate.raft.protocol.RestartTest;
 import io.quorate.raft.protocol.SnapshotTest;
-import io.quorate.raft.story.DamagedLogStoriesTest;
-import io.quorate.raft.story.ForgetfulMemberStoriesTest;
+import io.quorate.raft.story.DamagedLogScenariosTest;
 import io.quorate.raft.story.LostVoteTest;
 import io.quorate.raft.story.RaftScenariosTest;
+import io.quorate.raft.story.StaleDiskScenariosTest;
 import io.quorate.raft.story.TwoLostDisksTest;
 import io.quorate.sim.mutant.MemberMutants;
 import io.quorate.sim.mutant.MutantCase;
@@ -33,26 +33,26 @@ final class RaftMutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         story(
-            RaftMutants.onlyOwnNeeds(),
-            DamagedLogStoriesTest.class,
-            "aLeaderThatCannotFeedLetsAnotherLead",
+            RaftMutants.followerRepairIgnored(),
+            DamagedLogScenariosTest.class,
+            "leaderWithUnrepairableEntryTransfersLeadership",
             "the new member has caught up"),
         story(
-            MemberMutants.cutBehindSentSnapshot(),
+            MemberMutants.compactPastSentSnapshot(),
             SnapshotTest.class,
-            "theLogBehindASentSnapshotIsKept",
+            "retainsLogAfterSentSnapshot",
             "first retained slot"),
         story(
-            MemberMutants.snapshotNamesNobody(),
+            MemberMutants.snapshotMembersIgnored(),
             RepairTest.class,
-            "aSnapshotNamesTheMembersOfADamagedEntry",
+            "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
         member(
             MemberMutants.learnersVote(),
             "learnersHaveNoVote",
             "only one of three voters has the entry"),
         member(
-            MemberMutants.removedGoesOn(),
+            MemberMutants.removedReplicaKeepsRunning(),
             "whoWasRemovedDisturbsNobody",
             "the removed replica stops"),
         member(
@@ -70,12 +70,12 @@ final class RaftMutantsTest implements MutantSuite {
         story(
             RaftMutants.votersUnread(),
             RepairTest.class,
-            "whoCannotReadWhoVotesDoesNotCampaign",
+            "doesNotCampaignWithCorruptConfiguration",
             "PreVote"),
         story(
             RaftMutants.timeoutBeforeOwnVote(),
             ElectionTest.class,
-            "aSlowDiskLeavesTheVotersTheirTime",
+            "electionTimerRestartsAfterVoteIsDurable",
             "remaining election timeout"),
         story(
             RaftMutants.voteDuringLease(),
@@ -93,9 +93,9 @@ final class RaftMutantsTest implements MutantSuite {
             "theNextChangeWaitsForTheLast",
             "OVERLOADED"),
         story(
-            RaftMutants.strangersRaiseTerms(),
+            RaftMutants.removedReplicaRaisesTerm(),
             MemberChangeTest.class,
-            "whoWasRemovedRaisesNoTerm",
+            "removedReplicaCannotRaiseTerm",
             ""),
         story(
             OutboxMutants.beforeBarrier(),
@@ -115,31 +115,31 @@ final class RaftMutantsTest implements MutantSuite {
         story(
             RaftMutants.clockBeforeQueues(),
             RaftScenariosTest.class,
-            "aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead",
+            "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
-            RaftMutants.wallClockBelieved(),
+            RaftMutants.wallClockTrusted(),
             RaftScenariosTest.class,
-            "clocksThatAreSetAheadAndBackEndNoLivingSession",
+            "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),
         story(
-            RaftMutants.deafLeader(),
+            RaftMutants.pauseExpiresSessions(),
             RaftScenariosTest.class,
-            "aGroupOfOneThatWasStoppedForgetsNobodyWhoLives",
+            "pausedSingleReplicaExpiresNoLiveSession",
             "did not succeed"),
         story(
             RaftMutants.recoveryForgotten(),
             RaftScenariosTest.class,
-            "norDoesOneWhenNothingTellsOfTheLoss",
+            "recoverySurvivesRestartsAfterLostMarker",
             ""),
         story(
             RaftMutants.commitMarkerBelieved(),
-            DamagedLogStoriesTest.class,
+            DamagedLogScenariosTest.class,
             "aLostTruncationIsRepairedFromPeers",
             "is excluded from the quorum"),
         story(
             RaftMutants.commitMarkerBelievedAfterRestart(),
-            DamagedLogStoriesTest.class,
+            DamagedLogScenariosTest.class,
             "aLostTruncationIsRepairedFromPeers",
             "is excluded from the quorum"),
         story(
@@ -184,7 +184,7 @@ final class RaftMutantsTest implements MutantSuite {
             "without the committed"),
         story(
             RaftMutants.commitsForgotten(),
-            CommittedBeforeTest.class,
+            CommitMarkerRestartTest.class,
             "committedEntriesAreNotTruncatedAfterARestartEither",
             ""),
         swarm(RaftMutants.acknowledgeBeforeSync(), 2),
@@ -207,43 +207,43 @@ final class RaftMutantsTest implements MutantSuite {
             "a new leader replaces"),
         new MutantCase(
             RaftMutants.releaseBeforeSync(),
-            new Worlds(Grounds.DeathInSync.class, 7, 1),
+            new Worlds(MutantSimulations.CrashDuringSync.class, 7, 1),
             "that is not durable on a quorum of n1, n2, n3"),
         takeover(RaftMutants.voteBeforePersist(), 1, "before persisting it"),
         takeover(RaftMutants.voteNotWritten(), 2, "before persisting it"),
         takeover(RaftMutants.joinedRound(), 4, "stale read"),
         new MutantCase(
             RaftMutants.oldTermsCounted(),
-            new Worlds(Grounds.FigureEight.class, 7, 70),
+            new Worlds(MutantSimulations.FigureEight.class, 7, 70),
             "without the committed"),
         new MutantCase(
             RaftMutants.readWithoutRound(),
-            new Worlds(Grounds.LostLeader.class, 1, 4),
+            new Worlds(MutantSimulations.IsolatedLeader.class, 1, 4),
             "stale read"),
         new MutantCase(
             RaftMutants.leaseKeptAcrossTransfer(),
-            new Worlds(Grounds.Handovers.class, 20, 60),
+            new Worlds(MutantSimulations.LeadershipTransfers.class, 20, 60),
             "stale read"),
         MutantCase.story(
-            RaftMutants.greetingUnheard(),
-            ForgetfulMemberStoriesTest.class,
-            "aMemberOnAnOlderCopyOfItsDiskTakesNoPart",
+            RaftMutants.handshakeUnchecked(),
+            StaleDiskScenariosTest.class,
+            "excludesMemberWithOutdatedDisk",
             ""),
         new MutantCase(
-            RaftMutants.damageDenied(),
-            new Worlds(Grounds.DamagedTwice.class, 3, 1),
+            RaftMutants.corruptEntryDiscarded(),
+            new Worlds(MutantSimulations.TwoCorruptCopies.class, 3, 1),
             "discards the committed"));
   }
 
-  private static MutantCase member(SourceMutant mutant, String story, String found) {
-    return story(mutant, RaftScenariosTest.class, story, found);
+  private static MutantCase member(SourceMutant mutant, String test, String found) {
+    return story(mutant, RaftScenariosTest.class, test, found);
   }
 
   private static MutantCase takeover(SourceMutant mutant, long seed, String found) {
-    return new MutantCase(mutant, new Worlds(Grounds.Takeovers.class, seed, 20), found);
+    return new MutantCase(mutant, new Worlds(MutantSimulations.LeaderChurn.class, seed, 20), found);
   }
 
   private static MutantCase swarm(SourceMutant mutant, long seed) {
-    return new MutantCase(mutant, new Worlds(Grounds.Swarm.class, seed, 15), "");
+    return new MutantCase(mutant, new Worlds(MutantSimulations.RandomFaults.class, seed, 15), "");
   }
 }

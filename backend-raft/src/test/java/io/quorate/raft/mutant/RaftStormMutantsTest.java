@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 final class RaftStormMutantsTest implements MutantSuite {
 
   /** Election storms in a group of three. */
-  static final class StormsOfThree implements LongFunction<@Nullable String> {
+  static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       Simulation storms = Simulation.of(RaftWorlds.swarm()).faults("election").nodes(3);
@@ -28,7 +28,7 @@ final class RaftStormMutantsTest implements MutantSuite {
   }
 
   /** Replicas of a second group connect to a group of three. */
-  static final class OtherGroups implements LongFunction<@Nullable String> {
+  static final class ForeignGroupSimulation implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       Simulation calls = Simulation.of(RaftWorlds.swarm()).faults("other-group").nodes(3);
@@ -41,11 +41,11 @@ final class RaftStormMutantsTest implements MutantSuite {
     return List.of(
         new MutantCase(
             MemberMutants.groupIdIgnored(),
-            new Worlds(OtherGroups.class, 1, 50),
+            new Worlds(ForeignGroupSimulation.class, 1, 50),
             "of another group"),
         new MutantCase(
             RaftMutants.voteDuringLease(),
-            new Worlds(StormsOfThree.class, 1, 150),
+            new Worlds(ThreeNodeElectionStorm.class, 1, 150),
             "vote during a lease"));
   }
 }

@@ -2,10 +2,10 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -21,8 +21,8 @@ class CommitmentTest {
 
   /** Paper §5.3: an entry is committed once it is durable on a majority. */
   @Test
-  void majorityOfDisksCommits() {
-    Fixture leader = Fixture.ofGroup(5).start().lead().persist();
+  void commitsWhenDurableOnMajority() {
+    RaftFixture leader = RaftFixture.ofGroup(5).start().lead().persist();
     leader.acknowledge(N2, 2);
     assertThat(leader.out().commits).as("two of five is not a majority").isEmpty();
     leader.acknowledge(N4, 1);
@@ -33,8 +33,8 @@ class CommitmentTest {
 
   /** The leader counts itself only once its own disk has the entry. */
   @Test
-  void ownDiskCountsOnlyWhenDone() {
-    Fixture leader = Fixture.ofThree().start().lead();
+  void leaderCountsItselfOnlyWhenDurable() {
+    RaftFixture leader = RaftFixture.ofThree().start().lead();
     leader.acknowledge(N2, 2);
     assertThat(leader.out().commits).isEmpty();
     leader.persist();
@@ -46,8 +46,8 @@ class CommitmentTest {
    * persisted it.
    */
   @Test
-  void majorityOfOthersCommitsWithoutTheOwnDisk() {
-    Fixture leader = Fixture.ofThree().start().lead();
+  void followersCanCommitBeforeLeaderSyncs() {
+    RaftFixture leader = RaftFixture.ofThree().start().lead();
     leader.acknowledge(N2, 2).acknowledge(N3, 2);
     assertThat(leader.out().commits).containsExactly(2L);
     assertThat(leader.status().durableSlot()).isZero();
@@ -58,7 +58,7 @@ class CommitmentTest {
    */
   @Test
   void matchNeverGoesBack() {
-    Fixture leader = Fixture.ofThree().start().lead().persist().acknowledge(N2, 2);
+    RaftFixture leader = RaftFixture.ofThree().start().lead().persist().acknowledge(N2, 2);
     leader.acknowledge(N2, 1).acknowledge(N2, 2);
     assertThat(leader.out().commits).containsExactly(2L);
     assertThat(leader.status().peers().get(0).matchSlot()).isEqualTo(2);
@@ -67,7 +67,8 @@ class CommitmentTest {
   /** Paper §5.4.2: entries of earlier terms are not committed by counting replicas. */
   @Test
   void earlierTermsAreNotCounted() {
-    Fixture leader = Fixture.ofThree().log(1, 2).hardState(3, null).start().lead().persist();
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 2).hardState(3, null).start().lead().persist();
     assertThat(leader.status().epoch()).isEqualTo(4);
     leader.acknowledge(N2, 2).acknowledge(N3, 2);
     assertThat(leader.out().commits).as("slot 2 is replicated but from an earlier term").isEmpty();
@@ -84,7 +85,7 @@ class CommitmentTest {
    */
   @Test
   void figure8EntryOnAMajorityMayStillBeOverwritten() {
-    Fixture s1 = Fixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
+    RaftFixture s1 = RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
     assertThat(s1.status().epoch()).isEqualTo(4);
     s1.acknowledge(N2, 2).acknowledge(N3, 2); // (c): S1, S2, S3 have slot 2 of term 2
     assertThat(s1.out().commits).isEmpty();
@@ -98,11 +99,11 @@ class CommitmentTest {
    * S5, so S5 cannot win.
    */
   @Test
-  void figure8EntryOfTheOwnTermProtectsThoseBefore() {
-    Fixture s1 = Fixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
+  void figure8CurrentTermEntryProtectsEarlierEntries() {
+    RaftFixture s1 = RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
     s1.acknowledge(N2, 4).acknowledge(N3, 4);
     assertThat(s1.out().commits).containsExactly(4L);
-    Fixture s2 = Fixture.ofGroup(5).log(1, 2, 4).start();
+    RaftFixture s2 = RaftFixture.ofGroup(5).log(1, 2, 4).start();
     s2.receive(N5, vote(5, 2, 3)).persist();
     assertThat(s2.lastTo(N5, VoteReply.class).granted()).isFalse();
   }
@@ -110,7 +111,7 @@ class CommitmentTest {
   /** Paper §5.4.3: a new leader keeps its predecessor's entries and appends after them. */
   @Test
   void leaderNeverRewritesItsOwnLog() {
-    Fixture leader = Fixture.ofThree().log(1, 2).start().lead().persist();
+    RaftFixture leader = RaftFixture.ofThree().log(1, 2).start().lead().persist();
     leader.receive(N2, new AppendReject(3, 2, 1, 1, 5, 0)).propose("x").persist();
     assertThat(leader.epochs()).startsWith(1L, 2L, 3L);
     assertThat(leader.out().writes).allSatisfy(w -> assertThat(w.truncateFrom()).isZero());
@@ -119,7 +120,7 @@ class CommitmentTest {
   /** A group of four needs three durable copies. */
   @Test
   void evenGroupsNeedMoreThanHalf() {
-    Fixture leader = Fixture.ofGroup(4).start().lead().persist();
+    RaftFixture leader = RaftFixture.ofGroup(4).start().lead().persist();
     leader.acknowledge(N2, 2);
     assertThat(leader.out().commits).isEmpty();
     leader.acknowledge(N4, 2);

@@ -2,10 +2,10 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.withConfiguration;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.withConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -13,7 +13,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.EntryKind;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -29,14 +29,14 @@ class ConfigurationTest {
   /** Only the first leader writes the initial configuration to the log. */
   @Test
   void firstLeaderRecordsTheConfiguration() {
-    Fixture leader = Fixture.ofThree().start().lead();
+    RaftFixture leader = RaftFixture.ofThree().start().lead();
     assertThat(leader.entry(2).kind()).isEqualTo(EntryKind.CONFIGURATION);
     assertThat(Configuration.decode(leader.entry(2).body()).voters())
         .containsExactly(NodeId.of("n1"), N2, N3);
-    Fixture next = Fixture.ofThree().start();
+    RaftFixture next = RaftFixture.ofThree().start();
     next.receive(
         N2,
-        new Append(
+        new AppendEntries(
             1,
             0,
             0,
@@ -52,10 +52,10 @@ class ConfigurationTest {
   /** Dissertation §4.1: the latest configuration in the log applies, even if it is uncommitted. */
   @Test
   void latestConfigurationInTheLogCounts() {
-    Fixture replica = Fixture.ofThree().start();
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(
         N2,
-        new Append(
+        new AppendEntries(
             1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, withConfiguration(2, FIVE, 1, 1)));
     replica.persist().tick();
     assertThat(replica.sentTo(N5, PreVote.class)).hasSize(1);
@@ -64,22 +64,22 @@ class ConfigurationTest {
   /** Dissertation §4.1: truncating a configuration entry restores the previous configuration. */
   @Test
   void truncationRollsTheConfigurationBack() {
-    Fixture replica = Fixture.ofThree().start();
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(
         N2,
-        new Append(
+        new AppendEntries(
             1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, withConfiguration(2, FIVE, 1, 1)));
-    replica.receive(N3, append(2, 0, 0, 2)).persist().forget().tick();
+    replica.receive(N3, append(2, 0, 0, 2)).persist().clearOutputs().tick();
     assertThat(replica.sentTo(N5, PreVote.class)).isEmpty();
     assertThat(replica.sentTo(N2, PreVote.class)).hasSize(1);
   }
 
   @Test
   void restartFindsTheConfiguration() {
-    Fixture replica = Fixture.ofThree().start();
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(
         N2,
-        new Append(
+        new AppendEntries(
             1, 0, 0, ChainHash.ROOT, 0, 0, Long.MAX_VALUE, withConfiguration(2, FIVE, 1, 1)));
     replica.persist().crashAndStart().tick();
     assertThat(replica.sentTo(N4, PreVote.class)).hasSize(1);
@@ -87,7 +87,7 @@ class ConfigurationTest {
 
   /** A snapshot's configuration replaces all earlier configurations. */
   @Test
-  void snapshotNamesTheConfiguration() {
+  void snapshotReplacesConfigurationHistory() {
     Configuration seat = Configuration.ofVoters(List.of(N2));
     ConfigurationHistory history = new ConfigurationHistory(seat);
     assertThat(history.isRecorded()).isFalse();

@@ -2,19 +2,19 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N1;
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.preVote;
-import static io.quorate.raft.protocol.Fixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.N1;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.preVote;
+import static io.quorate.raft.protocol.RaftFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftConfig.Safeguards;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
@@ -36,8 +36,8 @@ public class ElectionTest {
 
   /** Paper §5.2: when servers start up, they begin as followers. */
   @Test
-  void startsAsFollowerOfNobody() {
-    Fixture replica = Fixture.ofThree().start();
+  void startsAsFollowerWithoutLeader() {
+    RaftFixture replica = RaftFixture.ofThree().start();
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().leader()).isNull();
     assertThat(replica.out().sent).isEmpty();
@@ -49,7 +49,7 @@ public class ElectionTest {
    */
   @Test
   void timeoutsAreRandomWithinTheInterval() {
-    Fixture replica = Fixture.ofThree().start();
+    RaftFixture replica = RaftFixture.ofThree().start();
     List<Long> waits = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       long wait = replica.deadlineInNanos() >> Math.clamp(i - 2, 0, 3);
@@ -64,7 +64,7 @@ public class ElectionTest {
   /** Dissertation §9.6: a pre-vote neither increments the term nor writes to disk. */
   @Test
   void preVoteChangesNothingDurable() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 2).start().tick();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).start().tick();
     assertThat(replica.status().phase()).isEqualTo("pre-candidate");
     assertThat(replica.status().epoch()).isEqualTo(2);
     assertThat(replica.out().writes).isEmpty();
@@ -75,7 +75,7 @@ public class ElectionTest {
   /** Paper §5.2, Figure 2: a candidate increments its term, votes for itself and requests votes. */
   @Test
   void candidateAsksOnlyOnceItsTermAndVoteAreDurable() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 2).start().tick();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).start().tick();
     replica.receive(N3, new PreVoteReply(2, 3, true));
     assertThat(replica.status().phase()).isEqualTo("candidate");
     assertThat(replica.status().epoch()).isEqualTo(3);
@@ -93,7 +93,7 @@ public class ElectionTest {
   /** Paper §5.2: a candidate wins with votes from a majority for the same term. */
   @Test
   void majorityOfVotesWins() {
-    Fixture replica = Fixture.ofGroup(5).start().campaign();
+    RaftFixture replica = RaftFixture.ofGroup(5).start().campaign();
     replica.receive(N2, new VoteReply(1, true));
     assertThat(replica.status().phase()).isEqualTo("candidate");
     replica.receive(N2, new VoteReply(1, true));
@@ -105,8 +105,8 @@ public class ElectionTest {
 
   /** Vote requests wait for the candidate's fsync, so the election timer restarts after it. */
   @Test
-  public void aSlowDiskLeavesTheVotersTheirTime() {
-    Fixture replica = Fixture.ofThree().start().tick();
+  public void electionTimerRestartsAfterVoteIsDurable() {
+    RaftFixture replica = RaftFixture.ofThree().start().tick();
     replica.receive(N2, new PreVoteReply(0, 1, true));
     replica.pass(replica.deadlineInNanos() / 1_000_000 - 1).persist();
     long left = replica.deadlineInNanos();
@@ -121,7 +121,7 @@ public class ElectionTest {
   /** Paper §5.2: a candidate steps down as soon as it can no longer win. */
   @Test
   void majorityOfRefusalsEndsTheElection() {
-    Fixture replica = Fixture.ofThree().start().campaign();
+    RaftFixture replica = RaftFixture.ofThree().start().campaign();
     replica.receive(N2, new VoteReply(1, false)).receive(N3, new VoteReply(1, false));
     assertThat(replica.status().phase()).isEqualTo("follower");
   }
@@ -129,7 +129,7 @@ public class ElectionTest {
   /** Paper §5.2: a split vote times out and starts a new election in a new term. */
   @Test
   void splitVoteLeadsToTheNextTerm() {
-    Fixture replica = Fixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().persist();
+    RaftFixture replica = RaftFixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().persist();
     assertThat(replica.status().epoch()).isEqualTo(1);
     replica.tick().persist();
     assertThat(replica.status().epoch()).isEqualTo(2);
@@ -139,7 +139,8 @@ public class ElectionTest {
   /** A candidate does not start another election while its own vote is still being written. */
   @Test
   void candidateWaitsForItsOwnDisk() {
-    Fixture replica = Fixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().tick().tick();
+    RaftFixture replica =
+        RaftFixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().tick().tick();
     assertThat(replica.status().epoch()).isEqualTo(1);
     replica.persist();
     assertThat(replica.lastTo(N2, RequestVote.class).term()).isEqualTo(1);
@@ -149,8 +150,8 @@ public class ElectionTest {
 
   /** Dissertation §9.6: the term is not incremented without a majority of pre-votes. */
   @Test
-  void refusedPreVoteSpendsNoTerm() {
-    Fixture replica = Fixture.ofThree().start().tick();
+  void rejectedPreVoteDoesNotIncrementTerm() {
+    RaftFixture replica = RaftFixture.ofThree().start().tick();
     replica.receive(N2, new PreVoteReply(0, 1, false)).receive(N3, new PreVoteReply(0, 1, false));
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().epoch()).isZero();
@@ -161,9 +162,9 @@ public class ElectionTest {
    * leader.
    */
   @Test
-  void ofEqualsWhoAskAtTheSameTimeTheFirstByNameGoesOn() {
-    Fixture replica = Fixture.ofThree().log(1, 1).start().tick();
-    replica.receive(N2, new PreVoteReply(1, 2, false)).forget();
+  void lowestIdWinsConcurrentPreVotes() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick();
+    replica.receive(N2, new PreVoteReply(1, 2, false)).clearOutputs();
     replica.receive(N2, preVote(1, 2, 1));
     assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isFalse();
     assertThat(replica.sentTo(N2, PreVote.class)).as("the pre-vote is resent").hasSize(1);
@@ -172,8 +173,8 @@ public class ElectionTest {
   }
 
   @Test
-  void ofThoseWhoAskAtTheSameTimeTheLongerLogGoesOn() {
-    Fixture replica = Fixture.ofThree().log(1, 1).start().tick().forget();
+  void longerLogWinsConcurrentPreVotes() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick().clearOutputs();
     replica.receive(N2, preVote(1, 3, 1));
     assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isTrue();
     assertThat(replica.status().phase()).isEqualTo("follower");
@@ -182,8 +183,8 @@ public class ElectionTest {
 
   /** An old pre-candidate may be unable to reach a majority, so it must not block others. */
   @Test
-  void whoAskedLongAgoInsistsNoMore() {
-    Fixture replica = Fixture.ofThree().log(1, 1).start().tick().forget();
+  void preCandidatePriorityExpires() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick().clearOutputs();
     replica.pass(50).receive(N2, preVote(1, 2, 1));
     assertThat(replica.lastTo(N2, PreVoteReply.class).granted()).isTrue();
     assertThat(replica.sentTo(N2, PreVote.class)).isEmpty();
@@ -193,7 +194,7 @@ public class ElectionTest {
   /** Paper §5.2: a candidate becomes a follower when it discovers the leader of its term. */
   @Test
   void candidateYieldsToTheLeaderOfItsTerm() {
-    Fixture replica = Fixture.ofThree().start().campaign();
+    RaftFixture replica = RaftFixture.ofThree().start().campaign();
     replica.receive(N3, append(1, 0, 0));
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().leader()).isEqualTo(N3);
@@ -204,15 +205,15 @@ public class ElectionTest {
   /** Paper §5.2: a heartbeat resets the election timer. */
   @Test
   void heartbeatRestartsTheTimer() {
-    Fixture replica = Fixture.ofThree().start().pass(140);
+    RaftFixture replica = RaftFixture.ofThree().start().pass(140);
     replica.receive(N2, append(1, 0, 0));
     assertThat(replica.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
   }
 
   /** Paper §5.2, Figure 2: a vote is sent only after it is durable. */
   @Test
-  void voteIsDurableBeforeItLeaves() {
-    Fixture replica = Fixture.ofThree().start();
+  void persistsVoteBeforeSendingIt() {
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(N2, vote(1, 0, 0));
     assertThat(replica.sentTo(N2, VoteReply.class)).isEmpty();
     assertThat(replica.out().writes.get(0).hardState()).isEqualTo(new HardState(1, N2).encode());
@@ -223,7 +224,7 @@ public class ElectionTest {
   /** Figure 2: a vote is persisted even if the term does not change. */
   @Test
   void voteInAKnownTermIsWritten() {
-    Fixture replica = Fixture.ofThree().hardState(5, null).start();
+    RaftFixture replica = RaftFixture.ofThree().hardState(5, null).start();
     replica.receive(N2, vote(5, 0, 0)).persist().crashAndStart();
     replica.receive(N3, vote(5, 0, 0)).persist();
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(5, false));
@@ -232,7 +233,7 @@ public class ElectionTest {
   /** Paper §5.2: only the first candidate of a term gets the vote, and may request it again. */
   @Test
   void oneVotePerTerm() {
-    Fixture replica = Fixture.ofThree().start();
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(N2, vote(1, 0, 0)).receive(N3, vote(1, 0, 0)).persist();
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
     replica.receive(N2, vote(1, 0, 0)).persist();
@@ -242,7 +243,7 @@ public class ElectionTest {
   /** Figure 2: votedFor is persistent, so a restart does not allow a second vote. */
   @Test
   void voteSurvivesARestart() {
-    Fixture replica = Fixture.ofThree().start();
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(N2, vote(1, 0, 0)).persist().crashAndStart();
     replica.receive(N3, vote(1, 0, 0)).persist();
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
@@ -258,10 +259,10 @@ public class ElectionTest {
     "1, 3, true", // shorter, but of a later term
   })
   void votesOnlyForLogsThatAreUpToDate(long lastSlot, long lastTerm, boolean granted) {
-    Fixture voter = Fixture.ofThree().log(1, 2, 2).start();
+    RaftFixture voter = RaftFixture.ofThree().log(1, 2, 2).start();
     voter.receive(N2, vote(5, lastSlot, lastTerm)).persist();
     assertThat(voter.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(5, granted));
-    Fixture asked = Fixture.ofThree().log(1, 2, 2).start();
+    RaftFixture asked = RaftFixture.ofThree().log(1, 2, 2).start();
     asked.receive(N2, preVote(4, lastSlot, lastTerm));
     assertThat(asked.lastTo(N2, PreVoteReply.class).granted()).isEqualTo(granted);
   }
@@ -269,7 +270,7 @@ public class ElectionTest {
   /** Paper §5.1: a leader that sees a later term adopts it and steps down. */
   @Test
   void leaderStepsDownForALaterTerm() {
-    Fixture replica = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
     replica.receive(N2, new StaleTerm(7));
     assertThat(replica.status().phase()).isEqualTo("follower");
     assertThat(replica.status().epoch()).isEqualTo(7);
@@ -280,8 +281,8 @@ public class ElectionTest {
    * Paper §5.1: a request with a stale term is rejected, and the reply carries the current term.
    */
   @Test
-  void earlierTermsAreTold() {
-    Fixture replica = Fixture.ofThree().hardState(5, null).start();
+  void rejectsStaleTerms() {
+    RaftFixture replica = RaftFixture.ofThree().hardState(5, null).start();
     replica.receive(N2, append(4, 0, 0)).assertIgnored("Heartbeat");
     assertThat(replica.lastTo(N2, StaleTerm.class)).isEqualTo(new StaleTerm(5));
     replica.receive(N2, vote(4, 9, 4)).assertIgnored("RequestVote");
@@ -298,7 +299,8 @@ public class ElectionTest {
    */
   @Test
   void disruptiveCandidateIsRefusedWhileTheLeaderIsHeard() {
-    Fixture replica = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist().forget();
+    RaftFixture replica =
+        RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist().clearOutputs();
     replica.pass(100).receive(N3, vote(9, 9, 8)).assertIgnored("RequestVote");
     assertThat(replica.status().epoch()).isEqualTo(1);
     assertThat(replica.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(1, false));
@@ -313,7 +315,7 @@ public class ElectionTest {
   /** Dissertation §4.2.3: the leader also rejects disruptive candidates. */
   @Test
   void leaderRefusesADisruptiveCandidate() {
-    Fixture replica = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
     replica.receive(N3, vote(9, 9, 8)).assertIgnored("RequestVote");
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
@@ -324,7 +326,7 @@ public class ElectionTest {
    */
   @Test
   void replicaStuckWithALaterTermIsFreed() {
-    Fixture replica = Fixture.ofThree().hardState(9, N1).start();
+    RaftFixture replica = RaftFixture.ofThree().hardState(9, N1).start();
     replica.receive(N2, append(3, 0, 0));
     assertThat(replica.lastTo(N2, StaleTerm.class).term()).isEqualTo(9);
   }
@@ -332,7 +334,7 @@ public class ElectionTest {
   /** Dissertation §6.2: a leader steps down if no majority responds within an election timeout. */
   @Test
   void leaderWithoutAMajorityStepsDown() {
-    Fixture replica = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
     while (replica.status().role() == Role.LEADER) {
       replica.tick();
     }
@@ -343,7 +345,7 @@ public class ElectionTest {
   /** Dissertation §6.2: in a group of three, one responsive follower keeps the leader in place. */
   @Test
   void leaderWithAMajorityStays() {
-    Fixture replica = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
     for (int i = 0; i < 50; i++) {
       replica.tick().acknowledge(N3, 0);
     }
@@ -354,7 +356,7 @@ public class ElectionTest {
   @Test
   void restartedVoterWaitsIfLeasesAreOn() {
     RaftConfig leases = RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));
-    Fixture replica = Fixture.ofThree().config(leases).start().pass(149);
+    RaftFixture replica = RaftFixture.ofThree().config(leases).start().pass(149);
     replica.receive(N2, vote(1, 0, 0)).assertIgnored("RequestVote");
     assertThat(replica.lastTo(N2, VoteReply.class).granted()).isFalse();
     replica.pass(1).receive(N2, vote(1, 0, 0)).persist();
@@ -364,7 +366,7 @@ public class ElectionTest {
   /** A single replica becomes leader as soon as its vote is durable, and commits on its own. */
   @Test
   void groupOfOneElectsItself() {
-    Fixture replica = Fixture.ofGroup(1).start();
+    RaftFixture replica = RaftFixture.ofGroup(1).start();
     assertThat(replica.deadlineInNanos()).isZero();
     replica.tick();
     assertThat(replica.status().phase()).isEqualTo("candidate");
@@ -380,17 +382,17 @@ public class ElectionTest {
   /** Paper §8: a leader starts its term with a no-op entry. */
   @Test
   void leaderBeginsWithAnEntryOfItsTerm() {
-    Fixture replica = Fixture.ofThree().log(1, 2).start().lead();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 2).start().lead();
     assertThat(replica.epochs()).containsExactly(1L, 2L, 3L, 3L);
     assertThat(replica.entry(3).kind()).isEqualTo(io.quorate.core.log.EntryKind.TAKEOVER);
-    assertThat(replica.lastTo(N2, Append.class).prevSlot()).isEqualTo(2);
-    assertThat(replica.lastTo(N2, Append.class).entries()).hasSize(2);
+    assertThat(replica.lastTo(N2, AppendEntries.class).prevSlot()).isEqualTo(2);
+    assertThat(replica.lastTo(N2, AppendEntries.class).entries()).hasSize(2);
   }
 
   /** Unexpected messages and messages from unknown peers are dropped and traced. */
   @Test
-  void strangersAreIgnored() {
-    Fixture replica = Fixture.ofThree().start();
+  void ignoresUnknownPeers() {
+    RaftFixture replica = RaftFixture.ofThree().start();
     replica.receive(NodeId.of("n9"), new VoteReply(0, true)).assertIgnored("VoteReply");
     replica.receive(N1, vote(1, 0, 0)).assertIgnored("RequestVote");
     assertThat(replica.status().epoch()).isZero();
@@ -400,9 +402,9 @@ public class ElectionTest {
   /** Dissertation §4.1: a candidate may belong to a configuration that this log lacks. */
   @Test
   void aCandidateOfALaterConfigurationGetsVotes() {
-    Fixture replica = Fixture.ofThree().start();
-    NodeId newcomer = NodeId.of("n9");
-    replica.receive(newcomer, vote(1, 0, 0)).persist();
-    assertThat(replica.lastTo(newcomer, VoteReply.class).granted()).isTrue();
+    RaftFixture replica = RaftFixture.ofThree().start();
+    NodeId newMember = NodeId.of("n9");
+    replica.receive(newMember, vote(1, 0, 0)).persist();
+    assertThat(replica.lastTo(newMember, VoteReply.class).granted()).isTrue();
   }
 }

@@ -2,11 +2,11 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.preVote;
-import static io.quorate.raft.protocol.Fixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.preVote;
+import static io.quorate.raft.protocol.RaftFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.protocol.Event;
@@ -38,7 +38,7 @@ public class LeaseVoteTest {
   @Test
   void noVoteDuringALeaseHoweverTheTermWasLearned() {
     for (RaftMessage news : OF_TERM_TWO) {
-      Fixture voter = followerOfN2().receive(N3, news).persist();
+      RaftFixture voter = followerOfN2().receive(N3, news).persist();
       assertThat(voter.status().epoch()).isEqualTo(2);
       assertThat(grants(voter.pass(149), vote(2, 1, 1)))
           .as("a vote during the lease, after %s", news.name())
@@ -50,14 +50,14 @@ public class LeaseVoteTest {
   /** The voter may have renewed the lease and stored the next term just before it crashed. */
   @Test
   void noVoteDuringALeaseAfterARestartInTheCandidatesTerm() {
-    Fixture voter = followerOfN2().receive(N3, new StaleTerm(2)).persist().crashAndStart();
+    RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2)).persist().crashAndStart();
     assertThat(grants(voter.pass(149), vote(2, 1, 1))).as("a vote during the lease").isFalse();
     assertThat(grants(voter.pass(1), vote(2, 1, 1))).as("a vote after the lease").isTrue();
   }
 
   @Test
   void neitherALostConnectionNorAPreVoteOfTheLeaderEndsTheWait() {
-    Fixture voter = followerOfN2().pass(1000).receive(N2, append(1, 1, 1, 1));
+    RaftFixture voter = followerOfN2().pass(1000).receive(N2, append(1, 1, 1, 1));
     voter.step(new Event.Disconnected(N2)).receive(N2, preVote(1, 1, 1));
     assertThat(voter.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
     voter.receive(N3, new StaleTerm(2));
@@ -67,23 +67,28 @@ public class LeaseVoteTest {
   /** The leader gave up its lease before it sent {@code TimeoutNow}. */
   @Test
   void aTransferDoesNotWaitForTheLease() {
-    Fixture voter = followerOfN2().receive(N3, new StaleTerm(2));
+    RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2));
     assertThat(grants(voter, new RequestVote(2, 1, 1, true))).isTrue();
   }
 
   @Test
   void withoutLeasesAVoterInTheCandidatesTermDoesNotWait() {
-    Fixture voter = Fixture.ofThree().log(1).start().receive(N2, append(1, 1, 1, 1));
+    RaftFixture voter = RaftFixture.ofThree().log(1).start().receive(N2, append(1, 1, 1, 1));
     assertThat(grants(voter.receive(N3, new StaleTerm(2)), vote(2, 1, 1))).isTrue();
   }
 
   /** Returns a voter that has just answered a heartbeat of n2, the leader of term 1. */
-  private static Fixture followerOfN2() {
-    Fixture voter = Fixture.ofThree().config(LEASES).log(1).start();
+  private static RaftFixture followerOfN2() {
+    RaftFixture voter = RaftFixture.ofThree().config(LEASES).log(1).start();
     return voter.pass(200).receive(N2, append(1, 1, 1, 1));
   }
 
-  private static boolean grants(Fixture voter, RequestVote request) {
-    return voter.forget().receive(N3, request).persist().lastTo(N3, VoteReply.class).granted();
+  private static boolean grants(RaftFixture voter, RequestVote request) {
+    return voter
+        .clearOutputs()
+        .receive(N3, request)
+        .persist()
+        .lastTo(N3, VoteReply.class)
+        .granted();
   }
 }

@@ -2,11 +2,11 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N1;
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.vote;
-import static io.quorate.raft.protocol.Fixture.withConfiguration;
+import static io.quorate.raft.protocol.RaftFixture.N1;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.withConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -15,7 +15,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.EntryKind;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
@@ -30,13 +30,13 @@ public final class MemberChangeTest {
   private static final MemberChange LEARNER = new MemberChange.Add(N4, "d:1", true);
 
   /** Returns a follower of n2 whose committed configuration has the given voters. */
-  private static Fixture follower(NodeId... voters) {
+  private static RaftFixture follower(NodeId... voters) {
     Configuration members = Configuration.ofVoters(List.of(voters));
-    return Fixture.ofThree()
+    return RaftFixture.ofThree()
         .start()
         .receive(
             N2,
-            new Append(
+            new AppendEntries(
                 1, 0, 0, ChainHash.ROOT, 2, 0, Long.MAX_VALUE, withConfiguration(2, members, 1, 1)))
         .persist();
   }
@@ -44,7 +44,7 @@ public final class MemberChangeTest {
   /** A new leader does not yet know whether the previous change is committed (§4.1). */
   @Test
   public void nothingChangesBeforeTheFirstEntryOfTheTermIsCommitted() {
-    Fixture leader = follower(N1, N2, N3).lead().persist();
+    RaftFixture leader = follower(N1, N2, N3).lead().persist();
     long early = leader.change(LEARNER);
     assertThat(leader.out().admins).containsEntry(early, "OVERLOADED");
     assertThat(leader.status().lastSlot()).isEqualTo(3);
@@ -59,35 +59,35 @@ public final class MemberChangeTest {
 
   /** A removed replica times out and campaigns, but must not disrupt the group (§4.2.3). */
   @Test
-  public void whoWasRemovedRaisesNoTerm() {
-    Fixture voter = follower(N1, N2).receive(N3, vote(9, 2, 1)).persist();
+  public void removedReplicaCannotRaiseTerm() {
+    RaftFixture voter = follower(N1, N2).receive(N3, vote(9, 2, 1)).persist();
     assertThat(voter.status().epoch()).isEqualTo(1);
     assertThat(voter.status().leader()).isEqualTo(N2);
 
-    Fixture leader = follower(N1, N2).lead().receive(N3, vote(9, 2, 1)).persist();
+    RaftFixture leader = follower(N1, N2).lead().receive(N3, vote(9, 2, 1)).persist();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
   }
 
   /** A learner receives entries, but neither counts towards a quorum nor campaigns (§4.2.1). */
   @Test
-  void aLearnerGetsTheLogAndNoQuestions() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+  void learnerReplicatesButDoesNotVote() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     leader.change(LEARNER);
-    assertThat(leader.tick().sentTo(N4, Append.class)).isNotEmpty();
+    assertThat(leader.tick().sentTo(N4, AppendEntries.class)).isNotEmpty();
     leader.persist().acknowledge(N4, 3).acknowledge(N3, 2);
     assertThat(leader.status().commitSlot()).as("a learner does not count").isEqualTo(2);
     leader.acknowledge(N3, 3);
     assertThat(leader.status().commitSlot()).isEqualTo(3);
 
-    Fixture learner = follower(N2, N3).tick().persist();
+    RaftFixture learner = follower(N2, N3).tick().persist();
     assertThat(learner.sentTo(N3, PreVote.class)).isEmpty();
     assertThat(learner.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
   /** A leader that is being removed lets its successor complete the change (§4.2.2). */
   @Test
-  void aLeaderThatIsToGoHandsOver() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+  void leavingLeaderTransfersLeadership() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     leader.change(new MemberChange.Remove(N1));
     leader.persist().acknowledge(N2, 3);
     assertThat(leader.status().lastSlot()).as("n1 is only marked as leaving").isEqualTo(3);
@@ -98,7 +98,7 @@ public final class MemberChangeTest {
   /** Only one change runs at a time, because an uncommitted change may still be rolled back. */
   @Test
   public void theNextChangeWaitsForTheLast() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     leader.change(LEARNER);
     long second = leader.change(new MemberChange.Remove(N4));
     assertThat(leader.out().admins).containsEntry(second, "OVERLOADED");
@@ -111,8 +111,8 @@ public final class MemberChangeTest {
    * A learner never campaigns, but must still stop redirecting clients to an unresponsive leader.
    */
   @Test
-  void aLearnerForgetsTheLeaderThatItMisses() {
-    Fixture learner = follower(N2, N3);
+  void learnerClearsLeaderAfterTimeout() {
+    RaftFixture learner = follower(N2, N3);
     assertThat(learner.status().leader()).isEqualTo(N2);
     assertThat(learner.tick().status().leader()).isNull();
   }
@@ -122,8 +122,8 @@ public final class MemberChangeTest {
    * pre-vote must still count, or no leader could be elected (§9.6).
    */
   @Test
-  void aVoterOfAnEarlierTermCountsBeforeTheVote() {
-    Fixture candidate = Fixture.ofThree().log(1, 3).start().tick();
+  void countsPreVoteFromEarlierTerm() {
+    RaftFixture candidate = RaftFixture.ofThree().log(1, 3).start().tick();
     assertThat(candidate.lastTo(N3, PreVote.class).term()).isEqualTo(3);
     candidate.receive(N3, new PreVoteReply(2, 4, true)).persist();
     assertThat(candidate.lastTo(N3, RequestVote.class).term()).isEqualTo(4);

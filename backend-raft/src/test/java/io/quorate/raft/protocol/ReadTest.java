@@ -2,16 +2,16 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftConfig.Safeguards;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.ReadIndex;
 import io.quorate.raft.message.RaftMessage.ReadIndexReply;
@@ -27,13 +27,13 @@ public class ReadTest {
   private static final RaftConfig LEASES =
       RaftConfig.defaults().with(new Safeguards(true, true, true, 0.1));
 
-  private static Fixture echo(Fixture leader, long round) {
+  private static RaftFixture echo(RaftFixture leader, long round) {
     return leader.receive(
         N2, new AppendOk(leader.status().epoch(), leader.status().commitSlot(), round));
   }
 
-  private static long lastRound(Fixture leader) {
-    return leader.lastTo(N2, Append.class).round();
+  private static long lastRound(RaftFixture leader) {
+    return leader.lastTo(N2, AppendEntries.class).round();
   }
 
   /**
@@ -42,10 +42,10 @@ public class ReadTest {
    */
   @Test
   void waitsForARoundOfHeartbeats() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     long read = leader.read(LINEARIZABLE);
     assertThat(leader.out().answers).isEmpty();
-    assertThat(leader.sentTo(N3, Append.class)).hasSize(1);
+    assertThat(leader.sentTo(N3, AppendEntries.class)).hasSize(1);
     leader.propose("later").persist().acknowledge(N2, 3);
     assertThat(leader.status().commitSlot()).isEqualTo(3);
     echo(leader, lastRound(leader));
@@ -57,7 +57,7 @@ public class ReadTest {
    */
   @Test
   void newLeaderServesNothingBeforeItsFirstEntryIsCommitted() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().lead().persist();
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead().persist();
     long read = leader.read(LINEARIZABLE);
     leader.tick().receive(N2, new AppendOk(2, 2, 1)).receive(N3, new AppendOk(2, 2, 1));
     assertThat(leader.out().answers).isEmpty();
@@ -72,23 +72,23 @@ public class ReadTest {
    */
   @Test
   void roundsAreShared() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     leader.read(LINEARIZABLE);
     long first = lastRound(leader);
     leader.read(LINEARIZABLE);
     leader.read(LINEARIZABLE);
-    assertThat(leader.sentTo(N2, Append.class)).as("one round in flight").hasSize(1);
+    assertThat(leader.sentTo(N2, AppendEntries.class)).as("one round in flight").hasSize(1);
     echo(leader, first);
     assertThat(leader.out().answers).containsOnlyKeys(1L);
-    assertThat(leader.sentTo(N2, Append.class)).as("the next round has started").hasSize(2);
+    assertThat(leader.sentTo(N2, AppendEntries.class)).as("the next round has started").hasSize(2);
     echo(leader, lastRound(leader));
     assertThat(leader.out().answers).containsOnlyKeys(1L, 2L, 3L);
   }
 
   /** A heartbeat round that started before a read cannot confirm it. */
   @Test
-  void earlierRoundsProveNothing() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().tick();
+  void earlierRoundDoesNotConfirmRead() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().tick();
     long before = lastRound(leader);
     long read = leader.read(LINEARIZABLE);
     echo(leader, before);
@@ -99,7 +99,7 @@ public class ReadTest {
 
   @Test
   void lostRoundIsConfirmedByTheNextHeartbeat() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     long read = leader.read(LINEARIZABLE);
     leader.tick();
     echo(leader, lastRound(leader));
@@ -107,8 +107,8 @@ public class ReadTest {
   }
 
   @Test
-  void deposedLeaderRefusesWhatWaits() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+  void deposedLeaderRejectsPendingReads() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     long read = leader.read(LINEARIZABLE);
     leader.receive(N3, new StaleTerm(9));
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -120,24 +120,24 @@ public class ReadTest {
    */
   @Test
   void followerAsksTheLeader() {
-    Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     long first = follower.read(LINEARIZABLE);
     long second = follower.read(LINEARIZABLE);
-    ReadIndex question = follower.lastTo(N2, ReadIndex.class);
+    ReadIndex request = follower.lastTo(N2, ReadIndex.class);
     assertThat(follower.sentTo(N2, ReadIndex.class)).hasSize(1);
-    follower.receive(N2, new ReadIndexReply(1, question.requestId(), 7));
+    follower.receive(N2, new ReadIndexReply(1, request.requestId(), 7));
     assertThat(follower.out().answers).containsOnlyKeys(first).containsValue(7L);
     follower.receive(
         N2, new ReadIndexReply(1, follower.lastTo(N2, ReadIndex.class).requestId(), 8));
     assertThat(follower.out().answers).containsEntry(second, 8L);
-    follower.receive(N2, new ReadIndexReply(1, question.requestId(), 9));
+    follower.receive(N2, new ReadIndexReply(1, request.requestId(), 9));
     follower.assertIgnored("ReadIndexReply");
   }
 
   /** An unanswered ReadIndex request is retried, and its reads eventually fail. */
   @Test
-  void lostQuestionIsRepeatedAndGivenUp() {
-    Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+  void retriesReadIndexUntilTimeout() {
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     long read = follower.read(LINEARIZABLE);
     follower.tick();
     List<ReadIndex> questions = follower.sentTo(N2, ReadIndex.class);
@@ -151,8 +151,9 @@ public class ReadTest {
 
   /** The leader answers a ReadIndex request after a heartbeat round. */
   @Test
-  void leaderAnswersAFollowersQuestion() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().receive(N3, new ReadIndex(1, 77));
+  void leaderAnswersReadIndex() {
+    RaftFixture leader =
+        RaftFixture.ofThree().start().leadAndCommit().receive(N3, new ReadIndex(1, 77));
     assertThat(leader.sentTo(N3, ReadIndexReply.class)).isEmpty();
     echo(leader, lastRound(leader));
     assertThat(leader.sentTo(N3, ReadIndexReply.class))
@@ -162,7 +163,7 @@ public class ReadTest {
   /** Only the leader can confirm a linearizable read, so it fails immediately without one. */
   @Test
   void withoutALeaderReadsAreRefused() {
-    Fixture follower = Fixture.ofThree().start();
+    RaftFixture follower = RaftFixture.ofThree().start();
     long read = follower.read(LINEARIZABLE);
     assertThat(follower.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     follower.receive(N2, new ReadIndex(0, 1)).assertIgnored("ReadIndex");
@@ -171,14 +172,14 @@ public class ReadTest {
   /** A single replica needs no heartbeat round to serve a read. */
   @Test
   void groupOfOneReadsAtOnce() {
-    Fixture alone = Fixture.ofGroup(1).start().tick().persist().persist();
+    RaftFixture alone = RaftFixture.ofGroup(1).start().tick().persist().persist();
     long read = alone.read(LINEARIZABLE);
     assertThat(alone.out().answers).containsEntry(read, 2L);
   }
 
   @Test
   void leaseReadsAreOffByDefault() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     long read = leader.read(ReadConsistency.LEASE);
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
@@ -186,7 +187,8 @@ public class ReadTest {
   /** Dissertation §6.4.1: a lease starts when the heartbeat is sent, and serves reads locally. */
   @Test
   void leaseServesAtOnceUntilItEnds() {
-    Fixture leader = Fixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
+    RaftFixture leader =
+        RaftFixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
     leader.pass(20);
     echo(leader, lastRound(leader));
     leader.pass(114); // 134 ms after the heartbeat; the lease lasts 150 ms - 10% = 135 ms
@@ -202,7 +204,8 @@ public class ReadTest {
   /** Dissertation §6.4.1: a transfer ends the lease, for the rest of the term. */
   @Test
   void transferForfeitsTheLease() {
-    Fixture leader = Fixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
+    RaftFixture leader =
+        RaftFixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
     echo(leader, lastRound(leader));
     leader.transfer(N2);
     assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
@@ -220,16 +223,16 @@ public class ReadTest {
    */
   @Test
   void boundedReadsCountFromTheLeadersConfirmation() {
-    Fixture follower = Fixture.ofThree().log(1, 1).start();
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     long age = Duration.ofMillis(30).toNanos();
-    Append heartbeat = append(1, 2, 2, 1, 1);
-    follower.receive(N2, new Append(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, List.of()));
-    follower.receive(N2, new Append(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, List.of()));
+    AppendEntries heartbeat = append(1, 2, 2, 1, 1);
+    follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, List.of()));
+    follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, List.of()));
     // Both may have been delayed, and the echo of round 1 may be from before a restart.
     long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);
     follower.pass(15);
-    follower.receive(N2, new Append(1, 2, 1, heartbeat.prevHash(), 2, 3, age, 2, List.of()));
+    follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 3, age, 2, List.of()));
     follower.pass(5);
     long fresh = follower.read(ReadConsistency.bounded(Duration.ofMillis(50)));
     assertThat(follower.out().answers).containsEntry(fresh, 2L);
@@ -240,29 +243,29 @@ public class ReadTest {
   /** A follower that lacks committed entries rejects bounded reads. */
   @Test
   void laggingFollowerIsNotFresh() {
-    Fixture follower = Fixture.ofThree().log(1, 1).start();
-    follower.receive(N2, new Append(1, 2, 1, null, 9, 1, 0, List.of()));
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
+    follower.receive(N2, new AppendEntries(1, 2, 1, null, 9, 1, 0, List.of()));
     long read = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).containsKey(read);
   }
 
   /** A new leader's commit slot may be stale until it commits an entry of its own term. */
   @Test
-  void newLeaderDoesNotCallItsCommitFresh() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().lead().persist().tick();
+  void newLeaderReportsUnknownStaleness() {
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead().persist().tick();
     leader.receive(N2, new AppendOk(2, 2, lastRound(leader))).tick();
-    assertThat(leader.lastTo(N2, Append.class).quorumAgeNanos()).isEqualTo(Long.MAX_VALUE);
+    assertThat(leader.lastTo(N2, AppendEntries.class).quorumAgeNanos()).isEqualTo(Long.MAX_VALUE);
     leader.receive(N2, new AppendOk(2, 4, lastRound(leader))).tick();
-    assertThat(leader.lastTo(N2, Append.class).quorumAgeNanos()).isLessThan(100_000_000L);
+    assertThat(leader.lastTo(N2, AppendEntries.class).quorumAgeNanos()).isLessThan(100_000_000L);
   }
 
   /** A follower needs the echoed round to bound a heartbeat's age and serve bounded reads. */
   @Test
   void heartbeatsNameTheRoundThatEachFollowerEchoed() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().tick();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().tick();
     long round = lastRound(leader);
     echo(leader, round).tick();
-    assertThat(leader.lastTo(N2, Append.class).echoedRound()).isPositive().isEqualTo(round);
-    assertThat(leader.lastTo(N3, Append.class).echoedRound()).isZero();
+    assertThat(leader.lastTo(N2, AppendEntries.class).echoedRound()).isPositive().isEqualTo(round);
+    assertThat(leader.lastTo(N3, AppendEntries.class).echoedRound()).isZero();
   }
 }

@@ -2,15 +2,15 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N1;
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.entries;
-import static io.quorate.raft.protocol.Fixture.faulty;
-import static io.quorate.raft.protocol.Fixture.snapshotOf;
-import static io.quorate.raft.protocol.Fixture.vote;
-import static io.quorate.raft.protocol.Fixture.withConfiguration;
+import static io.quorate.raft.protocol.RaftFixture.N1;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.entries;
+import static io.quorate.raft.protocol.RaftFixture.faulty;
+import static io.quorate.raft.protocol.RaftFixture.snapshotOf;
+import static io.quorate.raft.protocol.RaftFixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.withConfiguration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -22,13 +22,13 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.raft.RaftConfig;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
-import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.message.RaftMessage.StaleTerm;
 import io.quorate.raft.message.RaftMessage.TimeoutNow;
@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 public class RepairTest {
   private static final long[] THREE = {1, 1, 1};
 
-  private static FetchReply lent(long term, Entry... entries) {
+  private static FetchReply replyWith(long term, Entry... entries) {
     return new FetchReply(term, List.of(entries), List.of(), List.of(), List.of());
   }
 
@@ -53,51 +53,51 @@ public class RepairTest {
     return new FetchReply(term, List.of(), List.of(), List.of(), slots);
   }
 
-  private static void ticks(Fixture replica, int times) {
+  private static void ticks(RaftFixture replica, int times) {
     for (int i = 0; i < times; i++) {
       replica.tick();
     }
   }
 
-  private static String detail(Fixture replica, String name) {
+  private static String detail(RaftFixture replica, String name) {
     return String.valueOf(replica.status().details().get(name));
   }
 
   /** Corrupt entries are requested by slot, term and hash from each peer in turn. */
   @Test
-  void damagedEntriesAreAskedFor() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(1, 3).start().tick();
-    FetchEntries question = new FetchEntries(1, faulty(THREE, 1, 3));
-    assertThat(replica.sentTo(N2, FetchEntries.class)).containsExactly(question);
+  void requestsCorruptEntriesFromPeers() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(1, 3).start().tick();
+    FetchEntries request = new FetchEntries(1, faulty(THREE, 1, 3));
+    assertThat(replica.sentTo(N2, FetchEntries.class)).containsExactly(request);
     assertThat(replica.sentTo(N3, FetchEntries.class)).isEmpty();
     replica.tick();
-    assertThat(replica.sentTo(N3, FetchEntries.class)).containsExactly(question);
+    assertThat(replica.sentTo(N3, FetchEntries.class)).containsExactly(request);
     assertThat(detail(replica, "faulty_slots")).isEqualTo("2");
     assertThat(replica.status().lastSlot()).isEqualTo(3);
   }
 
   /** The configuration may have changed, so two of the three old voters could be a minority. */
   @Test
-  public void whoCannotReadWhoVotesDoesNotCampaign() {
+  public void doesNotCampaignWithCorruptConfiguration() {
     Configuration five =
         Configuration.ofVoters(List.of(N1, N2, N3, NodeId.of("n4"), NodeId.of("n5")));
     List<Entry> log = withConfiguration(2, five, 1, 1, 1);
-    Fixture replica = Fixture.ofThree().log(log).damaged(2).start();
+    RaftFixture replica = RaftFixture.ofThree().log(log).damaged(2).start();
     ticks(replica, 100);
     assertThat(replica.sentTo(N2, PreVote.class)).isEmpty();
-    replica.receive(N2, lent(1, log.get(1))).persist();
+    replica.receive(N2, replyWith(1, log.get(1))).persist();
     ticks(replica, 10);
     assertThat(replica.sentTo(NodeId.of("n5"), PreVote.class)).isNotEmpty();
   }
 
   /** A fetched entry is verified by its hash, and counts as repaired once it is durable. */
   @Test
-  void whatIsLentIsPutBack() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
-    replica.receive(N2, lent(1, entries(1, 2).get(1)));
+  void repairsWithFetchedEntry() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
+    replica.receive(N2, replyWith(1, entries(1, 2).get(1)));
     assertThat(replica.out().writes).as("a different entry is ignored").isEmpty();
     Entry right = entries(THREE).get(1);
-    replica.receive(N2, lent(1, right));
+    replica.receive(N2, replyWith(1, right));
     DurableWrite write = replica.out().writes.get(0);
     assertThat(write.repair()).containsExactly(right);
     assertThat(write.truncateFrom()).isZero();
@@ -105,25 +105,25 @@ public class RepairTest {
     replica.persist();
     assertThat(detail(replica, "faulty_slots")).isEqualTo("0");
     assertThat(detail(replica, "repaired_slots")).isEqualTo("1");
-    replica.forget().pass(1000).tick();
+    replica.clearOutputs().pass(1000).tick();
     assertThat(replica.sentTo(N2, FetchEntries.class)).isEmpty();
     assertThat(replica.sentTo(N3, FetchEntries.class)).isEmpty();
   }
 
   /** A fetched entry whose bytes do not match its hash is ignored. */
   @Test
-  void damageIsNotMendedWithDamage() throws Exception {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
+  void ignoresCorruptCopy() throws Exception {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().tick();
     byte[] frame = entries(THREE).get(1).frame().clone();
     frame[frame.length - 1] ^= 1;
-    replica.receive(N2, lent(1, Entry.decode(frame)));
+    replica.receive(N2, replyWith(1, Entry.decode(frame)));
     assertThat(replica.out().writes).isEmpty();
   }
 
   /** A replica with corrupt entries still votes, and compares logs by their headers (§5.4.1). */
   @Test
-  void itVotesAndComparesByItsHeaders() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 2).damaged(2, 3).start();
+  void votesDespiteCorruptEntries() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).damaged(2, 3).start();
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
     replica.receive(N2, vote(3, 2, 2)).persist();
     assertThat(replica.lastTo(N2, VoteReply.class).granted()).isFalse();
@@ -133,11 +133,12 @@ public class RepairTest {
 
   /** A replica with corrupt entries lets healthy replicas campaign first. */
   @Test
-  void itWaitsLongerBeforeItCampaigns() {
+  void delaysCampaignWithCorruptEntries() {
     long longest = RaftConfig.defaults().timing().electionTimeoutMax().toMillis();
-    Fixture sound = Fixture.ofThree().log(1, 1, 1).start().pass(longest).tick();
+    RaftFixture sound = RaftFixture.ofThree().log(1, 1, 1).start().pass(longest).tick();
     assertThat(sound.status().phase()).isEqualTo("pre-candidate");
-    Fixture damaged = Fixture.ofThree().log(1, 1, 1).damaged(2).start().pass(2 * longest).tick();
+    RaftFixture damaged =
+        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(2 * longest).tick();
     assertThat(damaged.status().phase()).isEqualTo("follower");
     damaged.pass(longest).tick();
     assertThat(damaged.status().phase()).isEqualTo("pre-candidate");
@@ -146,19 +147,19 @@ public class RepairTest {
   /** A corrupt entry is not acknowledged unless it is known to be committed. */
   @Test
   void damagedEntriesAreNotAcknowledged() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
     long[] longer = {1, 1, 1, 1};
     replica.receive(N2, append(1, 3, 4, 0, longer)).persist();
     assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(1);
-    replica.receive(N2, lent(1, entries(longer).get(1))).persist();
+    replica.receive(N2, replyWith(1, entries(longer).get(1))).persist();
     replica.receive(N2, append(1, 4, 0, longer));
     assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(4);
   }
 
   /** A committed entry stays committed even if one copy is corrupt. */
   @Test
-  void whatIsCommittedIsAcknowledgedAllTheSame() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
+  void acknowledgesCorruptEntryIfCommitted() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     assertThat(replica.lastTo(N2, AppendOk.class).match()).isEqualTo(3);
@@ -166,12 +167,12 @@ public class RepairTest {
   }
 
   @Test
-  void entriesAreLentFromMemoryOrDisk() {
-    Fixture inMemory = Fixture.ofThree().log(1, 1, 1).start();
+  void servesRepairsFromMemoryOrDisk() {
+    RaftFixture inMemory = RaftFixture.ofThree().log(1, 1, 1).start();
     inMemory.receive(N2, new FetchEntries(1, faulty(THREE, 1, 3)));
     assertThat(inMemory.lastTo(N2, FetchReply.class).entries()).hasSize(2);
 
-    Fixture onDisk = Fixture.ofThree().log(1, 1, 1).tail(1).start();
+    RaftFixture onDisk = RaftFixture.ofThree().log(1, 1, 1).tail(1).start();
     onDisk.receive(N2, new FetchEntries(1, faulty(THREE, 1, 2)));
     assertThat(onDisk.sentTo(N2, FetchReply.class)).isEmpty();
     assertThat(onDisk.out().loads).hasSize(1);
@@ -184,25 +185,25 @@ public class RepairTest {
 
   /** An entry that is corrupt, compacted or possibly lost is never reported as absent. */
   @Test
-  void damageIsNeverDenied() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
+  void neverNacksCorruptEntry() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
     replica.receive(N2, new FetchEntries(1, faulty(THREE, 2)));
     assertThat(replica.lastTo(N2, FetchReply.class))
         .isEqualTo(new FetchReply(1, List.of(), List.of(), faulty(THREE, 2), List.of()));
 
-    Fixture behind = Fixture.ofThree().logBehind(snapshotOf(4, 1, 1)).start();
+    RaftFixture behind = RaftFixture.ofThree().logAfterSnapshot(snapshotOf(4, 1, 1)).start();
     behind.receive(N2, new FetchEntries(1, faulty(THREE, 2)));
     assertThat(behind.lastTo(N2, FetchReply.class)).isEqualTo(compacted(1, faulty(THREE, 2)));
 
-    Fixture uncertain = Fixture.ofThree().log(1).uncertainHead().start();
+    RaftFixture uncertain = RaftFixture.ofThree().log(1).uncertainHead().start();
     uncertain.receive(N2, new FetchEntries(1, faulty(THREE, 2)));
     assertThat(uncertain.lastTo(N2, FetchReply.class).absent()).isEmpty();
   }
 
   /** A nack is binding for the term, so it is sent only after the term is durable. */
   @Test
-  void aDenialWaitsForTheTerm() {
-    Fixture replica = Fixture.ofThree().log(1, 1).start();
+  void nackWaitsForDurableTerm() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).start();
     replica.receive(N2, new FetchEntries(2, faulty(THREE, 3)));
     assertThat(replica.sentTo(N2, FetchReply.class)).isEmpty();
     replica.persist();
@@ -217,10 +218,10 @@ public class RepairTest {
   /** Replication pauses at a corrupt entry and resumes after the repair. */
   @Test
   void aLeaderRepairsBeforeItSends() {
-    Fixture leader =
-        Fixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
-    leader.forget().receive(N2, Fixture.reject(2, 3, 0, 0, 0));
-    assertThat(leader.sentTo(N2, Append.class)).isEmpty();
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
+    leader.clearOutputs().receive(N2, RaftFixture.reject(2, 3, 0, 0, 0));
+    assertThat(leader.sentTo(N2, AppendEntries.class)).isEmpty();
     long loadId = leader.out().loads.get(0).loadId();
     assertThat(leader.out().loads.get(0).through())
         .as("reads up to the corrupt entry")
@@ -228,7 +229,7 @@ public class RepairTest {
     leader.step(new Event.Loaded(loadId, entries(THREE).subList(0, 1)));
     leader.acknowledge(N2, 1);
     assertThat(leader.out().loads).hasSize(1);
-    leader.receive(N3, lent(2, entries(THREE).get(1)));
+    leader.receive(N3, replyWith(2, entries(THREE).get(1)));
     assertThat(leader.out().loads).as("not yet durable").hasSize(1);
     leader.persist();
     assertThat(leader.out().loads).hasSize(2);
@@ -237,12 +238,12 @@ public class RepairTest {
 
   /** The leader's own copy does not count while it is damaged; the copies of others do. */
   @Test
-  void aLeaderDoesNotCommitOnTheStrengthOfADamagedCopy() {
-    Fixture leader =
-        Fixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
+  void leaderDoesNotCountItsCorruptCopy() {
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
     leader.acknowledge(N2, leader.status().lastSlot());
     assertThat(leader.status().commitSlot()).isZero();
-    leader.receive(N2, lent(2, entries(THREE).get(1))).persist();
+    leader.receive(N2, replyWith(2, entries(THREE).get(1))).persist();
     assertThat(leader.status().commitSlot()).isEqualTo(leader.status().lastSlot());
   }
 
@@ -250,9 +251,9 @@ public class RepairTest {
    * n − q + 1 nacks prove that an entry was never committed. The leader discards it and steps down.
    */
   @Test
-  void anEntryThatNobodyElseHasIsDiscarded() {
-    Fixture leader =
-        Fixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
+  void discardsEntryAfterNackQuorum() {
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
     leader.receive(N2, absent(2, faulty(THREE, 3))).tick();
     assertThat(leader.status().role()).as("one nack is not enough").isEqualTo(Role.LEADER);
     leader.receive(N3, absent(2, faulty(THREE, 3))).tick();
@@ -267,8 +268,8 @@ public class RepairTest {
 
   /** Nacks count only for the leader of the term in which they were sent. */
   @Test
-  void denialsOfAnotherTermCountForNothing() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(3).start();
+  void ignoresNacksFromOtherTerms() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(3).start();
     replica.receive(N2, absent(1, faulty(THREE, 3))).receive(N3, absent(1, faulty(THREE, 3)));
     replica.tick().tick();
     assertThat(replica.status().lastSlot()).as("a follower discards nothing").isEqualTo(3);
@@ -279,11 +280,11 @@ public class RepairTest {
 
   /** Nacks received before a repair do not count if the entry is corrupted again. */
   @Test
-  void denialsEndWithTheRepair() {
-    Fixture leader =
-        Fixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
+  void repairClearsNacks() {
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1, 1).damaged(3).start().pass(60_000).lead().persist();
     leader.receive(N2, absent(2, faulty(THREE, 3)));
-    leader.receive(N3, lent(2, entries(THREE).get(2))).persist();
+    leader.receive(N3, replyWith(2, entries(THREE).get(2))).persist();
     leader.step(new Event.Damaged(faulty(THREE, 3)));
     leader.receive(N3, absent(2, faulty(THREE, 3))).tick().tick();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
@@ -291,8 +292,8 @@ public class RepairTest {
   }
 
   @Test
-  void damageOfWhatIsInMemoryIsMendedFromThere() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).start();
+  void repairsFromMemory() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
     replica.step(new Event.Damaged(faulty(THREE, 2)));
     assertThat(replica.out().writes.get(0).repair())
         .extracting(Entry::hash)
@@ -304,7 +305,7 @@ public class RepairTest {
   /** Corruption reports may be stale, so those for entries that are not in the log are ignored. */
   @Test
   void lateReportsOfDamageAreIgnored() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).tail(1).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).tail(1).start();
     replica.step(new Event.Damaged(faulty(new long[] {1, 2}, 2)));
     replica.step(new Event.Damaged(faulty(new long[] {1, 1, 1, 1}, 4)));
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
@@ -314,9 +315,9 @@ public class RepairTest {
 
   /** A corrupt entry that peers have compacted is dropped if a local snapshot covers it. */
   @Test
-  void ownSnapshotStandsForWhatOthersCompacted() {
+  void localSnapshotReplacesCompactedEntry() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).snapshot(snapshot).damaged(2).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshot).damaged(2).start();
     replica.receive(N2, compacted(1, faulty(THREE, 2)));
     assertThat(replica.status().firstSlot()).isEqualTo(3);
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
@@ -324,9 +325,10 @@ public class RepairTest {
 
   /** An entry that is repaired and compacted in the same step is not written. */
   @Test
-  void whatIsCompactedIsNotPutBack() {
+  void doesNotRepairCompactedEntry() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).snapshot(snapshot).damaged(1, 2).start();
+    RaftFixture replica =
+        RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshot).damaged(1, 2).start();
     List<Entry> first = entries(1, 1, 1).subList(0, 1);
     replica.receive(N2, new FetchReply(1, first, List.of(), List.of(), faulty(THREE, 2)));
     DurableWrite write = replica.out().writes.getLast();
@@ -339,13 +341,13 @@ public class RepairTest {
    * entries.
    */
   @Test
-  void aSnapshotTakesThePlaceOfWhatIsDamaged() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).damaged(2).start();
+  void leaderSnapshotReplacesCorruptEntry() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(2).start();
     replica.receive(N2, append(1, 3, 3, 1, 1, 1));
     replica.receive(N3, compacted(1, faulty(THREE, 2)));
     assertThat(replica.lastTo(N2, SnapshotWanted.class)).isEqualTo(new SnapshotWanted(1, 2));
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
-    replica.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    replica.receive(N2, new InstallSnapshot(1, snapshot, 0, new byte[4]));
     assertThat(replica.sentTo(N2, SnapshotAck.class)).isEmpty();
     replica.step(new Event.SnapshotReceived(snapshot, 4, true));
     assertThat(replica.out().installs).containsExactly(snapshot);
@@ -360,9 +362,9 @@ public class RepairTest {
    * installed.
    */
   @Test
-  void aLeaderSendsTheSnapshotThatIsWanted() {
+  void leaderSendsRequestedSnapshot() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);
-    Fixture leader = Fixture.ofThree().logBehind(snapshot).start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().logAfterSnapshot(snapshot).start().leadAndCommit();
     leader.receive(N2, new SnapshotWanted(2, 9));
     leader.receive(N2, new SnapshotWanted(2, 2));
     assertThat(leader.out().chunkReads).hasSize(1);
@@ -372,8 +374,8 @@ public class RepairTest {
   /** A leader that needs a snapshot transfers leadership to a replica that has one. */
   @Test
   void aLeaderThatNeedsASnapshotHandsOver() {
-    Fixture leader =
-        Fixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1, 1).damaged(2).start().pass(60_000).lead().persist();
     leader.acknowledge(N3, leader.status().lastSlot());
     leader.receive(N3, compacted(2, faulty(THREE, 2)));
     assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
@@ -382,29 +384,30 @@ public class RepairTest {
   /** A single replica has no peer to repair from. */
   @Test
   void aGroupOfOneHalts() {
-    Fixture alone = Fixture.ofGroup(1).log(1, 1, 1).damaged(2).start();
+    RaftFixture alone = RaftFixture.ofGroup(1).log(1, 1, 1).damaged(2).start();
     assertThat(alone.out().halts).hasSize(1);
     assertThat(alone.out().halts.get(0)).contains("damaged at slot 2");
-    Fixture later = Fixture.ofGroup(1).log(1, 1, 1).start();
+    RaftFixture later = RaftFixture.ofGroup(1).log(1, 1, 1).start();
     later.step(new Event.Damaged(faulty(THREE, 3)));
     assertThat(later.out().halts).hasSize(1);
   }
 
   @Test
-  void strangersAreNotAnswered() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).start();
+  void ignoresRepairRequestsFromUnknownPeers() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
     replica.receive(NodeId.of("n9"), new FetchEntries(1, faulty(THREE, 1)));
     assertThat(replica.out().sent).isEmpty();
   }
 
   @Test
-  public void aSnapshotNamesTheMembersOfADamagedEntry() {
+  public void snapshotRestoresCorruptConfiguration() {
     SnapshotRef snapshot = LogWithLearner.snapshot();
-    Fixture replica = Fixture.ofThree().log(LogWithLearner.entries()).damaged(2).start();
-    replica.receive(N2, new Append(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, List.of()));
+    RaftFixture replica = RaftFixture.ofThree().log(LogWithLearner.entries()).damaged(2).start();
+    replica.receive(
+        N2, new AppendEntries(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, List.of()));
     assertThat(replica.status().commitSlot()).isEqualTo(3);
     assertThat(replica.out().members).doesNotContain(LogWithLearner.MEMBERS);
-    replica.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    replica.receive(N2, new InstallSnapshot(1, snapshot, 0, new byte[4]));
     replica.step(new Event.SnapshotReceived(snapshot, 4, true));
     assertThat(replica.out().members)
         .as("members after the snapshot")

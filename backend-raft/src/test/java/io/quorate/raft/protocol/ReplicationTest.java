@@ -2,11 +2,11 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.entries;
-import static io.quorate.raft.protocol.Fixture.reject;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.entries;
+import static io.quorate.raft.protocol.RaftFixture.reject;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -17,7 +17,7 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftConfig.Pipeline;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
 import io.quorate.sim.contract.RecordingEffects;
@@ -41,7 +41,7 @@ class ReplicationTest {
   /** Paper §5.3: a follower acknowledges entries only after they are durable. */
   @Test
   void acknowledgementWaitsForTheDisk() {
-    Fixture follower = Fixture.ofThree().start();
+    RaftFixture follower = RaftFixture.ofThree().start();
     follower.receive(N2, append(1, 0, 0, 1, 1));
     assertThat(follower.epochs()).containsExactly(1L, 1L);
     assertThat(follower.sentTo(N2, AppendOk.class)).isEmpty();
@@ -53,7 +53,7 @@ class ReplicationTest {
   /** Dissertation §10.2.1: a heartbeat is answered immediately with the last durable slot. */
   @Test
   void heartbeatDoesNotWaitForTheDisk() {
-    Fixture follower = Fixture.ofThree().log(1, 1).start();
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     follower.receive(N2, append(1, 2, 0, 1, 1, 1)); // slot 3 is being written
     follower.receive(N2, append(1, 3, 0, 1, 1, 1));
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
@@ -61,8 +61,8 @@ class ReplicationTest {
 
   /** Figure 2, AppendEntries rule 2: reject the request if the previous entry does not match. */
   @Test
-  void refusesWithoutTheEntryBefore() {
-    Fixture follower = Fixture.ofThree().log(1, 1).start();
+  void rejectsAppendWithoutPreviousEntry() {
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     follower.receive(N2, append(1, 3, 0, 1, 1, 1, 1));
     assertThat(follower.sentTo(N2, AppendReject.class))
         .containsExactly(new AppendReject(1, 3, 2, 1, 2, 1));
@@ -71,8 +71,8 @@ class ReplicationTest {
 
   /** Figure 2, rules 3 and 4: delete a conflicting entry and all that follow it, then append. */
   @Test
-  void conflictGivesWay() {
-    Fixture follower = Fixture.ofThree().log(1, 1, 2, 2, 2).start();
+  void overwritesConflictingEntries() {
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 2, 2, 2).start();
     follower.receive(N2, append(3, 2, 0, 1, 1, 3));
     assertThat(follower.epochs()).containsExactly(1L, 1L, 3L);
     assertThat(follower.out().writes.get(0).truncateFrom()).isEqualTo(3);
@@ -85,7 +85,7 @@ class ReplicationTest {
   /** Paper §5.3: a request that ends before the follower's last entry is not a conflict. */
   @Test
   void shorterMessageTruncatesNothing() {
-    Fixture follower = Fixture.ofThree().log(1, 1, 1, 1).start();
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1, 1).start();
     follower.receive(N2, append(1, 0, 2, 0, new long[] {1, 1, 1, 1}));
     assertThat(follower.epochs()).containsExactly(1L, 1L, 1L, 1L);
     assertThat(follower.out().writes).as("no write is needed").isEmpty();
@@ -95,9 +95,9 @@ class ReplicationTest {
   /** Paper §5.3: duplicate and reordered appends do not change the result. */
   @Test
   void appendsAreIdempotent() {
-    Fixture follower = Fixture.ofThree().start();
-    Append first = append(1, 0, 2, 0, new long[] {1, 1, 1});
-    Append second = append(1, 2, 0, 1, 1, 1);
+    RaftFixture follower = RaftFixture.ofThree().start();
+    AppendEntries first = append(1, 0, 2, 0, new long[] {1, 1, 1});
+    AppendEntries second = append(1, 2, 0, 1, 1, 1);
     follower.receive(N2, second);
     assertThat(follower.sentTo(N2, AppendReject.class)).isEmpty();
     follower.persist();
@@ -112,10 +112,10 @@ class ReplicationTest {
   /** A follower halts rather than truncate committed entries. */
   @Test
   void committedEntriesAreNeverTruncated() {
-    Fixture follower = Fixture.ofThree().log(1, 1, 1).start();
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
     follower.receive(N2, append(1, 3, 3, 1, 1, 1));
     assertThat(follower.status().commitSlot()).isEqualTo(3);
-    follower.forget().receive(N3, append(2, 1, 0, 1, 2));
+    follower.clearOutputs().receive(N3, append(2, 1, 0, 1, 2));
     assertThat(follower.out().halts)
         .singleElement()
         .asString()
@@ -126,10 +126,11 @@ class ReplicationTest {
   /** Log matching (§5.3): the hash detects different histories with the same slot and term. */
   @Test
   void sameTermWithAnotherHashHalts() {
-    Fixture follower = Fixture.ofThree().log(1, 1).start();
-    Append honest = append(1, 2, 0, 1, 1);
-    Append forged =
-        new Append(1, 2, 1, entries(1, 2).get(1).hash(), 0, 1, Long.MAX_VALUE, honest.entries());
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
+    AppendEntries honest = append(1, 2, 0, 1, 1);
+    AppendEntries forged =
+        new AppendEntries(
+            1, 2, 1, entries(1, 2).get(1).hash(), 0, 1, Long.MAX_VALUE, honest.entries());
     assertThatThrownBy(() -> follower.receive(N2, forged))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("same term as the leader's but a different hash");
@@ -137,8 +138,8 @@ class ReplicationTest {
 
   /** Figure 2, rule 5: commitIndex = min(leaderCommit, index of last new entry). */
   @Test
-  void commitStaysWithinWhatTheMessageProves() {
-    Fixture follower = Fixture.ofThree().log(1, 1, 1, 1).start();
+  void commitsOnlyVerifiedEntries() {
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1, 1).start();
     follower.receive(N2, append(1, 2, 9, 1, 1));
     assertThat(follower.out().commits).containsExactly(2L);
     follower.receive(N2, append(1, 2, 1, 1, 1));
@@ -162,22 +163,23 @@ class ReplicationTest {
   @ParameterizedTest(name = "follower ({0})")
   @MethodSource("figure7")
   void figure7LogsAreMadeEqual(String name, long[] terms) {
-    Fixture leader = Fixture.ofThree().log(FIGURE_7_LEADER).hardState(7, null).start().lead();
-    Fixture follower = Fixture.ofThree().log(terms).hardState(7, null).start();
+    RaftFixture leader =
+        RaftFixture.ofThree().log(FIGURE_7_LEADER).hardState(7, null).start().lead();
+    RaftFixture follower = RaftFixture.ofThree().log(terms).hardState(7, null).start();
     int rejects = 0;
     for (int i = 0; i < 20; i++) {
-      Append message = leader.persist().lastTo(N2, Append.class);
+      AppendEntries message = leader.persist().lastTo(N2, AppendEntries.class);
       follower.receive(N3, message).persist();
       List<AppendReject> rejected = follower.sentTo(N3, AppendReject.class);
       List<AppendOk> ok = follower.sentTo(N3, AppendOk.class);
-      leader.forget();
+      leader.clearOutputs();
       if (rejected.isEmpty()) {
         leader.receive(N2, ok.get(ok.size() - 1));
         break;
       }
       rejects++;
       leader.receive(N2, rejected.get(0));
-      follower.forget();
+      follower.clearOutputs();
     }
     assertThat(follower.epochs()).as(name).isEqualTo(leader.epochs());
     assertThat(follower.entry(12).hash()).isEqualTo(leader.entry(12).hash());
@@ -187,21 +189,21 @@ class ReplicationTest {
 
   /** The leader replicates a batch in parallel with its own write (dissertation §10.2.1). */
   @Test
-  void sendsBeforeItsOwnDiskHasIt() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("x");
-    assertThat(leader.lastTo(N2, Append.class).throughSlot()).isEqualTo(3);
+  void replicatesBeforeLocalSync() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x");
+    assertThat(leader.lastTo(N2, AppendEntries.class).throughSlot()).isEqualTo(3);
     assertThat(leader.status().durableSlot()).isEqualTo(2);
   }
 
   /** Dissertation §10.2.2: the leader sends appends without waiting for replies. */
   @Test
   void pipelinesToAFollowerThatKeepsUp() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     leader.propose("a").propose("b").propose("c");
-    assertThat(leader.sentTo(N2, Append.class))
-        .extracting(Append::prevSlot)
+    assertThat(leader.sentTo(N2, AppendEntries.class))
+        .extracting(AppendEntries::prevSlot)
         .containsExactly(2L, 3L, 4L);
-    assertThat(leader.sentTo(N3, Append.class))
+    assertThat(leader.sentTo(N3, AppendEntries.class))
         .as("n3 has not answered yet and is probed with one message")
         .isEmpty();
   }
@@ -209,10 +211,12 @@ class ReplicationTest {
   /** Followers that voted for the leader receive its first commands without a probe. */
   @Test
   void votersAreNotProbedFirst() {
-    Fixture leader = Fixture.ofThree().start().lead().forget();
+    RaftFixture leader = RaftFixture.ofThree().start().lead().clearOutputs();
     leader.propose("a");
-    assertThat(leader.sentTo(N2, Append.class)).extracting(Append::prevSlot).containsExactly(2L);
-    assertThat(leader.sentTo(N3, Append.class)).as("n3 has not voted").isEmpty();
+    assertThat(leader.sentTo(N2, AppendEntries.class))
+        .extracting(AppendEntries::prevSlot)
+        .containsExactly(2L);
+    assertThat(leader.sentTo(N3, AppendEntries.class)).as("n3 has not voted").isEmpty();
     assertThat(leader.persist().status().commitSlot())
         .as("a vote is not an acknowledgement")
         .isZero();
@@ -221,33 +225,36 @@ class ReplicationTest {
   /** A voter that lacks the last entry catches up after a single rejection. */
   @Test
   void aVoterThatLagsCostsOneRoundTrip() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().lead();
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead();
     leader.propose("a");
     long last = leader.status().lastSlot();
-    leader.forget().receive(N2, new AppendReject(2, 2, 1, 1, 1, 0));
+    leader.clearOutputs().receive(N2, new AppendReject(2, 2, 1, 1, 1, 0));
     leader.receive(N2, new AppendReject(2, last - 1, 1, 1, 1, 0));
-    assertThat(leader.sentTo(N2, Append.class))
+    assertThat(leader.sentTo(N2, AppendEntries.class))
         .singleElement()
-        .extracting(Append::prevSlot, Append::throughSlot)
+        .extracting(AppendEntries::prevSlot, AppendEntries::throughSlot)
         .containsExactly(1L, last);
   }
 
   /** Followers at the same slot share one message instance, so it is encoded only once. */
   @Test
   void equalFollowersShareTheMessage() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).forget();
+    RaftFixture leader =
+        RaftFixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).clearOutputs();
     leader.propose("a");
-    assertThat(leader.lastTo(N2, Append.class)).isSameAs(leader.lastTo(N3, Append.class));
+    assertThat(leader.lastTo(N2, AppendEntries.class))
+        .isSameAs(leader.lastTo(N3, AppendEntries.class));
   }
 
   /** Flow control: sending pauses when the window is full and resumes on an acknowledgement. */
   @Test
   void windowBoundsWhatIsInFlight() {
-    Fixture leader = Fixture.ofThree().config(pipeline(1 << 20, 2, 100)).start().leadAndCommit();
+    RaftFixture leader =
+        RaftFixture.ofThree().config(pipeline(1 << 20, 2, 100)).start().leadAndCommit();
     leader.propose("a").propose("b").propose("c").propose("d");
-    assertThat(leader.sentTo(N2, Append.class)).hasSize(2);
+    assertThat(leader.sentTo(N2, AppendEntries.class)).hasSize(2);
     leader.acknowledge(N2, 4);
-    List<Append> sent = leader.sentTo(N2, Append.class);
+    List<AppendEntries> sent = leader.sentTo(N2, AppendEntries.class);
     assertThat(sent).hasSize(3);
     assertThat(sent.get(2).entries()).as("queued entries are batched").hasSize(2);
   }
@@ -257,23 +264,27 @@ class ReplicationTest {
   void messagesAreBoundedInBytes() {
     long[] terms = {1, 1, 1, 1, 1};
     int one = entries(terms).get(0).sizeBytes();
-    Fixture leader = Fixture.ofThree().config(pipeline(2 * one, 64, 100)).log(terms).start().lead();
-    leader.persist().forget().receive(N2, reject(2, 5, 0, 0, 0));
-    assertThat(leader.lastTo(N2, Append.class).entries()).hasSize(2);
-    leader.forget().acknowledge(N2, 2);
-    assertThat(leader.sentTo(N2, Append.class)).extracting(Append::prevSlot).startsWith(2L, 4L);
-    assertThat(leader.sentTo(N2, Append.class))
+    RaftFixture leader =
+        RaftFixture.ofThree().config(pipeline(2 * one, 64, 100)).log(terms).start().lead();
+    leader.persist().clearOutputs().receive(N2, reject(2, 5, 0, 0, 0));
+    assertThat(leader.lastTo(N2, AppendEntries.class).entries()).hasSize(2);
+    leader.clearOutputs().acknowledge(N2, 2);
+    assertThat(leader.sentTo(N2, AppendEntries.class))
+        .extracting(AppendEntries::prevSlot)
+        .startsWith(2L, 4L);
+    assertThat(leader.sentTo(N2, AppendEntries.class))
         .allSatisfy(m -> assertThat(m.entries().size()).isBetween(1, 3));
   }
 
   /** The next heartbeat detects a lost append, and the leader resends the entries. */
   @Test
   void lossIsFoundByTheHeartbeat() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("lost").forget().tick();
-    Append heartbeat = leader.lastTo(N2, Append.class);
+    RaftFixture leader =
+        RaftFixture.ofThree().start().leadAndCommit().propose("lost").clearOutputs().tick();
+    AppendEntries heartbeat = leader.lastTo(N2, AppendEntries.class);
     assertThat(heartbeat.prevSlot()).isEqualTo(3);
-    leader.forget().receive(N2, reject(1, 3, 2, 1, 2));
-    assertThat(leader.lastTo(N2, Append.class).prevSlot()).isEqualTo(2);
+    leader.clearOutputs().receive(N2, reject(1, 3, 2, 1, 2));
+    assertThat(leader.lastTo(N2, AppendEntries.class).prevSlot()).isEqualTo(2);
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("probe");
     leader.acknowledge(N2, 3);
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("replicate");
@@ -284,20 +295,22 @@ class ReplicationTest {
    * overtake them, while the heartbeat that checks the last slot stays in order.
    */
   @Test
-  void signsOfLifeOvertakeManyBytes() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().propose("x".repeat(100_000));
-    leader.forget().tick();
-    assertThat(leader.sentTo(N2, Append.class))
-        .extracting(Append::prevSlot, Append::mayOvertake)
+  void heartbeatsOvertakeLargeEntries() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x".repeat(100_000));
+    leader.clearOutputs().tick();
+    assertThat(leader.sentTo(N2, AppendEntries.class))
+        .extracting(AppendEntries::prevSlot, AppendEntries::mayOvertake)
         .containsExactly(tuple(0L, true), tuple(3L, false));
-    leader.acknowledge(N2, 3).forget().tick();
-    assertThat(leader.sentTo(N2, Append.class)).extracting(Append::prevSlot).containsExactly(3L);
+    leader.acknowledge(N2, 3).clearOutputs().tick();
+    assertThat(leader.sentTo(N2, AppendEntries.class))
+        .extracting(AppendEntries::prevSlot)
+        .containsExactly(3L);
   }
 
   /** A heartbeat that overtakes entries is answered, but does not advance the commit slot. */
   @Test
-  void aSignOfLifeMayArriveBeforeWhatWasSentEarlier() {
-    Fixture follower = Fixture.ofThree().log(1, 1).start();
+  void handlesHeartbeatThatOvertakesEntries() {
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
     follower.receive(N2, append(1, 0, 3));
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 0, 1));
     assertThat(follower.status().commitSlot()).isZero();
@@ -307,37 +320,39 @@ class ReplicationTest {
 
   @Test
   void staleRejectIsIgnored() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit();
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
     leader.receive(N2, reject(1, 1, 0, 0, 0)).assertIgnored("AppendReject");
     leader.receive(N2, reject(1, 9, 0, 0, 0)).assertIgnored("AppendReject");
     assertThat(leader.status().peers().get(0).mode()).isEqualTo("replicate");
     leader.receive(N3, reject(1, 7, 0, 0, 0)).assertIgnored("AppendReject");
-    assertThat(leader.sentTo(N3, Append.class)).isEmpty();
+    assertThat(leader.sentTo(N3, AppendEntries.class)).isEmpty();
   }
 
   /** Paper §5.3: an idle follower learns the commit slot with the next heartbeat. */
   @Test
   void heartbeatCarriesTheCommitSlot() {
-    Fixture leader = Fixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).forget().tick();
-    assertThat(leader.lastTo(N3, Append.class).commit()).isEqualTo(2);
-    assertThat(leader.lastTo(N3, Append.class).entries()).isEmpty();
+    RaftFixture leader =
+        RaftFixture.ofThree().start().leadAndCommit().acknowledge(N3, 2).clearOutputs().tick();
+    assertThat(leader.lastTo(N3, AppendEntries.class).commit()).isEqualTo(2);
+    assertThat(leader.lastTo(N3, AppendEntries.class).entries()).isEmpty();
   }
 
   /** Entries evicted from memory are read from disk for a lagging follower. */
   @Test
   void oldEntriesAreLoadedForALaggingFollower() {
-    Fixture leader = Fixture.ofThree().log(1, 1, 1, 1, 1, 1).tail(2).start().lead().persist();
-    leader.forget().receive(N3, reject(2, 6, 1, 1, 1));
-    RecordingEffects.Load load = leader.out().loads.get(0);
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1, 1, 1, 1, 1).tail(2).start().lead().persist();
+    leader.clearOutputs().receive(N3, reject(2, 6, 1, 1, 1));
+    RecordingEffects.LoadRequest load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(2);
     assertThat(load.through()).isEqualTo(4);
-    assertThat(leader.sentTo(N3, Append.class)).isEmpty();
+    assertThat(leader.sentTo(N3, AppendEntries.class)).isEmpty();
     List<Entry> loaded = leader.disk().open().read(load.from(), load.through(), load.bytesMax());
     leader.step(new Event.Loaded(load.loadId(), loaded));
-    assertThat(leader.lastTo(N3, Append.class).prevSlot()).isEqualTo(1);
-    assertThat(leader.lastTo(N3, Append.class).throughSlot()).isEqualTo(4);
-    leader.forget().acknowledge(N3, 4);
-    assertThat(leader.lastTo(N3, Append.class).throughSlot()).isEqualTo(8);
+    assertThat(leader.lastTo(N3, AppendEntries.class).prevSlot()).isEqualTo(1);
+    assertThat(leader.lastTo(N3, AppendEntries.class).throughSlot()).isEqualTo(4);
+    leader.clearOutputs().acknowledge(N3, 4);
+    assertThat(leader.lastTo(N3, AppendEntries.class).throughSlot()).isEqualTo(8);
     leader.step(new Event.Loaded(load.loadId(), loaded));
     assertThat(leader.out().traces).as("an obsolete read is traced").isNotEmpty();
   }
@@ -345,7 +360,8 @@ class ReplicationTest {
   /** The leader applies back-pressure at the batch limit, until batches are committed. */
   @Test
   void saturatesAtItsBound() {
-    Fixture leader = Fixture.ofThree().config(pipeline(1 << 20, 64, 3)).start().leadAndCommit();
+    RaftFixture leader =
+        RaftFixture.ofThree().config(pipeline(1 << 20, 64, 3)).start().leadAndCommit();
     assertThat(leader.saturated()).isFalse();
     leader.propose("a").propose("b").propose("c");
     assertThat(leader.saturated()).isTrue();
@@ -361,7 +377,7 @@ class ReplicationTest {
   /** A follower rejects proposals and redirects the client to the leader. */
   @Test
   void followerRefusesProposals() {
-    Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).propose("x");
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).propose("x");
     assertThat(follower.out().rejected.get(0).code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(follower.out().rejected.get(0).leader()).isEqualTo(N2);
     assertThat(follower.saturated()).isFalse();
@@ -370,20 +386,26 @@ class ReplicationTest {
   /** Consensus time is monotonic even if the leader's wall clock jumps back. */
   @Test
   void consensusTimeNeverGoesBack() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().wallNanos(5).leadAndCommit();
-    leader.propose("a").wallNanos(Fixture.WALL + 1_000_000).propose("b").wallNanos(7).propose("c");
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().wallNanos(5).leadAndCommit();
+    leader
+        .propose("a")
+        .wallNanos(RaftFixture.WALL + 1_000_000)
+        .propose("b")
+        .wallNanos(7)
+        .propose("c");
     List<Long> times = new ArrayList<>();
     for (long slot = 1; slot <= leader.status().lastSlot(); slot++) {
       times.add(leader.entry(slot).timeNanos());
       assertThat(slot == 1 || times.get((int) slot - 1) > times.get((int) slot - 2)).isTrue();
     }
-    assertThat(times).contains(Fixture.WALL + 1_000_000);
+    assertThat(times).contains(RaftFixture.WALL + 1_000_000);
   }
 
   /** Entries without commands leave no gaps in the command indexes. */
   @Test
-  void indexesAreDense() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().leadAndCommit().propose("a").propose("b");
+  void indexesAreContiguous() {
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1).start().leadAndCommit().propose("a").propose("b");
     assertThat(leader.entry(3).firstIndex()).isEqualTo(3);
     assertThat(leader.entry(3).count()).isZero();
     assertThat(leader.entry(5).firstIndex()).isEqualTo(3);

@@ -2,13 +2,13 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N1;
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.preVote;
-import static io.quorate.raft.protocol.Fixture.snapshotOf;
-import static io.quorate.raft.protocol.Fixture.vote;
+import static io.quorate.raft.protocol.RaftFixture.N1;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.preVote;
+import static io.quorate.raft.protocol.RaftFixture.snapshotOf;
+import static io.quorate.raft.protocol.RaftFixture.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +17,7 @@ import io.quorate.api.Role;
 import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogBase;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
 import io.quorate.raft.message.RaftMessage.RepairGoal;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 public final class RestartTest {
   /** Paper §5.5: term, vote and log are restored; the commit slot is learned from the leader. */
   @Test
-  void takesUpWhatIsOnDisk() {
-    Fixture replica = Fixture.ofThree().log(1, 2, 2).hardState(4, N3).start();
+  void restoresStateFromDisk() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 2, 2).hardState(4, N3).start();
     assertThat(replica.status().epoch()).isEqualTo(4);
     assertThat(replica.epochs()).containsExactly(1L, 2L, 2L);
     assertThat(replica.status().commitSlot()).isZero();
@@ -42,8 +42,8 @@ public final class RestartTest {
 
   /** A crash loses entries that were not durable, and therefore never acknowledged. */
   @Test
-  void whatWasNotSyncedIsGone() {
-    Fixture replica = Fixture.ofThree().start().receive(N2, append(1, 0, 0, 1, 1));
+  void losesUnsyncedEntries() {
+    RaftFixture replica = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0, 1, 1));
     replica.out().writes.clear();
     replica.out().held.clear();
     replica.crashAndStart();
@@ -56,7 +56,8 @@ public final class RestartTest {
    */
   @Test
   void snapshotBeyondTheLogBecomesItsBeginning() {
-    Fixture replica = Fixture.ofThree().log(1, 1).snapshot(snapshotOf(4, 1, 1, 3, 3)).start();
+    RaftFixture replica =
+        RaftFixture.ofThree().log(1, 1).snapshot(snapshotOf(4, 1, 1, 3, 3)).start();
     assertThat(replica.status().commitSlot()).isEqualTo(4);
     assertThat(replica.status().firstSlot()).isEqualTo(5);
     assertThat(replica.status().epoch()).as("the term of the snapshot").isEqualTo(3);
@@ -70,7 +71,7 @@ public final class RestartTest {
   /** A log that contains the snapshot's last entry is kept, and is committed up to that entry. */
   @Test
   void snapshotWithinTheLogCommitsThatFar() {
-    Fixture replica = Fixture.ofThree().log(1, 1, 1).snapshot(snapshotOf(4, 1, 1)).start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).snapshot(snapshotOf(4, 1, 1)).start();
     assertThat(replica.status().commitSlot()).isEqualTo(2);
     assertThat(replica.epochs()).containsExactly(1L, 1L, 1L);
     assertThat(replica.out().writes).isEmpty();
@@ -79,7 +80,7 @@ public final class RestartTest {
   /** The replica halts if no snapshot covers the compacted prefix of its log. */
   @Test
   void logWithoutItsSnapshotHalts() {
-    Fixture replica = Fixture.ofThree();
+    RaftFixture replica = RaftFixture.ofThree();
     replica.write(
         new DurableWrite(0, null, 0, new LogBase(3, 1, snapshotOf(4, 1).hash()), List.of()));
     replica.start();
@@ -89,7 +90,7 @@ public final class RestartTest {
   /** A replica whose term and vote are unreadable must not restart in term 0. */
   @Test
   void damagedHardStateHalts() {
-    Fixture replica = Fixture.ofThree();
+    RaftFixture replica = RaftFixture.ofThree();
     replica.write(new DurableWrite(0, new byte[] {1, 2, 3}, 0, null, List.of()));
     assertThatThrownBy(replica::start)
         .isInstanceOf(InvariantViolation.class)
@@ -99,7 +100,7 @@ public final class RestartTest {
   /** A replica that may have lost acknowledged entries neither votes nor campaigns. */
   @Test
   void uncertainReplicaDoesNotVoteOrCampaign() {
-    Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     replica.tick();
     assertThat(replica.out().sent).isEmpty();
@@ -112,7 +113,7 @@ public final class RestartTest {
   /** A recovering replica votes again once its log is durable up to the leader's last slot. */
   @Test
   void uncertainReplicaIsRepairedByTheLeader() {
-    Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 4, 4, 1, 1, 1, 1));
     RepairQuery query = replica.lastTo(N2, RepairQuery.class);
     replica.receive(N2, new RepairGoal(1, query.nonce() + 1, 2)).assertIgnored("RepairGoal");
@@ -128,8 +129,8 @@ public final class RestartTest {
 
   /** A recovery target from an earlier leader is invalid in the next term. */
   @Test
-  void repairBeginsAnewUnderAnotherLeader() {
-    Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
+  void recoveryRestartsUnderNewLeader() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 2, 0, 1, 1)).persist();
     RepairQuery query = replica.lastTo(N2, RepairQuery.class);
     replica.receive(N2, new RepairGoal(1, query.nonce(), 3));
@@ -140,8 +141,8 @@ public final class RestartTest {
 
   /** A stale acknowledgement may reach the leader after the query, so the query is repeated. */
   @Test
-  void aLeaderThatStaysWrongAboutTheLogIsAskedAgain() {
-    Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start();
+  void repeatsQueryWhileAppendsKeepFailing() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
     replica.receive(N2, append(1, 4, 4, 1, 1, 1, 1));
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(1, nonce, 4));
@@ -155,21 +156,21 @@ public final class RestartTest {
 
   /** The leader resets a recovering follower's match index and resends the entries. */
   @Test
-  void leaderFeedsAnUncertainFollowerAnew() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().leadAndCommit();
+  void leaderResendsLogToRecoveringFollower() {
+    RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().leadAndCommit();
     leader.receive(N2, new RepairQuery(2, 42));
     assertThat(leader.sentTo(N2, RepairGoal.class)).containsExactly(new RepairGoal(2, 42, 4));
     assertThat(leader.status().peers().get(0).matchSlot()).isZero();
-    leader.receive(N2, Fixture.reject(2, 4, 1, 1, 1));
-    assertThat(leader.lastTo(N2, Append.class).prevSlot()).isEqualTo(1);
+    leader.receive(N2, RaftFixture.reject(2, 4, 1, 1, 1));
+    assertThat(leader.lastTo(N2, AppendEntries.class).prevSlot()).isEqualTo(1);
     assertThat(leader.status().commitSlot()).isEqualTo(4);
     assertThat(leader.status().leader()).isEqualTo(N1);
   }
 
   /** A restart does not end recovery, even if the log has grown in the meantime. */
   @Test
-  void uncertainReplicaStaysSoThroughRestarts() {
-    Fixture replica = Fixture.ofThree().log(1, 1).uncertainHead().start().persist();
+  void recoveryStateSurvivesRestarts() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start().persist();
     replica.receive(N2, append(1, 2, 4, 0, new long[] {1, 1, 1, 1})).persist().crashAndStart();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     replica.receive(N3, vote(2, 9, 1)).persist();
@@ -187,8 +188,8 @@ public final class RestartTest {
    * every other voter's term, and does not vote again in the current term.
    */
   @Test
-  void replicaWithoutItsDiskVotesOnceAllHaveToldTheirTerms() {
-    Fixture replica = Fixture.ofThree().diskLost().start().persist();
+  void diskLossRecoveryWaitsForAllTerms() {
+    RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
     replica.receive(N2, append(3, 0, 0, 3)).persist();
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
@@ -213,7 +214,7 @@ public final class RestartTest {
    */
   @Test
   void replicaWithoutItsDiskWaitsForACommitInTheLeadersTerm() {
-    Fixture replica = Fixture.ofThree().diskLost().start().persist();
+    RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 1, 2, 3)).persist();
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 2)).receive(N2, append(3, 2, 1, 2, 3)).persist();
@@ -228,7 +229,7 @@ public final class RestartTest {
 
   @Test
   void replicaWithoutItsDiskDoesNotWaitForACommitThatNeedsIt() {
-    Fixture replica = Fixture.ofGroup(2).diskLost().start().persist();
+    RaftFixture replica = RaftFixture.ofGroup(2).diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
@@ -239,7 +240,7 @@ public final class RestartTest {
 
   @Test // Rule: Ask twice after a lost disk
   public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
-    Fixture replica = Fixture.ofThree().diskLost().start().persist();
+    RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 1, 3)).persist();
@@ -253,7 +254,7 @@ public final class RestartTest {
   }
 
   /** The next heartbeat from n2 makes the replica repeat its TermQuery, which the voters answer. */
-  private static void answerAgain(Fixture replica, Append heartbeat, NodeId... voters) {
+  private static void answerAgain(RaftFixture replica, AppendEntries heartbeat, NodeId... voters) {
     replica.pass(50).receive(N2, heartbeat).persist();
     for (NodeId voter : voters) {
       long nonce = replica.lastTo(voter, TermQuery.class).nonce();
@@ -263,7 +264,8 @@ public final class RestartTest {
 
   @Test
   void aLateAcknowledgementDoesNotMakeThoseOfALostDiskCount() {
-    Fixture leader = Fixture.ofThree().log(1, 1).start().leadAndCommit().propose("x").persist();
+    RaftFixture leader =
+        RaftFixture.ofThree().log(1, 1).start().leadAndCommit().propose("x").persist();
     leader.receive(N2, new AppendOk(2, 5, 0, false, true)).acknowledge(N2, 4);
     assertThat(leader.status().commitSlot()).isEqualTo(4);
 
@@ -274,7 +276,7 @@ public final class RestartTest {
   /** The lost vote may belong to a peer's later term, so recovery waits for that term's leader. */
   @Test
   void replicaWithoutItsDiskFollowsTheLatestTerm() {
-    Fixture replica = Fixture.ofThree().diskLost().start().persist();
+    RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();
     long nonce = replica.lastTo(N2, RepairQuery.class).nonce();
     replica.receive(N2, new RepairGoal(3, nonce, 1)).receive(N2, append(3, 1, 0, 3)).persist();
@@ -285,8 +287,8 @@ public final class RestartTest {
 
   /** A TermQuery is answered regardless of the sender's term, and changes no state. */
   @Test
-  void termsAreToldToWhoeverAsks() {
-    Fixture replica = Fixture.ofThree().log(1, 4).start();
+  void answersTermQueryInAnyTerm() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 4).start();
     replica.receive(N2, new TermQuery(0, 7)).receive(N3, new TermQuery(9, 8));
     assertThat(replica.lastTo(N2, TermReply.class)).isEqualTo(new TermReply(4, 7));
     assertThat(replica.lastTo(N3, TermReply.class)).isEqualTo(new TermReply(4, 8));

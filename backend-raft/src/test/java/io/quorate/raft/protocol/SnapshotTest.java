@@ -2,12 +2,12 @@
 
 package io.quorate.raft.protocol;
 
-import static io.quorate.raft.protocol.Fixture.N1;
-import static io.quorate.raft.protocol.Fixture.N2;
-import static io.quorate.raft.protocol.Fixture.N3;
-import static io.quorate.raft.protocol.Fixture.append;
-import static io.quorate.raft.protocol.Fixture.reject;
-import static io.quorate.raft.protocol.Fixture.snapshotOf;
+import static io.quorate.raft.protocol.RaftFixture.N1;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static io.quorate.raft.protocol.RaftFixture.reject;
+import static io.quorate.raft.protocol.RaftFixture.snapshotOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.log.DurableWrite;
@@ -16,10 +16,10 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.RaftConfig.Snapshots;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.message.RaftMessage.SnapshotAck;
-import io.quorate.raft.message.RaftMessage.SnapshotChunk;
 import io.quorate.sim.contract.RecordingEffects;
 import org.junit.jupiter.api.Test;
 
@@ -27,26 +27,27 @@ import org.junit.jupiter.api.Test;
 public class SnapshotTest {
   private static final RaftConfig SMALL_CHUNKS = RaftConfig.defaults().with(new Snapshots(4, 0, 0));
 
-  private static SnapshotChunk chunk(long term, SnapshotRef ref, long offset, int length) {
-    return new SnapshotChunk(term, ref, offset, new byte[length]);
+  private static InstallSnapshot chunk(long term, SnapshotRef ref, long offset, int length) {
+    return new InstallSnapshot(term, ref, offset, new byte[length]);
   }
 
   /** Returns a leader that has compacted up to slot 3, and whose append n3 has just rejected. */
-  private static Fixture leaderThatMustSendASnapshot(SnapshotRef ref) {
-    Fixture leader = Fixture.ofThree().config(SMALL_CHUNKS).logBehind(ref).start().lead().persist();
-    return leader.forget().receive(N3, reject(2, 3, 0, 0, 0));
+  private static RaftFixture leaderThatMustSendASnapshot(SnapshotRef ref) {
+    RaftFixture leader =
+        RaftFixture.ofThree().config(SMALL_CHUNKS).logAfterSnapshot(ref).start().lead().persist();
+    return leader.clearOutputs().receive(N3, reject(2, 3, 0, 0, 0));
   }
 
   /** Paper §7: a follower that needs discarded entries is sent the snapshot, in chunks. */
   @Test
   void sendsASnapshotInChunks() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderThatMustSendASnapshot(ref);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("snapshot");
     assertThat(leader.out().chunkReads)
         .containsExactly(new RecordingEffects.ChunkRead(N3, ref, 0, 4));
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
-    assertThat(leader.sentTo(N3, SnapshotChunk.class)).hasSize(1);
+    assertThat(leader.sentTo(N3, InstallSnapshot.class)).hasSize(1);
     assertThat(leader.out().chunkReads).as("one chunk at a time").hasSize(1);
     leader.receive(N3, new SnapshotAck(2, ref.id(), 4));
     assertThat(leader.out().chunkReads.get(1).offset()).isEqualTo(4);
@@ -58,13 +59,13 @@ public class SnapshotTest {
    * Once the follower has installed the snapshot, replication resumes without a second snapshot.
    */
   @Test
-  void goesOnBehindTheSnapshot() {
+  void resumesReplicationAfterSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref);
-    leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4])).forget();
+    RaftFixture leader = leaderThatMustSendASnapshot(ref);
+    leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4])).clearOutputs();
     leader.acknowledge(N3, 3);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("replicate");
-    assertThat(leader.lastTo(N3, Append.class).prevSlot()).isEqualTo(3);
+    assertThat(leader.lastTo(N3, AppendEntries.class).prevSlot()).isEqualTo(3);
     assertThat(leader.out().chunkReads).isEmpty();
   }
 
@@ -72,9 +73,9 @@ public class SnapshotTest {
   @Test
   void heartbeatsGoOnDuringATransfer() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref).forget().tick();
-    assertThat(leader.lastTo(N3, Append.class).prevSlot()).isZero();
-    assertThat(leader.lastTo(N3, Append.class).entries()).isEmpty();
+    RaftFixture leader = leaderThatMustSendASnapshot(ref).clearOutputs().tick();
+    assertThat(leader.lastTo(N3, AppendEntries.class).prevSlot()).isZero();
+    assertThat(leader.lastTo(N3, AppendEntries.class).entries()).isEmpty();
     leader.acknowledge(N3, 0);
     assertThat(leader.status().peers().get(1).mode()).isEqualTo("snapshot");
   }
@@ -83,10 +84,10 @@ public class SnapshotTest {
   @Test
   void lostChunkIsSentAgain() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderThatMustSendASnapshot(ref);
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     leader.receive(N3, new SnapshotAck(2, ref.id(), 4));
-    leader.step(new Event.SnapshotChunk(N3, ref, 4, new byte[4])).forget();
+    leader.step(new Event.SnapshotChunk(N3, ref, 4, new byte[4])).clearOutputs();
     for (int i = 0; i < 7; i++) {
       leader.tick().acknowledge(N2, 3);
     }
@@ -98,11 +99,19 @@ public class SnapshotTest {
   @Test
   void prunedSnapshotIsReplaced() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderThatMustSendASnapshot(ref);
     leader.acknowledge(N2, leader.status().lastSlot()).step(new Event.Applied(4));
     SnapshotRef newer =
         new SnapshotRef(
-            "newer", 4, 2, leader.entry(4).hash(), 3, Fixture.WALL, new byte[0], 8, new byte[32]);
+            "newer",
+            4,
+            2,
+            leader.entry(4).hash(),
+            3,
+            RaftFixture.WALL,
+            new byte[0],
+            8,
+            new byte[32]);
     leader.step(new Event.SnapshotSaved(newer));
     leader.step(new Event.SnapshotChunk(N3, ref, 0, new byte[0]));
     assertThat(leader.out().chunkReads.get(1).snapshot()).isEqualTo(newer);
@@ -112,7 +121,7 @@ public class SnapshotTest {
   @Test
   void receivesChunksInOrder() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     follower.receive(N2, chunk(1, ref, 4, 4));
     assertThat(follower.lastTo(N2, SnapshotAck.class).nextOffset())
         .as("the first chunk is missing")
@@ -134,8 +143,8 @@ public class SnapshotTest {
   @Test
   void completeSnapshotReplacesTheLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 3, 3, 3);
-    Fixture follower = Fixture.ofThree().log(1, 1, 2, 2, 2, 2).start();
-    follower.receive(N2, append(3, 0, 0)).persist().receive(N2, chunk(3, ref, 0, 4)).forget();
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 2, 2, 2, 2).start();
+    follower.receive(N2, append(3, 0, 0)).persist().receive(N2, chunk(3, ref, 0, 4)).clearOutputs();
     follower.step(new Event.SnapshotReceived(ref, 4, true));
     DurableWrite write = follower.out().writes.get(0);
     assertThat(write.truncateFrom()).isEqualTo(1);
@@ -155,7 +164,7 @@ public class SnapshotTest {
   @Test
   void logThatHasTheSnapshotIsKept() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
-    Fixture follower = Fixture.ofThree().log(1, 1, 1).start();
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
     follower.receive(N2, chunk(1, ref, 0, 4)).persist();
     assertThat(follower.out().commits).containsExactly(2L);
     assertThat(follower.out().chunkWrites).isEmpty();
@@ -166,7 +175,8 @@ public class SnapshotTest {
   /** A snapshot of already committed entries is acknowledged without being stored. */
   @Test
   void staleSnapshotIsAnswered() {
-    Fixture follower = Fixture.ofThree().log(1, 1, 1).start().receive(N2, append(1, 3, 3, 1, 1, 1));
+    RaftFixture follower =
+        RaftFixture.ofThree().log(1, 1, 1).start().receive(N2, append(1, 3, 3, 1, 1, 1));
     follower.receive(N2, chunk(1, snapshotOf(4, 1), 0, 4)).persist();
     assertThat(follower.out().chunkWrites).isEmpty();
     assertThat(follower.out().installs).isEmpty();
@@ -177,7 +187,7 @@ public class SnapshotTest {
   @Test
   void snapshotOvertakenByTheLogIsNotInstalled() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
-    Fixture follower = Fixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
     follower.receive(N2, chunk(1, ref, 0, 4)).receive(N2, append(1, 0, 2, 1, 1, 1));
     follower.step(new Event.SnapshotReceived(ref, 4, true));
     assertThat(follower.out().installs).isEmpty();
@@ -190,8 +200,9 @@ public class SnapshotTest {
   @Test
   void compactionKeepsWhatLiveFollowersNeed() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 1));
-    Fixture leader = Fixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().lead().persist();
-    leader.acknowledge(N2, 7).acknowledge(N3, 4).step(new Event.Applied(7)).forget();
+    RaftFixture leader =
+        RaftFixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().lead().persist();
+    leader.acknowledge(N2, 7).acknowledge(N3, 4).step(new Event.Applied(7)).clearOutputs();
     SnapshotRef ref = snapshotOf(4, 1, 1, 1, 1, 1);
     leader.step(new Event.SnapshotSaved(ref));
     assertThat(leader.status().firstSlot())
@@ -206,26 +217,27 @@ public class SnapshotTest {
   @Test
   void compactionIsBoundedInBytes() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 0, 1000));
-    Fixture leader = Fixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().leadAndCommit();
+    RaftFixture leader =
+        RaftFixture.ofThree().config(config).log(1, 1, 1, 1, 1).start().leadAndCommit();
     leader.step(new Event.Applied(7)).step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 1, 1)));
     assertThat(leader.status().firstSlot()).isEqualTo(6);
   }
 
   /** The hash at the compaction point is read from disk if it is no longer in memory. */
   @Test
-  void cutReadsTheHashBack() {
+  void compactionLoadsHashFromDisk() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 3));
-    Fixture leader =
-        Fixture.ofThree()
+    RaftFixture leader =
+        RaftFixture.ofThree()
             .config(config)
             .log(1, 1, 1, 1, 1, 1, 1, 1)
             .tail(1)
             .start()
             .leadAndCommit();
     leader.step(new Event.Applied(10));
-    leader.acknowledge(N3, 6).forget();
+    leader.acknowledge(N3, 6).clearOutputs();
     leader.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 1, 1, 1, 1)));
-    RecordingEffects.Load load = leader.out().loads.get(0);
+    RecordingEffects.LoadRequest load = leader.out().loads.get(0);
     assertThat(load.from()).isEqualTo(3);
     leader.step(
         new Event.Loaded(load.loadId(), leader.disk().open().read(load.from(), load.through(), 1)));
@@ -236,11 +248,19 @@ public class SnapshotTest {
   @Test
   void compactionWaitsForATransfer() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderThatMustSendASnapshot(ref);
     leader.acknowledge(N2, 4).step(new Event.Applied(4));
     SnapshotRef newer =
         new SnapshotRef(
-            "newer", 4, 2, leader.entry(4).hash(), 3, Fixture.WALL, new byte[0], 8, new byte[32]);
+            "newer",
+            4,
+            2,
+            leader.entry(4).hash(),
+            3,
+            RaftFixture.WALL,
+            new byte[0],
+            8,
+            new byte[32]);
     leader.step(new Event.SnapshotSaved(newer));
     assertThat(leader.status().firstSlot()).isEqualTo(4);
     assertThat(leader.status().self()).isEqualTo(N1);
@@ -251,14 +271,22 @@ public class SnapshotTest {
    * snapshot.
    */
   @Test
-  void cutBeyondTheTransferLeadsToAnotherSnapshot() {
+  void compactionDuringTransferTriggersSecondSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture leader = leaderThatMustSendASnapshot(ref);
+    RaftFixture leader = leaderThatMustSendASnapshot(ref);
     leader.propose("x").persist().acknowledge(N2, 5).pass(1000).step(new Event.Applied(5));
     SnapshotRef newer =
         new SnapshotRef(
-            "newer", 5, 2, leader.entry(5).hash(), 4, Fixture.WALL, new byte[0], 8, new byte[32]);
-    leader.step(new Event.SnapshotSaved(newer)).forget();
+            "newer",
+            5,
+            2,
+            leader.entry(5).hash(),
+            4,
+            RaftFixture.WALL,
+            new byte[0],
+            8,
+            new byte[32]);
+    leader.step(new Event.SnapshotSaved(newer)).clearOutputs();
     assertThat(leader.status().firstSlot()).isEqualTo(6);
     leader.acknowledge(N3, 3);
     assertThat(leader.out().chunkReads.get(0).snapshot()).isEqualTo(newer);
@@ -270,12 +298,20 @@ public class SnapshotTest {
    * Without these entries, a follower with a slow transfer would need one snapshot after another.
    */
   @Test
-  public void theLogBehindASentSnapshotIsKept() {
-    Fixture leader = leaderThatMustSendASnapshot(snapshotOf(4, 1, 1, 1));
+  public void retainsLogAfterSentSnapshot() {
+    RaftFixture leader = leaderThatMustSendASnapshot(snapshotOf(4, 1, 1, 1));
     leader.acknowledge(N2, 4).step(new Event.Applied(4)).acknowledge(N3, 3);
     SnapshotRef newer =
         new SnapshotRef(
-            "newer", 4, 2, leader.entry(4).hash(), 3, Fixture.WALL, new byte[0], 8, new byte[32]);
+            "newer",
+            4,
+            2,
+            leader.entry(4).hash(),
+            3,
+            RaftFixture.WALL,
+            new byte[0],
+            8,
+            new byte[32]);
     leader.step(new Event.SnapshotSaved(newer));
     assertThat(leader.status().firstSlot()).as("first retained slot").isEqualTo(4);
   }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests a replica that votes and then loses its disk, including its current term. */
 public final class LostVoteTest {
-  private static final Duration SOON = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Duration LATE = Duration.ofSeconds(5);
 
   private Scenario s = group(3);
@@ -28,7 +28,7 @@ public final class LostVoteTest {
     deposeLeaderAndLoseAVotersDisk();
 
     Pending read = s.client(1).get(1);
-    s.run(SOON);
+    s.run(TIMEOUT);
     s.heal();
     s.await(read);
 
@@ -41,7 +41,7 @@ public final class LostVoteTest {
     deposeLeaderAndLoseAVotersDisk();
 
     Pending write = s.client(1).put(2, 3);
-    s.run(SOON);
+    s.run(TIMEOUT);
     s.heal();
     s.await(write);
 
@@ -53,7 +53,7 @@ public final class LostVoteTest {
     SimNode old = s.leader();
     s.pause(old);
     s.isolate(old);
-    SimNode next = s.untilAnotherLeads(SOON, old);
+    SimNode next = s.untilAnotherLeads(TIMEOUT, old);
     SimNode voter = s.follower(1) == old ? s.follower(2) : s.follower(1);
     s.await(s.client(2).put(1, 2));
     voter.loseDisk();
@@ -70,15 +70,15 @@ public final class LostVoteTest {
     SimNode voter = s.follower(2);
     long term = status(leader).epoch() + 1;
 
-    link(candidate, voter).single(1, SOON.toNanos());
+    link(candidate, voter).single(1, TIMEOUT.toNanos());
     link(candidate, leader).cut();
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
-    s.until(() -> status(candidate).epoch() == term, SOON, "the candidate campaigns");
+    s.until(() -> status(candidate).epoch() == term, TIMEOUT, "the candidate campaigns");
     s.run(Duration.ofMillis(20));
     loseDiskAndRecover(candidate, leader);
 
     link(voter, candidate).single(1, LATE.toNanos());
-    s.until(() -> status(voter).epoch() == term, SOON, "the voter gets the old request");
+    s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter gets the old request");
     long voteArrives = s.world().now() + LATE.toNanos();
     link(voter, leader).cut();
     s.run(Duration.ofMillis(20));
@@ -89,7 +89,7 @@ public final class LostVoteTest {
     long delay = voteArrives - Duration.ofMillis(50).toNanos() - s.world().now();
     link(leader, candidate).single(1, delay);
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
-    link(leader, candidate).dropKind("Append");
+    link(leader, candidate).dropKind("AppendEntries");
     s.await(s.client(1).put(1, 2));
     link(candidate, leader).cut();
     link(candidate, voter).cut();
@@ -105,7 +105,7 @@ public final class LostVoteTest {
     link(node, leader).mend();
     s.restart(node);
     s.run(Duration.ofMillis(10));
-    s.until(() -> status(node).role() == Role.FOLLOWER, SOON, node.id() + " recovers");
+    s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");
   }
 
   /** The leader's log has removed the candidate, so the recovering replica does not query it. */
@@ -119,19 +119,20 @@ public final class LostVoteTest {
     long term = status(leader).epoch() + 1;
 
     // A delayed TimeoutNow starts the election when only the leader has the final configuration.
-    link(leader, leaving).single(1, SOON.toNanos());
+    link(leader, leaving).single(1, TIMEOUT.toNanos());
     leader.order(new AdminCommand.TransferLeadership(leaving.id()));
-    s.run(SOON.minusMillis(80));
+    s.run(TIMEOUT.minusMillis(80));
     long joint = status(leader).lastSlot() + 2;
     s.happens("remove " + leaving.id());
-    s.until(() -> status(leader).lastSlot() == joint, SOON, "the joint configuration is sent");
-    link(leader, leaving).dropKind("Append");
-    link(leader, voter).dropKind("Append");
-    link(leader, slow).dropKind("Append");
-    s.until(() -> status(leader).lastSlot() > joint, SOON, "the final configuration is appended");
+    s.until(() -> status(leader).lastSlot() == joint, TIMEOUT, "the joint configuration is sent");
+    link(leader, leaving).dropKind("AppendEntries");
+    link(leader, voter).dropKind("AppendEntries");
+    link(leader, slow).dropKind("AppendEntries");
+    s.until(
+        () -> status(leader).lastSlot() > joint, TIMEOUT, "the final configuration is appended");
     link(leaving, leader).cut();
     link(leaving, slow).single(1, LATE.toNanos());
-    s.until(() -> status(voter).epoch() == term, SOON, "the voter receives the vote request");
+    s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.pause(leaving);
 
@@ -139,14 +140,14 @@ public final class LostVoteTest {
     link(leader, leaving).cut();
     link(voter, leaving).cut();
     link(leaving, voter).cut();
-    link(leader, voter).passKind("Append");
+    link(leader, voter).passKind("AppendEntries");
     s.restart(voter);
-    s.run(SOON);
+    s.run(TIMEOUT);
     Pending write = s.client(1).put(1, 2);
     s.until(() -> status(slow).epoch() == term, LATE, "the last voter receives the vote request");
     s.run(Duration.ofMillis(20));
     s.resume(leaving);
-    s.until(leaving::isLeader, SOON, "the leaving member is elected");
+    s.until(leaving::isLeader, TIMEOUT, "the leaving member is elected");
     s.heal();
     s.await(write);
 

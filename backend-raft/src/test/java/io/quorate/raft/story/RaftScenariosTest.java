@@ -34,7 +34,7 @@ public final class RaftScenariosTest implements QuorumContract {
   }
 
   @Test
-  public void norDoesOneWhenNothingTellsOfTheLoss() {
+  public void recoverySurvivesRestartsAfterLostMarker() {
     restartTwiceAfter("lose-marker");
   }
 }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests recovery when two of five replicas lose their disks. */
 public final class TwoLostDisksTest {
-  private static final Duration SOON = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private final Scenario s = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).nodes(5).start();
   private final SimNode leader = s.leader();
@@ -40,7 +40,7 @@ public final class TwoLostDisksTest {
     Pending write = s.client(1).put(1, 2);
     s.run(Duration.ofMillis(200));
     s.crash(leader);
-    s.run(SOON);
+    s.run(TIMEOUT);
 
     s.heal();
     s.await(write);
@@ -58,7 +58,7 @@ public final class TwoLostDisksTest {
     voter.loseDisk();
 
     s.heal();
-    s.run(SOON);
+    s.run(TIMEOUT);
 
     assertThat(status(candidate).role()).isEqualTo(Role.FOLLOWER);
     assertThat(status(voter).role()).isEqualTo(Role.FOLLOWER);
@@ -74,14 +74,15 @@ public final class TwoLostDisksTest {
       link(node, survivor).dropKind("TermQuery");
       s.restart(node);
     }
-    s.run(SOON);
+    s.run(TIMEOUT);
     long joint = status(leader).lastSlot() + 2;
     s.happens("remove " + bystander.id());
-    s.until(() -> status(leader).lastSlot() == joint, SOON, "the joint configuration is appended");
-    s.run(SOON);
+    s.until(
+        () -> status(leader).lastSlot() == joint, TIMEOUT, "the joint configuration is appended");
+    s.run(TIMEOUT);
 
     s.heal();
-    s.until(() -> leader.commitSlot() > joint, SOON, "the change is committed");
+    s.until(() -> leader.commitSlot() > joint, TIMEOUT, "the change is committed");
     s.await(s.client(1).put(1, 2));
     s.check();
   }
@@ -93,7 +94,7 @@ public final class TwoLostDisksTest {
     link(candidate, survivor).clog();
     link(voter, leader).dropKind("StaleTerm");
     leader.order(new AdminCommand.TransferLeadership(candidate.id()));
-    s.until(() -> status(voter).epoch() == term, SOON, "the voter votes");
+    s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter votes");
     s.run(Duration.ofMillis(10));
 
     link(candidate, voter).cut();
@@ -106,7 +107,7 @@ public final class TwoLostDisksTest {
   private void loseCandidateDiskAfterItsElection(long term) {
     link(survivor, leader).cut();
     link(candidate, survivor).unclog();
-    s.until(candidate::isLeader, SOON, "the candidate wins");
+    s.until(candidate::isLeader, TIMEOUT, "the candidate wins");
     s.run(Duration.ofMillis(10));
     assertThat(status(candidate).epoch()).isEqualTo(term);
 

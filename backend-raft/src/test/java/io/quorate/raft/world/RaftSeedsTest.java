@@ -60,7 +60,7 @@ final class RaftSeedsTest implements SwarmContract {
 
   /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
-  void groupsThatChangeMeetTheRareEventsAndStayRight() {
+  void membershipChangesCoverRareEvents() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 24))
         .containsKeys(
@@ -83,7 +83,7 @@ final class RaftSeedsTest implements SwarmContract {
    * Regression: the old members stayed in effect after a snapshot replaced a corrupt configuration.
    */
   @Test
-  void aSnapshotThatReplacesADamagedConfigurationNamesTheMembers() {
+  void snapshotReplacesCorruptConfiguration() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(80289));
   }
 
@@ -92,7 +92,7 @@ final class RaftSeedsTest implements SwarmContract {
    * member.
    */
   @Test
-  void aDamagedConfigurationCountsOnceItIsPutBack() {
+  void repairedConfigurationTakesEffect() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(51742));
   }
 
@@ -100,7 +100,7 @@ final class RaftSeedsTest implements SwarmContract {
   // fast test for the same bug.
   @Test
   @Tag("slow")
-  void aLongWorldThatOnceFailed() {
+  void keepAliveRetriesDoNotFloodLog() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(45)).seed(610));
   }
 }

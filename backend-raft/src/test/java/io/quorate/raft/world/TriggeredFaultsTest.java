@@ -31,7 +31,7 @@ class TriggeredFaultsTest {
   }
 
   @Test
-  void whoeverBeginsToLeadCrashes() {
+  void triggersWhenLeaderIsElected() {
     List<TraceLine> trace = trace("when somebody leads crash leader for 500ms");
     TraceLine leads = first(trace, TraceKind.ROLE, "LEADER");
     TraceLine crash = first(trace, TraceKind.LIFE, "crash");
@@ -40,7 +40,7 @@ class TriggeredFaultsTest {
   }
 
   @Test
-  void anotherIsNobodyWhoLedBefore() {
+  void anotherLeaderTriggerSkipsPreviousLeader() {
     List<TraceLine> trace =
         trace("at 1s crash leader for 500ms\nwhen another leads after 900ms crash leader for 9ms");
     List<String> crashed =
@@ -69,7 +69,7 @@ class TriggeredFaultsTest {
   }
 
   @Test
-  void whatIsMeantForAnotherProtocolNeverStrikes() {
+  void ignoresTriggerForOtherProtocol() {
     assertThat(trace("when vsr somebody leads crash leader"))
         .noneMatch(
             line -> line.kind() == TraceKind.FAULT && line.what().toString().startsWith("when"));
@@ -114,7 +114,7 @@ class TriggeredFaultsTest {
   void triggerAcceptsOriginalMessageName() {
     List<TraceLine> trace = trace("when somebody sends Append crash n1 for 100ms");
     assertThat(first(trace, TraceKind.FAULT, "when").nanos())
-        .isEqualTo(first(trace, TraceKind.SEND, "Append(").nanos());
+        .isEqualTo(first(trace, TraceKind.SEND, "AppendEntries(").nanos());
   }
 
   @Test
@@ -122,6 +122,6 @@ class TriggeredFaultsTest {
     assertThat(trace("at 1s drop-kind Append for 200ms"))
         .filteredOn(line -> line.kind() == TraceKind.DROP)
         .isNotEmpty()
-        .allMatch(line -> line.what().toString().startsWith("Append("));
+        .allMatch(line -> line.what().toString().startsWith("AppendEntries("));
   }
 }

@@ -27,7 +27,7 @@ public final class BlockingStore {
    *
    * @param budget no retry starts this long after the first failure
    */
-  private record Policy(
+  private record RetryPolicy(
       int attemptsMax, Duration timeout, int timeoutDoublings, Duration pause, Duration budget) {
     Duration timeoutAfter(int failures) {
       return timeout.multipliedBy(1L << Math.min(failures, timeoutDoublings));
@@ -39,24 +39,26 @@ public final class BlockingStore {
   }
 
   /** A request whose first attempt is in flight. */
-  public record Pending(ObjectRequest request, CompletableFuture<ObjectResult> answer) {}
+  public record PendingRequest(ObjectRequest request, CompletableFuture<ObjectResult> response) {}
 
   private final ObjectStore store;
-  private final Policy policy;
+  private final RetryPolicy policy;
 
-  private BlockingStore(ObjectStore store, Policy policy) {
+  private BlockingStore(ObjectStore store, RetryPolicy policy) {
     this.store = store;
     this.policy = policy;
   }
 
   /** Pauses between retries, so that a long transfer survives a short outage. */
   public static BlockingStore forBackups(ObjectStore store) {
-    return new BlockingStore(store, new Policy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
+    return new BlockingStore(
+        store, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
   }
 
   /** Retries at once and for about a minute, because an operator is waiting. */
   public static BlockingStore forInspection(ObjectStore store) {
-    return new BlockingStore(store, new Policy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
+    return new BlockingStore(
+        store, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
   }
 
   /** Returns the object, or null if there is none. */
@@ -67,7 +69,7 @@ public final class BlockingStore {
   /** Reads objects concurrently; an element is null if its object does not exist. */
   public List<byte @Nullable []> getAll(List<String> keys) throws IOException {
     List<byte @Nullable []> objects = new ArrayList<>();
-    for (Pending read :
+    for (PendingRequest read :
         keys.stream().map(key -> begin(new ObjectRequest.Get(key, null))).toList()) {
       objects.add(finish(read) instanceof ObjectResult.Found found ? found.bytes() : null);
     }
@@ -107,20 +109,23 @@ public final class BlockingStore {
   }
 
   /** Sends a request without waiting. */
-  public Pending begin(ObjectRequest request) {
-    return new Pending(request, attempt(request, 0));
+  public PendingRequest begin(ObjectRequest request) {
+    return new PendingRequest(request, attempt(request, 0));
   }
 
   /** Waits for the result; throws if the store refuses the request or all retries fail. */
-  public ObjectResult finish(Pending pending) throws IOException {
+  public ObjectResult finish(PendingRequest pending) throws IOException {
     String key = pending.request.key();
-    ObjectResult result = await(pending.answer, 0);
+    ObjectResult result = await(pending.response, 0);
     long startNanos = System.nanoTime();
     for (int failures = 1; result.isTransient(); failures++) {
       if (failures == policy.attemptsMax
           || System.nanoTime() - startNanos > policy.budget.toNanos()) {
         throw new IOException(
-            "the store request for " + key + " failed after all retries: " + why(result));
+            "the store request for "
+                + key
+                + " failed after all retries: "
+                + describeFailure(result));
       }
       Waits.pause(policy.pauseAfter(failures));
       result = await(attempt(pending.request, failures), failures);
@@ -132,22 +137,22 @@ public final class BlockingStore {
   }
 
   private CompletableFuture<ObjectResult> attempt(ObjectRequest request, int failures) {
-    CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
-    store.submit(request, policy.timeoutAfter(failures).toNanos(), answer::complete);
-    return answer;
+    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+    store.submit(request, policy.timeoutAfter(failures).toNanos(), response::complete);
+    return response;
   }
 
-  private ObjectResult await(CompletableFuture<ObjectResult> answer, int failures)
+  private ObjectResult await(CompletableFuture<ObjectResult> response, int failures)
       throws IOException {
     try {
       // The store reports its own timeout long before this one.
-      return Waits.on(answer, policy.timeoutAfter(failures).multipliedBy(10));
+      return Waits.on(response, policy.timeoutAfter(failures).multipliedBy(10));
     } catch (ExecutionException e) {
       throw new IOException(Waits.cause(e));
     }
   }
 
-  private static String why(ObjectResult failure) {
+  private static String describeFailure(ObjectResult failure) {
     return switch (failure) {
       case ObjectResult.Unclear unclear -> unclear.what();
       case ObjectResult.Throttled throttled -> "requests are being throttled";

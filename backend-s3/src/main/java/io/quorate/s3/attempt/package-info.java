@@ -4,7 +4,7 @@
  * Internal: Shared object store support, which gives each request exactly one result within its
  * timeout.
  *
- * <p>Starting point: {@link io.quorate.s3.attempt.Attempts}.
+ * <p>Starting point: {@link io.quorate.s3.attempt.InFlightRequests}.
  */
 @NullMarked
 package io.quorate.s3.attempt;

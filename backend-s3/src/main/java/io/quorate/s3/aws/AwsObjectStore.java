@@ -6,7 +6,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.attempt.Attempts;
+import io.quorate.s3.attempt.InFlightRequests;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -58,11 +58,11 @@ public final class AwsObjectStore implements ObjectStore {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /** A network timeout long enough that the attempt's own timeout expires first. */
-  private static final Duration SILENCE_MAX = Duration.ofMinutes(2);
+  private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
 
-  private final BucketAccess access;
-  private final Answers answers;
-  private final Attempts attempts = new Attempts();
+  private final BucketConfig access;
+  private final S3ErrorMapper errors;
+  private final InFlightRequests attempts = new InFlightRequests();
   private final S3AsyncClient client;
   private final SdkEventLoopGroup network;
 
@@ -72,9 +72,9 @@ public final class AwsObjectStore implements ObjectStore {
   private final ExecutorService senders =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-send-", 0).factory());
 
-  private AwsObjectStore(BucketAccess access) {
+  private AwsObjectStore(BucketConfig access) {
     this.access = access;
-    answers = new Answers(access);
+    errors = new S3ErrorMapper(access);
     network =
         SdkEventLoopGroup.builder()
             .numberOfThreads(NETWORK_THREADS)
@@ -88,18 +88,18 @@ public final class AwsObjectStore implements ObjectStore {
    *
    * @throws IllegalArgumentException if no region is given or found
    */
-  public static AwsObjectStore open(BucketAccess access) {
+  public static AwsObjectStore open(BucketConfig access) {
     try {
       return new AwsObjectStore(access);
     } catch (SdkException e) {
       throw new IllegalArgumentException(
           "cannot create a client for bucket %s (%s); set its region"
-              .formatted(access.place(), e.getMessage()),
+              .formatted(access.location(), e.getMessage()),
           e);
     }
   }
 
-  private static S3AsyncClient client(BucketAccess access, SdkEventLoopGroup network) {
+  private static S3AsyncClient client(BucketConfig access, SdkEventLoopGroup network) {
     S3AsyncClientBuilder builder =
         S3AsyncClient.builder()
             .httpClientBuilder(
@@ -108,9 +108,9 @@ public final class AwsObjectStore implements ObjectStore {
                     .maxConcurrency(CONNECTIONS_MAX)
                     .maxPendingConnectionAcquires(WAITING_MAX)
                     .connectionTimeout(CONNECT_TIMEOUT)
-                    .connectionAcquisitionTimeout(SILENCE_MAX)
-                    .readTimeout(SILENCE_MAX)
-                    .writeTimeout(SILENCE_MAX)
+                    .connectionAcquisitionTimeout(NETWORK_TIMEOUT)
+                    .readTimeout(NETWORK_TIMEOUT)
+                    .writeTimeout(NETWORK_TIMEOUT)
                     .tcpKeepAlive(true))
             .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
@@ -123,7 +123,7 @@ public final class AwsObjectStore implements ObjectStore {
                     // Some servers never send 100 Continue, and the SDK would wait indefinitely.
                     .expectContinueEnabled(false)
                     .build());
-    BucketAccess.Keys keys = access.keys();
+    BucketConfig.AccessKeys keys = access.keys();
     builder.credentialsProvider(
         keys == null
             ? DefaultCredentialsProvider.builder().build()
@@ -157,28 +157,28 @@ public final class AwsObjectStore implements ObjectStore {
 
   @Override
   public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
-    CompletableFuture<ObjectResult> answer = attempts.begin(request, timeoutNanos, listener);
+    CompletableFuture<ObjectResult> response = attempts.begin(request, timeoutNanos, listener);
     try {
-      senders.execute(() -> send(request, answer));
+      senders.execute(() -> send(request, response));
     } catch (RejectedExecutionException e) {
       // The store is closed or closing.
-      answer.complete(new ObjectResult.Unclear("the store was closed"));
+      response.complete(new ObjectResult.Unclear("the store was closed"));
     }
   }
 
-  private void send(ObjectRequest request, CompletableFuture<ObjectResult> answer) {
-    if (answer.isDone()) {
+  private void send(ObjectRequest request, CompletableFuture<ObjectResult> response) {
+    if (response.isDone()) {
       return;
     }
     try {
       CompletableFuture<ObjectResult> attempt = attempt(request);
       // Release the connection once the caller has stopped waiting.
-      var unusedCut = answer.thenRun(() -> attempt.cancel(true));
-      var unusedTold =
+      var unusedCancellation = response.thenRun(() -> attempt.cancel(true));
+      var unusedCompletion =
           attempt.whenComplete((result, failure) ->
-              answer.complete(failure == null ? result : answers.of(request, failure)));
+              response.complete(failure == null ? result : errors.of(request, failure)));
     } catch (Throwable e) { // an uncaught exception on this thread would be lost
-      answer.complete(answers.of(request, e));
+      response.complete(errors.of(request, e));
     }
   }
 
@@ -211,7 +211,7 @@ public final class AwsObjectStore implements ObjectStore {
           String etag = found.response().eTag();
           return etag == null
               ? without(found.response(), "an ETag")
-              : unlessPage(
+              : unlessHtml(
                   found.response(), new ObjectResult.Found(found.asByteArrayUnsafe(), etag));
         }));
   }
@@ -233,13 +233,13 @@ public final class AwsObjectStore implements ObjectStore {
         sent.thenApply(stored ->
             stored.eTag() == null
                 ? without(stored, "an ETag")
-                : unlessPage(stored, new ObjectResult.Stored(stored.eTag()))));
+                : unlessHtml(stored, new ObjectResult.Stored(stored.eTag()))));
   }
 
   private CompletableFuture<ObjectResult> delete(String key) {
     var sent =
         client.deleteObject(DeleteObjectRequest.builder().bucket(access.bucket()).key(key).build());
-    return linked(sent, sent.thenApply(deleted -> unlessPage(deleted, new ObjectResult.Deleted())));
+    return linked(sent, sent.thenApply(deleted -> unlessHtml(deleted, new ObjectResult.Deleted())));
   }
 
   private CompletableFuture<ObjectResult> list(String prefix, @Nullable String continuation) {
@@ -262,7 +262,7 @@ public final class AwsObjectStore implements ObjectStore {
             .map(object -> new ObjectResult.Item(object.key(), object.size()))
             .toList();
     boolean more = Boolean.TRUE.equals(page.isTruncated());
-    return unlessPage(
+    return unlessHtml(
         page, new ObjectResult.Listed(items, more ? page.nextContinuationToken() : null));
   }
 
@@ -270,7 +270,7 @@ public final class AwsObjectStore implements ObjectStore {
   private static CompletableFuture<ObjectResult> linked(
       CompletableFuture<?> sent, CompletableFuture<? extends ObjectResult> result) {
     CompletableFuture<ObjectResult> linked = new CompletableFuture<>();
-    var unusedTold =
+    var unusedCompletion =
         result.whenComplete((value, failure) -> {
           if (failure == null) {
             linked.complete(value);
@@ -278,7 +278,7 @@ public final class AwsObjectStore implements ObjectStore {
             linked.completeExceptionally(failure);
           }
         });
-    var unusedCut =
+    var unusedCancellation =
         linked.whenComplete((value, failure) -> {
           if (linked.isCancelled()) {
             sent.cancel(true);
@@ -287,17 +287,18 @@ public final class AwsObjectStore implements ObjectStore {
     return linked;
   }
 
-  /** Returns {@code meaning}, or an unknown outcome if the response is an HTML page. */
-  private ObjectResult unlessPage(SdkResponse answer, ObjectResult meaning) {
-    return Answers.isPage(answer.sdkHttpResponse())
+  /** Returns {@code result}, or an unknown outcome if the response is an HTML page. */
+  private ObjectResult unlessHtml(SdkResponse response, ObjectResult result) {
+    return S3ErrorMapper.isHtml(response.sdkHttpResponse())
         ? new ObjectResult.Unclear(
-            access.place() + ": received an HTML page instead of an S3 response")
-        : meaning;
+            access.location() + ": received an HTML page instead of an S3 response")
+        : result;
   }
 
-  private ObjectResult without(SdkResponse answer, String what) {
-    return unlessPage(
-        answer, new ObjectResult.Unclear(access.place() + ": received a response without " + what));
+  private ObjectResult without(SdkResponse response, String what) {
+    return unlessHtml(
+        response,
+        new ObjectResult.Unclear(access.location() + ": received a response without " + what));
   }
 
   private String condition(String etag) {
@@ -314,7 +315,7 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   /** Returns an executor for blocking work, which is shut down with this store. */
-  public Executor aside() {
+  public Executor blockingExecutor() {
     return senders;
   }
 

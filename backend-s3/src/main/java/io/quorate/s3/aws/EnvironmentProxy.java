@@ -15,7 +15,7 @@ final class EnvironmentProxy {
   private EnvironmentProxy() {}
 
   /** Returns a message suffix that names the proxy, or an empty string if none applies. */
-  static String named(@Nullable URI endpoint) {
+  static String describe(@Nullable URI endpoint) {
     ProxyConfiguration proxy = ProxyConfiguration.builder().build();
     String host = endpoint == null ? null : endpoint.getHost();
     if (proxy.host() == null

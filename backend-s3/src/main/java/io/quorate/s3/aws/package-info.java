@@ -3,8 +3,8 @@
 /**
  * Internal: Access to S3-compatible buckets through the AWS SDK.
  *
- * <p>Starting point: {@link io.quorate.s3.aws.AwsObjectStore}. {@code Answers} classifies store
- * errors.
+ * <p>Starting point: {@link io.quorate.s3.aws.AwsObjectStore}. {@code S3ErrorMapper} classifies
+ * store errors.
  */
 @NullMarked
 package io.quorate.s3.aws;

@@ -4,8 +4,8 @@
  * Internal: Stores backups in a bucket and restores groups from backups. Unlike a replica, these
  * classes block until the store responds.
  *
- * <p>Starting points: {@link io.quorate.s3.backup.BucketBackups} and {@link
- * io.quorate.s3.backup.RestoredRoot}.
+ * <p>Starting points: {@link io.quorate.s3.backup.S3BackupStore} and {@link
+ * io.quorate.s3.backup.GroupRestorer}.
  */
 @NullMarked
 package io.quorate.s3.backup;

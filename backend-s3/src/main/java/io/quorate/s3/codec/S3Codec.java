@@ -61,8 +61,8 @@ public final class S3Codec implements MessageCodec {
                   .setSlot(credit.slot())
                   .setBytes(credit.bytes())
                   .setRegisters(credit.registers()));
-      case ReadIndex question ->
-          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(question.requestId()));
+      case ReadIndex request ->
+          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->
           head.setReadIndexReply(
               ReadIndexReplyHead.newBuilder()

@@ -23,14 +23,14 @@ public final class KeyPaths {
 
   /** Returns the directory names and the file name for a key. */
   public static List<String> names(String key) {
-    List<String> names = folders(key);
+    List<String> names = directories(key);
     String last = key.substring(key.lastIndexOf('/') + 1);
     names.add(encode(last) + SUFFIX);
     return names;
   }
 
   /** Returns the directory names for a key or key prefix. */
-  static List<String> folders(String key) {
+  static List<String> directories(String key) {
     List<String> names = new ArrayList<>();
     int start = 0;
     for (int slash = key.indexOf('/'); slash >= 0; slash = key.indexOf('/', start)) {

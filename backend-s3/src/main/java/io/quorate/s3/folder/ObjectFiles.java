@@ -30,38 +30,38 @@ public final class ObjectFiles {
   private final Path tmp;
 
   /** Opens a directory and makes all of its existing directory entries durable. */
-  public ObjectFiles(Path folder) throws IOException {
-    objects = folder.resolve("objects");
-    tmp = folder.resolve("tmp");
+  public ObjectFiles(Path directory) throws IOException {
+    objects = directory.resolve("objects");
+    tmp = directory.resolve("tmp");
     Files.createDirectories(objects);
     Files.createDirectories(tmp);
-    sync(folder);
-    syncFolders(objects);
+    sync(directory);
+    syncDirectories(objects);
   }
 
   /** Syncs a directory tree, in which a crash or failed sync may have left unsynced entries. */
-  private static void syncFolders(Path folder) throws IOException {
-    for (String child : children(folder)) {
+  private static void syncDirectories(Path directory) throws IOException {
+    for (String child : children(directory)) {
       if (!child.endsWith(KeyPaths.SUFFIX)) {
-        syncFolders(folder.resolve(child));
+        syncDirectories(directory.resolve(child));
       }
     }
     try {
-      sync(folder);
+      sync(directory);
     } catch (NoSuchFileException e) {
       // Removed with its last object. The parent is synced next.
     }
   }
 
   /** The content and ETag of an object. */
-  record Contents(byte[] bytes, String etag) {}
+  record ObjectContent(byte[] bytes, String etag) {}
 
   /** A file found by a walk. */
-  record Place(List<String> names, long sizeBytes) {}
+  record ListedFile(List<String> names, long sizeBytes) {}
 
   /** Thrown when a sync fails, which leaves the state on disk unknown. */
-  public static final class SyncFailed extends IOException {
-    private SyncFailed(IOException cause) {
+  public static final class SyncFailedException extends IOException {
+    private SyncFailedException(IOException cause) {
       super(cause.getMessage(), cause);
     }
   }
@@ -71,10 +71,10 @@ public final class ObjectFiles {
   }
 
   /** Returns the object, or null if it does not exist. */
-  @Nullable Contents read(List<String> names) throws IOException {
+  @Nullable ObjectContent read(List<String> names) throws IOException {
     try {
       byte[] bytes = Files.readAllBytes(path(names));
-      return new Contents(bytes, Checksums.etag(bytes));
+      return new ObjectContent(bytes, Checksums.etag(bytes));
     } catch (NoSuchFileException e) {
       return null;
     }
@@ -122,8 +122,8 @@ public final class ObjectFiles {
       }
     }
     // Sync every ancestor: another writer may have created one and not yet synced it.
-    for (Path folder = parent(file); !folder.equals(objects); folder = parent(folder)) {
-      sync(folder);
+    for (Path directory = parent(file); !directory.equals(objects); directory = parent(directory)) {
+      sync(directory);
     }
     sync(objects);
   }
@@ -134,17 +134,17 @@ public final class ObjectFiles {
     if (!Files.deleteIfExists(file)) {
       return;
     }
-    Path folder = parent(file);
-    while (!folder.equals(objects)) {
+    Path directory = parent(file);
+    while (!directory.equals(objects)) {
       try {
-        Files.deleteIfExists(folder);
+        Files.deleteIfExists(directory);
       } catch (DirectoryNotEmptyException e) {
         break;
       }
-      folder = parent(folder);
+      directory = parent(directory);
     }
     try {
-      sync(folder);
+      sync(directory);
     } catch (NoSuchFileException e) {
       // A concurrent delete removed this directory and syncs its parent.
       sync(objects);
@@ -157,17 +157,17 @@ public final class ObjectFiles {
    * @param after the names of the last object of the previous page, or empty for the first page
    * @param countMax the page size; one extra object is returned if there are more
    */
-  List<Place> walk(List<String> folders, List<String> after, int countMax) throws IOException {
-    List<Place> found = new ArrayList<>();
+  List<ListedFile> walk(List<String> folders, List<String> after, int countMax) throws IOException {
+    List<ListedFile> found = new ArrayList<>();
     List<String> inside = after.isEmpty() ? after : after.subList(folders.size(), after.size());
     walk(path(folders), new ArrayList<>(folders), inside, countMax + 1, found);
     return found;
   }
 
   private static void walk(
-      Path folder, List<String> names, List<String> after, int countMax, List<Place> found)
+      Path directory, List<String> names, List<String> after, int countMax, List<ListedFile> found)
       throws IOException {
-    List<String> children = children(folder);
+    List<String> children = children(directory);
     String first = after.isEmpty() ? "" : after.get(0);
     for (String child : children) {
       int order = child.compareTo(first);
@@ -175,13 +175,13 @@ public final class ObjectFiles {
         continue;
       }
       names.add(child);
-      Path path = folder.resolve(child);
+      Path path = directory.resolve(child);
       if (!child.endsWith(KeyPaths.SUFFIX)) {
         List<String> deeper = order == 0 ? after.subList(1, after.size()) : List.of();
         walk(path, names, deeper, countMax, found);
       } else if (order > 0) {
         try {
-          found.add(new Place(List.copyOf(names), Files.size(path)));
+          found.add(new ListedFile(List.copyOf(names), Files.size(path)));
         } catch (NoSuchFileException e) {
           // Deleted since its directory was read.
         }
@@ -193,9 +193,9 @@ public final class ObjectFiles {
     }
   }
 
-  private static List<String> children(Path folder) throws IOException {
+  private static List<String> children(Path directory) throws IOException {
     List<String> names = new ArrayList<>();
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder)) {
+    try (DirectoryStream<Path> stream = Files.newDirectoryStream(directory)) {
       for (Path child : stream) {
         names.add(String.valueOf(child.getFileName()));
       }
@@ -230,11 +230,11 @@ public final class ObjectFiles {
     }
   }
 
-  private static void force(FileChannel channel) throws SyncFailed {
+  private static void force(FileChannel channel) throws SyncFailedException {
     try {
       channel.force(true);
     } catch (IOException e) {
-      throw new SyncFailed(e);
+      throw new SyncFailedException(e);
     }
   }
 

@@ -4,7 +4,7 @@
  * Internal: An object store in a local directory, for use on a single machine or for trying the
  * backend without a bucket.
  *
- * <p>Starting point: {@link io.quorate.s3.folder.FolderStore}.
+ * <p>Starting point: {@link io.quorate.s3.folder.DirectoryObjectStore}.
  */
 @NullMarked
 package io.quorate.s3.folder;

@@ -6,9 +6,9 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.BackupPlugin;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.aws.BucketAccess;
-import io.quorate.s3.backup.BucketBackups;
-import io.quorate.s3.storage.StorePlace;
+import io.quorate.s3.aws.BucketConfig;
+import io.quorate.s3.backup.S3BackupStore;
+import io.quorate.s3.storage.StoreLocation;
 
 /**
  * Stores backups at {@code s3://bucket/prefix} for groups of any backend.
@@ -26,14 +26,14 @@ public final class S3BackupPlugin implements BackupPlugin {
     int slash = address.indexOf('/');
     String bucket = slash < 0 ? address : address.substring(0, slash);
     String prefix = slash < 0 ? "" : address.substring(slash + 1);
-    if (!StorePlace.isBucket(bucket)) {
+    if (!StoreLocation.isBucket(bucket)) {
       throw new IllegalArgumentException(
           "\"" + bucket + "\" is not a valid bucket name; use the form s3://bucket/prefix");
     }
-    BucketAccess access = StorePlace.access(section, bucket);
+    BucketConfig access = StoreLocation.access(section, bucket);
     return () -> {
       try {
-        return new BucketBackups(AwsObjectStore.open(access), "s3://" + address, prefix);
+        return new S3BackupStore(AwsObjectStore.open(access), "s3://" + address, prefix);
       } catch (IllegalArgumentException e) {
         throw new StartException(String.valueOf(e.getMessage()), e);
       }

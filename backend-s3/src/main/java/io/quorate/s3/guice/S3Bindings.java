@@ -11,17 +11,17 @@ import io.quorate.node.plugin.SharedLog;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.backend.S3Backend;
 import io.quorate.s3.storage.S3ObjectStorage;
-import io.quorate.s3.storage.StorePlace;
-import io.quorate.s3.storage.StoredLog;
+import io.quorate.s3.storage.S3SharedLog;
+import io.quorate.s3.storage.StoreLocation;
 
 /** Binds the backend and the store that holds its objects. */
 final class S3Bindings extends AbstractModule {
   private final S3Config config;
-  private final StorePlace place;
+  private final StoreLocation location;
 
-  S3Bindings(S3Config config, StorePlace place) {
+  S3Bindings(S3Config config, StoreLocation location) {
     this.config = config;
-    this.place = place;
+    this.location = location;
   }
 
   @Provides
@@ -33,12 +33,12 @@ final class S3Bindings extends AbstractModule {
   @Provides
   @Singleton
   ObjectStorage objects() {
-    return new S3ObjectStorage(place, config.prefix());
+    return new S3ObjectStorage(location, config.prefix());
   }
 
   @Provides
   @Singleton
   SharedLog log() {
-    return new StoredLog(place, config.prefix(), config.snapshots().partBytes(), objects());
+    return new S3SharedLog(location, config.prefix(), config.snapshots().partBytes(), objects());
   }
 }

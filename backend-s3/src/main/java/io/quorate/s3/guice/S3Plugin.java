@@ -17,7 +17,7 @@ import io.quorate.s3.S3Config.Reads;
 import io.quorate.s3.S3Config.Requests;
 import io.quorate.s3.S3Config.Snapshots;
 import io.quorate.s3.S3Config.Timing;
-import io.quorate.s3.storage.StorePlace;
+import io.quorate.s3.storage.StoreLocation;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -36,7 +36,7 @@ public final class S3Plugin implements BackendPlugin {
   private static final long GIBIBYTE = 1L << 30;
 
   /** The parsed configuration section. */
-  record Settings(S3Config config, StorePlace place) {}
+  record Settings(S3Config config, StoreLocation location) {}
 
   @Override
   public String name() {
@@ -46,7 +46,7 @@ public final class S3Plugin implements BackendPlugin {
   @Override
   public Module configure(ConfigSection section) {
     Settings settings = read(section);
-    return new S3Bindings(settings.config, settings.place);
+    return new S3Bindings(settings.config, settings.location);
   }
 
   @Override
@@ -56,10 +56,10 @@ public final class S3Plugin implements BackendPlugin {
 
   static Settings read(ConfigSection section) {
     // Read every key before validating, so that all invalid values are reported together.
-    StorePlace place = StorePlace.read(section);
+    StoreLocation location = StoreLocation.read(section);
     String prefix = section.clusterWide().text("prefix", "");
     Supplier<Timing> timing = timing(section);
-    Supplier<Append> append = append(section, place);
+    Supplier<Append> append = append(section, location);
     Supplier<Reads> reads = reads(section);
     Supplier<Requests> requests = requests(section);
     Supplier<Snapshots> snapshots = snapshots(section);
@@ -73,40 +73,41 @@ public final class S3Plugin implements BackendPlugin {
             requests.get(),
             snapshots.get(),
             members.get()),
-        place);
+        location);
   }
 
   private static Supplier<Timing> timing(ConfigSection section) {
-    Timing byDefault = Timing.defaults();
-    Duration heartbeat = duration(section, "heartbeat-interval", byDefault.heartbeatInterval());
-    boolean fits = heartbeat.multipliedBy(3).compareTo(byDefault.failureTimeout()) <= 0;
+    Timing defaults = Timing.defaults();
+    Duration heartbeat = duration(section, "heartbeat-interval", defaults.heartbeatInterval());
+    boolean fits = heartbeat.multipliedBy(3).compareTo(defaults.failureTimeout()) <= 0;
     Duration failure =
         duration(
-            section, "failure-timeout", fits ? byDefault.failureTimeout() : FAILURE_TIMEOUT_BEFORE);
+            section, "failure-timeout", fits ? defaults.failureTimeout() : FAILURE_TIMEOUT_BEFORE);
     Duration stagger =
-        duration(section.renamedFrom("rank-stagger"), "takeover-stagger", byDefault.rankStagger());
+        duration(section.renamedFrom("rank-stagger"), "takeover-stagger", defaults.rankStagger());
     Duration quiet =
-        orNone(section.renamedFrom("tail-quiet"), "log-idle-timeout", byDefault.tailQuiet());
-    Duration stepDown = duration(section, "step-down-after", byDefault.stepDownAfter());
-    Duration poll = duration(section, "root-poll-interval", byDefault.rootPollInterval());
+        orNone(section.renamedFrom("tail-quiet"), "log-idle-timeout", defaults.tailQuiet());
+    Duration stepDown = duration(section, "step-down-after", defaults.stepDownAfter());
+    Duration poll = duration(section, "root-poll-interval", defaults.rootPollInterval());
     return () -> new Timing(heartbeat, failure, stagger, quiet, stepDown, poll);
   }
 
   /** Reads the append settings. Writes to a directory are free, so have no default rate limit. */
-  private static Supplier<Append> append(ConfigSection section, StorePlace place) {
-    Append byDefault = Append.defaults();
-    int perSecondByDefault = place instanceof StorePlace.Folder ? 0 : byDefault.putsPerSecondMax();
-    int window = section.number("puts-in-flight", byDefault.putsInFlightMax(), 1, 16);
+  private static Supplier<Append> append(ConfigSection section, StoreLocation location) {
+    Append defaults = Append.defaults();
+    int perSecondByDefault =
+        location instanceof StoreLocation.Directory ? 0 : defaults.putsPerSecondMax();
+    int window = section.number("puts-in-flight", defaults.putsInFlightMax(), 1, 16);
     long bytesInFlight =
-        bytes(section, "put-bytes-in-flight-max", byDefault.putBytesInFlightMax(), 4 * GIBIBYTE);
+        bytes(section, "put-bytes-in-flight-max", defaults.putBytesInFlightMax(), 4 * GIBIBYTE);
     int batchBytes =
-        (int) bytes(section, "batch-size-max", byDefault.batchBytesMax(), GIBIBYTE / 16);
+        (int) bytes(section, "batch-size-max", defaults.batchBytesMax(), GIBIBYTE / 16);
     int batchCommands =
-        section.number("batch-commands-max", byDefault.batchCommandsMax(), 1, 1_000_000);
-    Duration linger = orNone(section, "linger", byDefault.linger());
-    Duration lingerMax = orNone(section, "linger-max", byDefault.lingerMax());
+        section.number("batch-commands-max", defaults.batchCommandsMax(), 1, 1_000_000);
+    Duration linger = orNone(section, "linger", defaults.linger());
+    Duration lingerMax = orNone(section, "linger-max", defaults.lingerMax());
     int perSecond = section.number("max-puts-per-second", perSecondByDefault, 0, 100_000);
-    int burst = section.number("put-burst", byDefault.putBurst(), 1, 100_000);
+    int burst = section.number("put-burst", defaults.putBurst(), 1, 100_000);
     return () ->
         new Append(
             window, bytesInFlight, batchBytes, batchCommands, linger, lingerMax, perSecond, burst);
@@ -117,55 +118,53 @@ public final class S3Plugin implements BackendPlugin {
    * leader's lease with the same drift bound.
    */
   private static Supplier<Reads> reads(ConfigSection section) {
-    Reads byDefault = Reads.defaults();
-    ConfigSection everywhere = section.clusterWide();
-    Duration lease = orNone(everywhere, "lease", byDefault.lease());
-    double drift = clockDrift(everywhere, byDefault.clockDriftMax());
-    ReadBarrier barrier = everywhere.choice("read-barrier", byDefault.barrier());
+    Reads defaults = Reads.defaults();
+    ConfigSection clusterWide = section.clusterWide();
+    Duration lease = orNone(clusterWide, "lease", defaults.lease());
+    double drift = clockDrift(clusterWide, defaults.clockDriftMax());
+    ReadBarrier barrier = clusterWide.choice("read-barrier", defaults.barrier());
     return () -> new Reads(lease, drift, barrier);
   }
 
   private static Supplier<Requests> requests(ConfigSection section) {
-    Requests byDefault = Requests.defaults();
-    Duration timeout = duration(section, "attempt-timeout", byDefault.attemptTimeoutMin());
-    Duration timeoutMax = duration(section, "attempt-timeout-max", byDefault.attemptTimeoutMax());
-    Duration backoff = duration(section, "backoff-min", byDefault.backoffMin());
-    Duration backoffMax = duration(section, "backoff-max", byDefault.backoffMax());
-    boolean hedge = section.flag("hedge", byDefault.hedge());
-    int gets = section.number("gets-in-flight", byDefault.getsInFlightMax(), 1, 64);
+    Requests defaults = Requests.defaults();
+    Duration timeout = duration(section, "attempt-timeout", defaults.attemptTimeoutMin());
+    Duration timeoutMax = duration(section, "attempt-timeout-max", defaults.attemptTimeoutMax());
+    Duration backoff = duration(section, "backoff-min", defaults.backoffMin());
+    Duration backoffMax = duration(section, "backoff-max", defaults.backoffMax());
+    boolean hedge = section.flag("hedge", defaults.hedge());
+    int gets = section.number("gets-in-flight", defaults.getsInFlightMax(), 1, 64);
     long getBytes =
-        bytes(section, "get-bytes-in-flight-max", byDefault.getBytesInFlightMax(), 4 * GIBIBYTE);
-    Duration poll = duration(section, "tail-poll-min", byDefault.tailPollMin());
-    Duration pollMax = duration(section, "tail-poll-max", byDefault.tailPollMax());
+        bytes(section, "get-bytes-in-flight-max", defaults.getBytesInFlightMax(), 4 * GIBIBYTE);
+    Duration poll = duration(section, "tail-poll-min", defaults.tailPollMin());
+    Duration pollMax = duration(section, "tail-poll-max", defaults.tailPollMax());
     return () ->
         new Requests(
             timeout, timeoutMax, backoff, backoffMax, hedge, gets, getBytes, poll, pollMax);
   }
 
   private static Supplier<Snapshots> snapshots(ConfigSection section) {
-    Snapshots byDefault = Snapshots.defaults();
+    Snapshots defaults = Snapshots.defaults();
     int everySlots =
-        section.number("snapshot-every-slots", (int) byDefault.everySlots(), 1, Integer.MAX_VALUE);
-    int partBytes = (int) bytes(section, "snapshot-part", byDefault.partBytes(), GIBIBYTE / 4);
-    int retain =
-        section.number("retain-slots", (int) byDefault.retainSlots(), 0, Integer.MAX_VALUE);
+        section.number("snapshot-every-slots", (int) defaults.everySlots(), 1, Integer.MAX_VALUE);
+    int partBytes = (int) bytes(section, "snapshot-part", defaults.partBytes(), GIBIBYTE / 4);
+    int retain = section.number("retain-slots", (int) defaults.retainSlots(), 0, Integer.MAX_VALUE);
     Duration sweep =
-        section.duration(
-            "sweep-interval", byDefault.sweepInterval(), SHORTEST, Duration.ofDays(30));
+        section.duration("sweep-interval", defaults.sweepInterval(), SHORTEST, Duration.ofDays(30));
     return () -> new Snapshots(everySlots, partBytes, retain, sweep);
   }
 
   private static Supplier<Members> members(ConfigSection section) {
-    Members byDefault = Members.defaults();
-    Duration interval = duration(section, "members-interval", byDefault.interval());
+    Members defaults = Members.defaults();
+    Duration interval = duration(section, "members-interval", defaults.interval());
     Duration forget =
         section
             .renamedFrom("forget-after")
-            .duration("member-timeout", byDefault.forgetAfter(), SHORTEST, Duration.ofDays(30));
+            .duration("member-timeout", defaults.forgetAfter(), SHORTEST, Duration.ofDays(30));
     return () -> new Members(interval, forget);
   }
 
-  private static Duration orNone(ConfigSection section, String key, Duration byDefault) {
-    return section.duration(key, byDefault, Duration.ZERO, LONGEST);
+  private static Duration orNone(ConfigSection section, String key, Duration defaults) {
+    return section.duration(key, defaults, Duration.ZERO, LONGEST);
   }
 }

@@ -48,21 +48,21 @@ public final class ObjectKeys {
   }
 
   /** A parsed key. */
-  public sealed interface Named {
+  public sealed interface ParsedKey {
     /** The root. */
-    record RootKey() implements Named {}
+    record RootKey() implements ParsedKey {}
 
     /** The key of an entry or seal. */
-    record SlotKey(long epoch, long slot) implements Named {}
+    record SlotKey(long epoch, long slot) implements ParsedKey {}
 
     /** The key of a snapshot manifest or part. */
-    record SnapshotKey(long slot, long epoch, long nonce) implements Named {
+    record SnapshotKey(long slot, long epoch, long nonce) implements ParsedKey {
       /** Returns true if this key names the manifest or a part of that snapshot. */
-      public boolean belongsTo(@Nullable SnapshotPlace place) {
-        return place != null
-            && place.slot() == slot
-            && place.epoch() == epoch
-            && place.nonce() == nonce;
+      public boolean belongsTo(@Nullable SnapshotLocation location) {
+        return location != null
+            && location.slot() == slot
+            && location.epoch() == epoch
+            && location.nonce() == nonce;
       }
     }
   }
@@ -117,13 +117,13 @@ public final class ObjectKeys {
   }
 
   /** Returns the key of a snapshot's manifest. */
-  public String manifest(SnapshotPlace place) {
-    return snapshots() + place.folder() + MANIFEST;
+  public String manifest(SnapshotLocation location) {
+    return snapshots() + location.directoryName() + MANIFEST;
   }
 
   /** Returns the key of a snapshot part. Parts are numbered from 0. */
-  public String part(SnapshotPlace place, int part) {
-    return part(place, part, '0');
+  public String part(SnapshotLocation location, int part) {
+    return part(location, part, '0');
   }
 
   /**
@@ -131,8 +131,8 @@ public final class ObjectKeys {
    *
    * @param zero that locale's zero digit; see {@link #zeroIn}
    */
-  public String part(SnapshotPlace place, int part, char zero) {
-    StringBuilder key = new StringBuilder(parts(place));
+  public String part(SnapshotLocation location, int part, char zero) {
+    StringBuilder key = new StringBuilder(parts(location));
     String.format(Locale.ROOT, "%05d", part)
         .chars()
         .forEach(digit -> key.append((char) (digit - '0' + zero)));
@@ -140,8 +140,8 @@ public final class ObjectKeys {
   }
 
   /** Returns the key prefix of a snapshot's parts. */
-  public String parts(SnapshotPlace place) {
-    return snapshots() + place.folder() + PART;
+  public String parts(SnapshotLocation location) {
+    return snapshots() + location.directoryName() + PART;
   }
 
   /** Returns the zero digit of the locale in which a part's key was written. */
@@ -156,9 +156,9 @@ public final class ObjectKeys {
   }
 
   /** Parses a root, slot or snapshot key of this group. Returns null for any other key. */
-  public @Nullable Named parse(String key) {
+  public @Nullable ParsedKey parse(String key) {
     if (key.equals(root())) {
-      return new Named.RootKey();
+      return new ParsedKey.RootKey();
     }
     if (key.startsWith(log())) {
       return slotKey(key.substring(log().length()));
@@ -169,16 +169,16 @@ public final class ObjectKeys {
     return null;
   }
 
-  private static @Nullable Named slotKey(String name) {
+  private static @Nullable ParsedKey slotKey(String name) {
     if (name.length() != 2 * DIGITS + 1 || name.charAt(DIGITS) != '/') {
       return null;
     }
     long epoch = number(name.substring(0, DIGITS));
     long slot = number(name.substring(DIGITS + 1));
-    return epoch < 0 || slot < 0 ? null : new Named.SlotKey(epoch, slot);
+    return epoch < 0 || slot < 0 ? null : new ParsedKey.SlotKey(epoch, slot);
   }
 
-  private static @Nullable Named snapshotKey(String name) {
+  private static @Nullable ParsedKey snapshotKey(String name) {
     int folderLength = 3 * DIGITS + 2;
     if (name.length() <= folderLength
         || name.charAt(DIGITS) != '-'
@@ -193,7 +193,7 @@ public final class ObjectKeys {
     if (slot < 0 || epoch < 0 || !known || !isHex(nonce)) {
       return null;
     }
-    return new Named.SnapshotKey(slot, epoch, Long.parseUnsignedLong(nonce, 16));
+    return new ParsedKey.SnapshotKey(slot, epoch, Long.parseUnsignedLong(nonce, 16));
   }
 
   /** Parses 16 hexadecimal digits. Returns −1 if they are invalid or overflow a signed long. */

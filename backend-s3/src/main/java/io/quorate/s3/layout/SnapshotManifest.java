@@ -38,8 +38,8 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   }
 
   /** Returns the location of this snapshot for an upload with the given nonce. */
-  public SnapshotPlace place(long nonce) {
-    return new SnapshotPlace(
+  public SnapshotLocation location(long nonce) {
+    return new SnapshotLocation(
         snapshot.slot(),
         snapshot.epoch(),
         nonce,
@@ -54,23 +54,25 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     fields.putText(snapshot.id()).putHash(snapshot.hash()).putLong(snapshot.lastIndex());
     fields.putLong(snapshot.timeFloorNanos()).putBytes(snapshot.configuration());
     fields.putLong(snapshot.sizeBytes()).putBytes(snapshot.sha256()).putInt(partBytes);
-    return new Envelope(Envelope.Kind.MANIFEST, group, snapshot.epoch(), snapshot.slot(), 0, writer)
+    return new ObjectHeader(
+            ObjectHeader.ObjectType.MANIFEST, group, snapshot.epoch(), snapshot.slot(), 0, writer)
         .wrap(fields.toBytes());
   }
 
   /**
-   * Decodes the manifest of the snapshot at {@code place}.
+   * Decodes the manifest of the snapshot at {@code location}.
    *
-   * @throws CorruptObject if it is corrupt or belongs to another group or snapshot
+   * @throws CorruptObjectException if it is corrupt or belongs to another group or snapshot
    */
-  public static SnapshotManifest decode(String key, UUID group, SnapshotPlace place, byte[] object)
-      throws CorruptObject {
-    Envelope envelope = Envelope.of(key, object);
-    envelope.expect(key, group, place.epoch(), place.slot(), 0);
-    if (envelope.kind() != Envelope.Kind.MANIFEST) {
-      throw new CorruptObject(key, "expected a manifest, found " + envelope.kind());
+  public static SnapshotManifest decode(
+      String key, UUID group, SnapshotLocation location, byte[] object)
+      throws CorruptObjectException {
+    ObjectHeader envelope = ObjectHeader.of(key, object);
+    envelope.expect(key, group, location.epoch(), location.slot(), 0);
+    if (envelope.kind() != ObjectHeader.ObjectType.MANIFEST) {
+      throw new CorruptObjectException(key, "expected a manifest, found " + envelope.kind());
     }
-    var fields = Envelope.fields(key, object);
+    var fields = ObjectHeader.fields(key, object);
     String id = fields.getText();
     var hash = fields.getHash();
     long lastIndex = fields.getLong();
@@ -80,24 +82,24 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     byte[] sha256 = fields.getBytes();
     int partBytes = fields.getInt();
     fields.end();
-    if (!hash.equals(place.hash()) || sizeBytes != place.sizeBytes()) {
-      throw new CorruptObject(
+    if (!hash.equals(location.hash()) || sizeBytes != location.sizeBytes()) {
+      throw new CorruptObjectException(
           key,
           "the manifest has size "
               + sizeBytes
               + " and hash "
               + hash
               + ", but the root expects size "
-              + place.sizeBytes()
+              + location.sizeBytes()
               + " and hash "
-              + place.hash());
+              + location.hash());
     }
     try {
       return new SnapshotManifest(
           new SnapshotRef(
               id,
-              place.slot(),
-              place.epoch(),
+              location.slot(),
+              location.epoch(),
               hash,
               lastIndex,
               timeFloorNanos,
@@ -106,7 +108,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
               sha256),
           partBytes);
     } catch (IllegalArgumentException e) {
-      throw new CorruptObject(key, String.valueOf(e.getMessage()), e);
+      throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);
     }
   }
 }

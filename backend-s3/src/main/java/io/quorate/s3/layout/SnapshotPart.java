@@ -10,23 +10,25 @@ public final class SnapshotPart {
 
   /** Encodes a part as an object. Parts are numbered from 0. */
   public static byte[] bytes(
-      UUID group, UUID writer, SnapshotPlace place, int part, byte[] content) {
-    return new Envelope(Envelope.Kind.PART, group, place.epoch(), place.slot(), part, writer)
+      UUID group, UUID writer, SnapshotLocation location, int part, byte[] content) {
+    return new ObjectHeader(
+            ObjectHeader.ObjectType.PART, group, location.epoch(), location.slot(), part, writer)
         .wrap(content);
   }
 
   /**
    * Returns the snapshot bytes in an object.
    *
-   * @throws CorruptObject if it is corrupt or belongs to another group, snapshot or part
+   * @throws CorruptObjectException if it is corrupt or belongs to another group, snapshot or part
    */
-  public static byte[] decode(String key, UUID group, SnapshotPlace place, int part, byte[] object)
-      throws CorruptObject {
-    Envelope envelope = Envelope.of(key, object);
-    envelope.expect(key, group, place.epoch(), place.slot(), part);
-    if (envelope.kind() != Envelope.Kind.PART) {
-      throw new CorruptObject(key, "expected a snapshot part, found " + envelope.kind());
+  public static byte[] decode(
+      String key, UUID group, SnapshotLocation location, int part, byte[] object)
+      throws CorruptObjectException {
+    ObjectHeader envelope = ObjectHeader.of(key, object);
+    envelope.expect(key, group, location.epoch(), location.slot(), part);
+    if (envelope.kind() != ObjectHeader.ObjectType.PART) {
+      throw new CorruptObjectException(key, "expected a snapshot part, found " + envelope.kind());
     }
-    return Envelope.body(object);
+    return ObjectHeader.body(object);
   }
 }

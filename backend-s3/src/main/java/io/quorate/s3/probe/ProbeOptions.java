@@ -27,7 +27,7 @@ public record ProbeOptions(
           32, 200, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofMinutes(2));
 
   /** Returns a copy with longer timeouts, given the number of inconclusive probes so far. */
-  ProbeOptions morePatient(int times) {
+  ProbeOptions withLongerTimeouts(int times) {
     int factor = 1 << Math.min(times, 4);
     return new ProbeOptions(
         writers,

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
  *
  * @param leftBehind the scratch keys that could not be deleted
  */
-public record ProbeReport(List<Line> lines, List<String> leftBehind) {
+public record ProbeReport(List<CheckResult> lines, List<String> leftBehind) {
 
   /** The outcome of checking a requirement. */
-  public enum Verdict {
+  public enum CheckStatus {
     /** No violation was observed. */
     KEPT,
     /** A violation was observed. */
@@ -30,52 +30,60 @@ public record ProbeReport(List<Line> lines, List<String> leftBehind) {
    * @param detail a description of what was tested and observed
    * @param refused whether the check was inconclusive because the store refused a request
    */
-  public record Line(
-      Requirement requirement, Verdict verdict, String detail, long millis, boolean refused) {}
+  public record CheckResult(
+      StoreRequirement requirement,
+      CheckStatus verdict,
+      String detail,
+      long millis,
+      boolean refused) {}
 
   /** Returns true if all mandatory requirements passed. */
-  public boolean fit() {
+  public boolean passed() {
     return lines.stream()
-        .noneMatch(line -> line.requirement().vital() && line.verdict() != Verdict.KEPT);
+        .noneMatch(line -> line.requirement().mandatory() && line.verdict() != CheckStatus.KEPT);
   }
 
   /** Returns true if a mandatory requirement was violated, so retrying cannot help. */
-  public boolean unfit() {
+  public boolean failed() {
     return lines.stream()
-        .anyMatch(line -> line.requirement().vital() && line.verdict() == Verdict.BROKEN);
+        .anyMatch(line -> line.requirement().mandatory() && line.verdict() == CheckStatus.BROKEN);
   }
 
   /** Returns true if the store refused a request needed to check a mandatory requirement. */
   public boolean refused() {
-    return vital(Verdict.UNKNOWN).anyMatch(Line::refused);
+    return mandatory(CheckStatus.UNKNOWN).anyMatch(CheckResult::refused);
   }
 
   /**
    * Returns the reason why the store must not be used, or empty if it passed.
    *
-   * @param place the store's name, for use in the message
+   * @param location the store's name, for use in the message
    */
-  public Optional<String> refusal(String place) {
-    if (fit()) {
+  public Optional<String> refusal(String location) {
+    if (passed()) {
       return Optional.empty();
     }
-    if (!unfit()) {
+    if (!failed()) {
       String reasons =
-          vital(Verdict.UNKNOWN).map(Line::detail).distinct().collect(Collectors.joining("; "));
-      return Optional.of("%s could not be probed: %s".formatted(place, reasons));
+          mandatory(CheckStatus.UNKNOWN)
+              .map(CheckResult::detail)
+              .distinct()
+              .collect(Collectors.joining("; "));
+      return Optional.of("%s could not be probed: %s".formatted(location, reasons));
     }
     String found =
-        vital(Verdict.BROKEN)
-            .map(line -> line.requirement().sentence() + " (" + line.detail() + ")")
+        mandatory(CheckStatus.BROKEN)
+            .map(line -> line.requirement().description() + " (" + line.detail() + ")")
             .collect(Collectors.joining("; "));
     return Optional.of(
         ("%s would lose acknowledged commands. Failed checks: %s. Use a store whose "
                     + "conditional writes")
-                .formatted(place, found)
+                .formatted(location, found)
             + " are atomic");
   }
 
-  private Stream<Line> vital(Verdict verdict) {
-    return lines.stream().filter(line -> line.requirement().vital() && line.verdict() == verdict);
+  private Stream<CheckResult> mandatory(CheckStatus verdict) {
+    return lines.stream()
+        .filter(line -> line.requirement().mandatory() && line.verdict() == verdict);
   }
 }

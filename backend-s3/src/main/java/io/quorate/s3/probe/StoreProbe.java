@@ -3,10 +3,10 @@
 package io.quorate.s3.probe;
 
 import io.quorate.core.port.ObjectStore;
-import io.quorate.s3.probe.ProbeCalls.Broken;
-import io.quorate.s3.probe.ProbeCalls.NoAnswer;
-import io.quorate.s3.probe.ProbeReport.Line;
-import io.quorate.s3.probe.ProbeReport.Verdict;
+import io.quorate.s3.probe.ProbeClient.CheckFailedException;
+import io.quorate.s3.probe.ProbeClient.InconclusiveException;
+import io.quorate.s3.probe.ProbeReport.CheckResult;
+import io.quorate.s3.probe.ProbeReport.CheckStatus;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -28,7 +28,7 @@ public final class StoreProbe {
 
   /** Tests one requirement and returns a summary of what it observed. */
   private interface Check {
-    String run() throws Broken, NoAnswer;
+    String run() throws CheckFailedException, InconclusiveException;
   }
 
   /**
@@ -43,56 +43,57 @@ public final class StoreProbe {
   /**
    * Probes a store and reports progress.
    *
-   * @param begins called before each requirement is checked
+   * @param onStart called before each requirement is checked
    */
   public static ProbeReport run(
-      ObjectStore store, String prefix, ProbeOptions options, Consumer<Requirement> begins) {
+      ObjectStore store, String prefix, ProbeOptions options, Consumer<StoreRequirement> onStart) {
     byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     String scratch = prefix + HexFormat.of().formatHex(nonce) + "/";
-    ProbeCalls calls = new ProbeCalls(store, scratch, options);
-    AskedChecks asked = new AskedChecks(calls);
-    RaceChecks races = new RaceChecks(calls, options);
-    List<Line> lines = new ArrayList<>();
-    for (Requirement requirement : Requirement.values()) {
+    ProbeClient calls = new ProbeClient(store, scratch, options);
+    SequentialChecks sequential = new SequentialChecks(calls);
+    ConcurrencyChecks races = new ConcurrencyChecks(calls, options);
+    List<CheckResult> lines = new ArrayList<>();
+    for (StoreRequirement requirement : StoreRequirement.values()) {
       Check check =
           switch (requirement) {
-            case READ_AFTER_WRITE -> asked::readAfterWrite;
-            case LARGE_OBJECTS -> asked::largeObjects;
-            case CREATE_ONLY -> asked::createOnly;
-            case COMPARE_AND_SET -> asked::compareAndSet;
-            case ETAGS -> asked::etags;
-            case CONDITIONAL_READ -> asked::conditionalRead;
+            case READ_AFTER_WRITE -> sequential::readAfterWrite;
+            case LARGE_OBJECTS -> sequential::largeObjects;
+            case CREATE_ONLY -> sequential::createOnly;
+            case COMPARE_AND_SET -> sequential::compareAndSet;
+            case ETAGS -> sequential::etags;
+            case CONDITIONAL_READ -> sequential::conditionalRead;
             case ATOMIC_CREATE -> races::atomicCreate;
             case ATOMIC_REPLACE -> races::atomicReplace;
             case WHOLE_READS -> races::wholeReads;
-            case LIST -> asked::list;
+            case LIST -> sequential::list;
           };
-      begins.accept(requirement);
-      Line line = line(requirement, check, calls);
+      onStart.accept(requirement);
+      CheckResult line = line(requirement, check, calls);
       lines.add(line);
-      if (requirement == Requirement.READ_AFTER_WRITE && line.verdict() == Verdict.UNKNOWN) {
+      if (requirement == StoreRequirement.READ_AFTER_WRITE
+          && line.verdict() == CheckStatus.UNKNOWN) {
         // The store is unavailable. The other checks would only time out too.
         break;
       }
     }
-    return new ProbeReport(List.copyOf(lines), calls.tidy());
+    return new ProbeReport(List.copyOf(lines), calls.cleanUp());
   }
 
-  private static Line line(Requirement requirement, Check check, ProbeCalls calls) {
+  private static CheckResult line(StoreRequirement requirement, Check check, ProbeClient calls) {
     long startNanos = System.nanoTime();
-    Verdict verdict = Verdict.UNKNOWN;
+    CheckStatus verdict = CheckStatus.UNKNOWN;
     String detail = "";
     boolean refused = false;
-    for (int attempt = 1; attempt <= TRIES && verdict == Verdict.UNKNOWN; attempt++) {
+    for (int attempt = 1; attempt <= TRIES && verdict == CheckStatus.UNKNOWN; attempt++) {
       calls.useFreshKeys();
       try {
         detail = check.run();
-        verdict = Verdict.KEPT;
-      } catch (Broken e) {
+        verdict = CheckStatus.KEPT;
+      } catch (CheckFailedException e) {
         detail = String.valueOf(e.getMessage());
-        verdict = Verdict.BROKEN;
-      } catch (NoAnswer e) {
+        verdict = CheckStatus.BROKEN;
+      } catch (InconclusiveException e) {
         detail = String.valueOf(e.getMessage());
         refused = e.isRefusal();
         if (e.isFinal()) {
@@ -101,6 +102,7 @@ public final class StoreProbe {
       }
     }
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
-    return new Line(requirement, verdict, detail, millis, refused && verdict == Verdict.UNKNOWN);
+    return new CheckResult(
+        requirement, verdict, detail, millis, refused && verdict == CheckStatus.UNKNOWN);
   }
 }

@@ -6,7 +6,7 @@
  * stores are correct only for sequential requests.
  *
  * <p>Starting points: {@link io.quorate.s3.probe.StoreProbe}, {@link
- * io.quorate.s3.probe.Requirement}.
+ * io.quorate.s3.probe.StoreRequirement}.
  */
 @NullMarked
 package io.quorate.s3.probe;

@@ -10,28 +10,28 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.reads.BoundedStalenessReads;
 import io.quorate.s3.protocol.reads.ForwardedReads;
-import io.quorate.s3.protocol.reads.FreshReads;
-import io.quorate.s3.protocol.store.RootView;
-import io.quorate.s3.protocol.store.Site;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
 
 /** Serves reads on a follower, which gets the read slot from the leader or from the bucket. */
 final class FollowerReads {
-  private final Site site;
-  private final RootView view;
+  private final ReplicaContext context;
+  private final RootCache view;
   private final SoftState state;
   private final ForwardedReads forwarded;
-  private final FreshReads fresh;
+  private final BoundedStalenessReads fresh;
 
-  FollowerReads(Site site, RootView view, SoftState state) {
-    this.site = site;
+  FollowerReads(ReplicaContext context, RootCache view, SoftState state) {
+    this.context = context;
     this.view = view;
     this.state = state;
-    S3Config.Timing timing = site.config().timing();
-    long patience = timing.failureTimeout().toNanos();
+    S3Config.Timing timing = context.config().timing();
+    long timeoutNanos = timing.failureTimeout().toNanos();
     long repeat = timing.heartbeatInterval().toNanos();
-    this.forwarded = new ForwardedReads(patience, repeat, site.random().nextLong() >>> 2);
-    this.fresh = new FreshReads(patience);
+    this.forwarded = new ForwardedReads(timeoutNanos, repeat, context.random().nextLong() >>> 2);
+    this.fresh = new BoundedStalenessReads(timeoutNanos);
   }
 
   /** Handles a read and returns true if it must wait until the log has been read to its end. */
@@ -44,7 +44,7 @@ final class FollowerReads {
       }
       return fresh.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);
     }
-    if (leader == null || site.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
+    if (leader == null || context.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
       // Pulled entries may be ahead of what the leader knows to be stored. A read here could see an
       // entry that a later read on the leader misses. Rule: Wait for what was sent before a read.
       out.rejectRead(readId, Refusal.notLeader(leader));
@@ -73,8 +73,8 @@ final class FollowerReads {
     return fresh.any();
   }
 
-  void refuseAll(Refusal why, Effects out) {
-    forwarded.refuseAll(why, out);
-    fresh.refuseAll(why, out);
+  void rejectAll(Refusal reason, Effects out) {
+    forwarded.rejectAll(reason, out);
+    fresh.rejectAll(reason, out);
   }
 }

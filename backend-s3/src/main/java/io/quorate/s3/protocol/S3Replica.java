@@ -23,39 +23,39 @@ import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.HardState;
 import io.quorate.s3.protocol.log.S3Log;
-import io.quorate.s3.protocol.members.Registry;
-import io.quorate.s3.protocol.members.Roster;
-import io.quorate.s3.protocol.store.Agenda;
-import io.quorate.s3.protocol.store.Requests;
+import io.quorate.s3.protocol.members.MemberRegistry;
+import io.quorate.s3.protocol.members.MembershipView;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
 import io.quorate.s3.protocol.store.RootReader;
-import io.quorate.s3.protocol.store.RootView;
-import io.quorate.s3.protocol.store.Site;
-import io.quorate.s3.protocol.store.Store;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import io.quorate.s3.protocol.store.TimerQueue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An S3 replica. It dispatches protocol inputs to {@link Leadership} while it owns an epoch, and to
- * {@link Following} otherwise.
+ * An S3 replica. It dispatches protocol inputs to {@link LeaderState} while it owns an epoch, and
+ * to {@link FollowerState} otherwise.
  *
- * <p>Invariants: a {@link Leadership} exists exactly while this incarnation owns the latest known
+ * <p>Invariants: a {@link LeaderState} exists exactly while this incarnation owns the latest known
  * epoch or is still determining where its epoch ended; every request to the bucket has a handler
  * for every possible result.
  */
-public final class S3Replica implements ReplicaCore, RoleSwitch {
-  private final Site site;
-  private final Agenda agenda = new Agenda();
-  private final Requests requests;
-  private final RootView view;
-  private final Store store;
+public final class S3Replica implements ReplicaCore, RoleTransitions {
+  private final ReplicaContext context;
+  private final TimerQueue timers = new TimerQueue();
+  private final StoreRequestTracker requests;
+  private final RootCache view;
+  private final StoreContext store;
   private final S3Log log;
-  private final Roster roster;
-  private final Registry registry;
+  private final MembershipView memberView;
+  private final MemberRegistry registry;
   private final SoftState state;
-  private final Following following;
+  private final FollowerState following;
   private final StatusDetails details = new StatusDetails();
-  private final long pulseNanos;
-  private @Nullable Leadership leadership;
+  private final long heartbeatNanos;
+  private @Nullable LeaderState leadership;
   private @Nullable SnapshotRef newest;
   private HardState persisted = HardState.NONE;
   private long lastToken;
@@ -63,17 +63,17 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
 
   /** Creates a replica that is idle until {@link #restore} is called. */
   public S3Replica(Seat seat, S3Config config) {
-    this.site = Site.of(seat, config);
-    this.requests = new Requests(site, agenda);
-    this.view = new RootView(site.keys());
-    RootReader reader = new RootReader(site, view, requests, agenda, this::onNewRoot);
+    this.context = ReplicaContext.of(seat, config);
+    this.requests = new StoreRequestTracker(context, timers);
+    this.view = new RootCache(context.keys());
+    RootReader reader = new RootReader(context, view, requests, timers, this::onNewRoot);
     this.log = new S3Log(config.requests().getBytesInFlightMax());
-    this.roster = new Roster(site, view);
-    this.registry = new Registry(site, view, requests, roster);
-    this.state = new SoftState(site.self());
-    this.store = new Store(site, view, reader, requests, agenda);
-    this.following = new Following(store, log, registry, roster, state, this);
-    this.pulseNanos = config.timing().heartbeatInterval().toNanos();
+    this.memberView = new MembershipView(context, view);
+    this.registry = new MemberRegistry(context, view, requests, memberView);
+    this.state = new SoftState(context.self());
+    this.store = new StoreContext(context, view, reader, requests, timers);
+    this.following = new FollowerState(store, log, registry, memberView, state, this);
+    this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
   @Override
@@ -90,7 +90,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
       newest = snapshot;
     }
     following.start(now, out);
-    agenda.at(now.monotonicNanos() + pulseNanos, this::pulse);
+    timers.at(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
   }
 
   @Override
@@ -105,7 +105,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
       case Event.Applied applied -> onApplied(applied.slot(), now, out);
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot(), out);
       case Event.SnapshotChunk chunk -> {
-        Leadership leading = leadership;
+        LeaderState leading = leadership;
         if (leading != null) {
           leading.onChunk(chunk, now, out);
         }
@@ -127,11 +127,11 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   }
 
   private void onTick(Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onTick(now);
     }
-    agenda.run(now, out);
+    timers.run(now, out);
   }
 
   /** Persists the latest root's identity, so that an older root is detected after a restart. */
@@ -144,19 +144,19 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
     }
   }
 
-  private void pulse(Now now, Effects out) {
-    Leadership leading = leadership;
-    registry.pulse(leading != null, now, out);
+  private void onHeartbeatTick(Now now, Effects out) {
+    LeaderState leading = leadership;
+    registry.onHeartbeatTick(leading != null, now, out);
     if (leading != null) {
-      leading.pulse(now, out);
+      leading.onHeartbeatTick(now, out);
     } else {
-      following.pulse(now, out);
+      following.onHeartbeatTick(now, out);
     }
-    agenda.at(now.monotonicNanos() + pulseNanos, this::pulse);
+    timers.at(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
   }
 
   private void onNewRoot(Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onNewRoot(now, out);
     } else {
@@ -170,12 +170,12 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
       out.trace(new Trace.Ignored(from, received.message().name(), "not an S3 backend message"));
       return;
     }
-    if (from.equals(site.self()) || (site.address().isEmpty() && !roster.has(from))) {
+    if (from.equals(context.self()) || (context.address().isEmpty() && !memberView.has(from))) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not a peer in this group"));
       return;
     }
-    registry.heard(from, message, now, out);
-    Leadership leading = leadership;
+    registry.onMessage(from, message, now, out);
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onMessage(from, message, now, out);
     } else {
@@ -184,7 +184,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   }
 
   private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onSubmitted(submitted.proposal(), now, out);
     } else {
@@ -193,7 +193,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   }
 
   private void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    if (consistency instanceof ReadConsistency.Lease && site.config().reads().lease().isZero()) {
+    if (consistency instanceof ReadConsistency.Lease && context.config().reads().lease().isZero()) {
       out.rejectRead(
           readId,
           Refusal.of(
@@ -201,7 +201,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
               "lease reads are disabled; set quorate.s3.lease to enable them"));
       return;
     }
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onRead(readId, consistency, now, out);
     } else {
@@ -211,7 +211,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
 
   private void onApplied(long slot, Now now, Effects out) {
     log.appliedTo(slot);
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onApplied(now, out);
     } else {
@@ -222,14 +222,14 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   private void onSnapshotSaved(SnapshotRef snapshot, Effects out) {
     newest = snapshot;
     following.download().onOwnSnapshot();
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.onSnapshot(snapshot, out);
     }
   }
 
   private void onAdmin(Event.Admin admin, Now now, Effects out) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     switch (admin.command()) {
       case AdminCommand.TransferLeadership transfer -> {
         if (leading != null) {
@@ -255,7 +255,7 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
 
   @Override
   public void onWon(long leaseMillis, Now now, Effects out) {
-    Leadership won = new Leadership(store, log, roster, state, this);
+    LeaderState won = new LeaderState(store, log, memberView, state, this);
     leadership = won;
     won.begin(leaseMillis, newest, now, out);
   }
@@ -266,24 +266,25 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
   }
 
   @Override
-  public void onLeadershipOver(@Nullable Handover handover, String why, Now now, Effects out) {
-    Leadership ended = leadership;
+  public void onLeadershipOver(
+      @Nullable PendingTransfer handover, String reason, Now now, Effects out) {
+    LeaderState ended = leadership;
     if (ended != null) {
       leadership = null;
-      following.resume(ended.epoch(), handover, why, now, out);
+      following.resume(ended.epoch(), handover, reason, now, out);
     }
   }
 
   @Override
   public long deadlineNanos() {
-    Leadership leading = leadership;
-    long roomAt = leading == null ? Long.MAX_VALUE : leading.roomAtNanos();
-    return Math.min(agenda.deadlineNanos(), roomAt);
+    LeaderState leading = leadership;
+    long nextSend = leading == null ? Long.MAX_VALUE : leading.nextSendNanos();
+    return Math.min(timers.deadlineNanos(), nextSend);
   }
 
   @Override
   public void gathered(int commands) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     if (leading != null) {
       leading.pipeline().onGathered(commands);
     }
@@ -291,14 +292,14 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    Leadership leading = leadership;
+    LeaderState leading = leadership;
     return leading != null && leading.saturated(full, now);
   }
 
   @Override
   public String withoutRoom() {
-    Leadership leading = leadership;
-    return leading == null ? "" : leading.withoutRoom();
+    LeaderState leading = leadership;
+    return leading == null ? "" : leading.storeFullReason();
   }
 
   @Override
@@ -308,20 +309,20 @@ public final class S3Replica implements ReplicaCore, RoleSwitch {
 
   @Override
   public ReplicaStatus status() {
-    Leadership leading = leadership;
-    String trouble = requests.trouble();
+    LeaderState leading = leadership;
+    String lastError = requests.lastError();
     return new ReplicaStatus(
-        site.self(),
+        context.self(),
         state.role(),
         state.phase().name(),
         state.epoch(),
         state.leader(),
-        trouble == null ? state.reason() : state.reason() + "; " + trouble,
+        lastError == null ? state.reason() : state.reason() + "; " + lastError,
         log.view().firstSlot(),
         log.head().slot(),
         log.committed().slot(),
         log.committed().slot(),
         leading == null ? List.of() : leading.peers(nowNanos),
-        details.of(view.root(), leading == null ? null : leading.pipeline(), trouble));
+        details.of(view.root(), leading == null ? null : leading.pipeline(), lastError));
   }
 }

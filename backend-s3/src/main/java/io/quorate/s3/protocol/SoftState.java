@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** A replica's current phase, and the role, epoch and leader last reported to the runtime. */
 final class SoftState {
   private final NodeId self;
-  private Phase phase = Phase.COLD;
+  private ReplicaPhase phase = ReplicaPhase.COLD;
   private Role role = Role.RECOVERING;
   private long epoch;
   private @Nullable NodeId leader;
@@ -22,7 +22,7 @@ final class SoftState {
     this.self = self;
   }
 
-  Phase phase() {
+  ReplicaPhase phase() {
     return phase;
   }
 
@@ -45,19 +45,25 @@ final class SoftState {
   }
 
   /** Changes the phase and notifies the runtime. */
-  void become(Phase next, long nextEpoch, @Nullable NodeId nextLeader, String why, Effects out) {
-    enter(next, why);
-    tell(next.role(), nextEpoch, nextLeader, why, out);
+  void become(
+      ReplicaPhase next,
+      long nextEpoch,
+      @Nullable NodeId nextLeader,
+      String nextReason,
+      Effects out) {
+    enter(next, nextReason);
+    reportRole(next.role(), nextEpoch, nextLeader, nextReason, out);
   }
 
   /** Changes the phase without notifying the runtime. */
-  void enter(Phase next, String why) {
+  void enter(ReplicaPhase next, String nextReason) {
     phase = next;
-    reason = why;
+    reason = nextReason;
   }
 
   /** Reports a role to the runtime without changing the phase. */
-  void tell(Role nextRole, long nextEpoch, @Nullable NodeId nextLeader, String why, Effects out) {
+  void reportRole(
+      Role nextRole, long nextEpoch, @Nullable NodeId nextLeader, String nextReason, Effects out) {
     Check.that(nextEpoch >= epoch, "epoch decreased from %s to %s", epoch, nextEpoch);
     Check.that(
         (nextRole == Role.LEADER) == self.equals(nextLeader),
@@ -67,7 +73,7 @@ final class SoftState {
     role = nextRole;
     epoch = nextEpoch;
     leader = nextLeader;
-    reason = why;
-    out.role(new RoleChange(nextRole, nextEpoch, nextLeader, why));
+    reason = nextReason;
+    out.role(new RoleChange(nextRole, nextEpoch, nextLeader, nextReason));
   }
 }

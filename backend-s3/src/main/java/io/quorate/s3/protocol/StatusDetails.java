@@ -2,8 +2,8 @@
 
 package io.quorate.s3.protocol;
 
-import io.quorate.s3.layout.Root;
-import io.quorate.s3.protocol.append.Pipeline;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.append.AppendPipeline;
 import java.util.Collections;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -15,57 +15,58 @@ import org.jspecify.annotations.Nullable;
  * simulator requests it after every input and it rarely changes.
  */
 final class StatusDetails {
-  private record Facts(@Nullable Root root, int inFlight, int window, @Nullable String trouble) {
+  private record CacheKey(
+      @Nullable RootManifest root, int inFlight, int window, @Nullable String lastError) {
     /** Compares roots by identity, because comparing all their fields is slow. */
     @SuppressWarnings("ReferenceEquality")
-    boolean sameAs(@Nullable Facts other) {
+    boolean sameAs(@Nullable CacheKey other) {
       return other != null
           && root == other.root
           && inFlight == other.inFlight
           && window == other.window
-          && Objects.equals(trouble, other.trouble);
+          && Objects.equals(lastError, other.lastError);
     }
   }
 
-  private @Nullable Facts told;
-  private SortedMap<String, String> words = Collections.unmodifiableSortedMap(new TreeMap<>());
+  private @Nullable CacheKey cachedKey;
+  private SortedMap<String, String> details = Collections.unmodifiableSortedMap(new TreeMap<>());
 
   /**
    * Returns the status details, keyed by name.
    *
    * @param root the latest known root, or null if none has been read
    * @param pipeline the pipeline of this replica's epoch, or null if it owns none
-   * @param trouble the latest store error, or null if there is none
+   * @param lastError the latest store error, or null if there is none
    */
   SortedMap<String, String> of(
-      @Nullable Root root, @Nullable Pipeline pipeline, @Nullable String trouble) {
-    Facts facts =
-        new Facts(
+      @Nullable RootManifest root, @Nullable AppendPipeline pipeline, @Nullable String lastError) {
+    CacheKey key =
+        new CacheKey(
             root,
             pipeline == null ? 0 : pipeline.inFlight(),
             pipeline == null ? 0 : pipeline.window(),
-            trouble);
-    if (!facts.sameAs(told)) {
-      told = facts;
-      words = Collections.unmodifiableSortedMap(words(facts));
+            lastError);
+    if (!key.sameAs(cachedKey)) {
+      cachedKey = key;
+      details = Collections.unmodifiableSortedMap(format(key));
     }
-    return words;
+    return details;
   }
 
-  private static TreeMap<String, String> words(Facts facts) {
-    TreeMap<String, String> words = new TreeMap<>();
-    Root root = facts.root;
+  private static TreeMap<String, String> format(CacheKey key) {
+    TreeMap<String, String> details = new TreeMap<>();
+    RootManifest root = key.root;
     if (root != null) {
-      words.put("root_version", Long.toString(root.version()));
-      words.put("segment", "epoch " + root.epoch() + " from slot " + root.open().start());
-      words.put("watermark", "slot " + root.truncateSlot());
+      details.put("root_version", Long.toString(root.version()));
+      details.put("segment", "epoch " + root.epoch() + " from slot " + root.open().start());
+      details.put("watermark", "slot " + root.truncateSlot());
     }
-    if (facts.window > 0) {
-      words.put("window", facts.inFlight + " of " + facts.window + " slots in flight");
+    if (key.window > 0) {
+      details.put("window", key.inFlight + " of " + key.window + " slots in flight");
     }
-    if (facts.trouble != null) {
-      words.put("trouble", facts.trouble);
+    if (key.lastError != null) {
+      details.put("trouble", key.lastError);
     }
-    return words;
+    return details;
   }
 }

@@ -8,19 +8,19 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.folder.FolderStore;
+import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.probe.ProbeOptions;
-import io.quorate.s3.probe.TriedStore;
+import io.quorate.s3.probe.ProbingObjectStore;
 import java.io.IOException;
 import java.util.Optional;
 
 /** Opens the configured directory or bucket, and probes the bucket unless that is disabled. */
 public final class S3ObjectStorage implements ObjectStorage {
-  private final StorePlace location;
+  private final StoreLocation location;
   private final String prefix;
 
-  public S3ObjectStorage(StorePlace location, String prefix) {
+  public S3ObjectStorage(StoreLocation location, String prefix) {
     this.location = location;
     this.prefix = prefix;
   }
@@ -28,38 +28,44 @@ public final class S3ObjectStorage implements ObjectStorage {
   @Override
   public ObjectStore open(GroupId group, NodeId node) {
     return switch (location) {
-      case StorePlace.Folder folder -> open(folder);
-      case StorePlace.Bucket bucket -> open(bucket, group);
+      case StoreLocation.Directory directory -> open(directory);
+      case StoreLocation.Bucket bucket -> open(bucket, group);
     };
   }
 
-  private static ObjectStore open(StorePlace.Folder folder) {
+  private static ObjectStore open(StoreLocation.Directory directory) {
     try {
-      return FolderStore.open(folder.path());
+      return DirectoryObjectStore.open(directory.path());
     } catch (IOException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
   }
 
-  private ObjectStore open(StorePlace.Bucket bucket, GroupId group) {
+  private ObjectStore open(StoreLocation.Bucket bucket, GroupId group) {
     AwsObjectStore store;
     try {
       store = AwsObjectStore.open(bucket.access());
     } catch (IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
-    String place = "the bucket " + bucket.access().place();
+    String description = "the bucket " + bucket.access().location();
     if (!bucket.probe()) {
-      return new OutageLog(store, place);
+      return new OutageLoggingStore(store, description);
     }
     ObjectKeys keys = new ObjectKeys(prefix, group);
-    TriedStore tried =
-        new TriedStore(store, place, keys.root(), keys.probes(), ProbeOptions.QUICK, store.aside());
-    Optional<String> refusal = tried.look();
+    ProbingObjectStore probing =
+        new ProbingObjectStore(
+            store,
+            description,
+            keys.root(),
+            keys.probes(),
+            ProbeOptions.QUICK,
+            store.blockingExecutor());
+    Optional<String> refusal = probing.checkAtStartup();
     if (refusal.isPresent()) {
       store.close();
       throw new StartException(refusal.get());
     }
-    return new OutageLog(tried, place);
+    return new OutageLoggingStore(probing, description);
   }
 }

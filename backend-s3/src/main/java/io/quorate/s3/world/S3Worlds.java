@@ -16,10 +16,10 @@ public final class S3Worlds {
   public static SimBackend swarm() {
     return new SimBackend(
         "s3",
-        random -> new S3Backend(S3Variations.draw(random).with("")),
+        random -> new S3Backend(S3ConfigGenerator.generate(random).with("")),
         () -> new S3Backend(S3Config.defaults().with("")),
         Traits.SHARED_STORE,
-        () -> List.of(new BucketRules("")));
+        () -> List.of(new S3BucketInvariant("")));
   }
 
   /** Returns a randomly configured backend that uses, and is checked for, the SENT read barrier. */
@@ -27,24 +27,24 @@ public final class S3Worlds {
     return new SimBackend(
         "s3",
         random -> {
-          S3Config drawn = S3Variations.draw(random).with("");
-          S3Config.Reads reads = drawn.reads();
+          S3Config generated = S3ConfigGenerator.generate(random).with("");
+          S3Config.Reads reads = generated.reads();
           return new S3Backend(
-              drawn.with(
+              generated.with(
                   new S3Config.Reads(
                       reads.lease(), reads.clockDriftMax(), S3Config.ReadBarrier.SENT)));
         },
         Traits.SHARED_STORE_WITH_BARRIER,
-        () -> List.of(new BucketRules("")));
+        () -> List.of(new S3BucketInvariant("")));
   }
 
   /** Returns a backend with a fixed configuration. */
   public static SimBackend with(S3Config config) {
-    return with(config, new BucketRules(config.prefix()));
+    return with(config, new S3BucketInvariant(config.prefix()));
   }
 
   /** Returns a backend with a fixed configuration, for a single run checked by {@code rules}. */
-  public static SimBackend with(S3Config config, BucketRules rules) {
+  public static SimBackend with(S3Config config, S3BucketInvariant rules) {
     boolean sent = config.reads().barrier() == S3Config.ReadBarrier.SENT;
     return new SimBackend(
         "s3",

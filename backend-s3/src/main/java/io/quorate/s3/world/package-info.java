@@ -8,7 +8,7 @@
  * users, so no other package refers to it.
  *
  * <p>Starting points: {@link io.quorate.s3.world.S3Worlds}, {@link
- * io.quorate.s3.world.BucketRules}.
+ * io.quorate.s3.world.S3BucketInvariant}.
  */
 @NullMarked
 package io.quorate.s3.world;

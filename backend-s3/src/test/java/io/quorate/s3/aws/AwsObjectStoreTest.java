@@ -28,7 +28,7 @@ final class AwsObjectStoreTest {
   private static final ObjectRequest CREATE = new ObjectRequest.Create("log/1", new byte[] {7, 8});
 
   @Test
-  void aServerThatDoesNotAnswerLeavesItUnclearInTime() throws Exception {
+  void timeoutYieldsUnknownOutcome() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     try (ScriptedServer server =
             new ScriptedServer(exchange -> {
@@ -47,7 +47,7 @@ final class AwsObjectStoreTest {
   }
 
   @Test
-  void closingLeavesWhatIsUnderWayUnclear() throws Exception {
+  void closeCompletesInFlightRequestsWithUnknownOutcome() throws Exception {
     CountDownLatch over = new CountDownLatch(1);
     CountDownLatch came = new CountDownLatch(1);
     CompletableFuture<ObjectResult> result = new CompletableFuture<>();
@@ -70,10 +70,10 @@ final class AwsObjectStoreTest {
   }
 
   @Test
-  void aLostConnectionLeavesItUnclearAndIsNotRepeated() throws IOException {
+  void lostConnectionIsNotRetried() throws IOException {
     try (ScriptedServer server = new ScriptedServer(exchange -> {})) {
       assertThat(server.call(CREATE)).isInstanceOf(ObjectResult.Unclear.class);
-      assertThat(server.seen()).hasSize(1);
+      assertThat(server.requests()).hasSize(1);
     }
   }
 
@@ -82,7 +82,7 @@ final class AwsObjectStoreTest {
    * request.
    */
   @Test
-  void aPooledConnectionThatIsLostIsNotRepeatedEither() throws IOException {
+  void lostPooledConnectionIsNotRetried() throws IOException {
     List<String> keys = new ArrayList<>();
     try (ScriptedServer server =
             new ScriptedServer(exchange -> {
@@ -101,7 +101,7 @@ final class AwsObjectStoreTest {
   }
 
   @Test
-  void nobodyAtTheEndpointIsUnclearAndNamed() throws IOException {
+  void refusedConnectionNamesTheEndpoint() throws IOException {
     try (Socket held = new Socket()) {
       // Reserves a port that refuses connections.
       held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -116,23 +116,25 @@ final class AwsObjectStoreTest {
    */
   private static void refused(URI endpoint) {
     try (AwsObjectStore store =
-        AwsObjectStore.open(BucketAccess.at(endpoint, "orders").withKeys(ScriptedServer.KEYS))) {
-      List<String> told = new ArrayList<>();
-      while (told.size() < 5 && told.stream().noneMatch(each -> each.contains("refused"))) {
+        AwsObjectStore.open(BucketConfig.at(endpoint, "orders").withKeys(ScriptedServer.KEYS))) {
+      List<String> errors = new ArrayList<>();
+      while (errors.size() < 5 && errors.stream().noneMatch(each -> each.contains("refused"))) {
         ObjectResult result = ScriptedServer.call(store, CREATE, TimeUnit.SECONDS.toNanos(3));
         assertThat(result).isInstanceOf(ObjectResult.Unclear.class);
-        told.add(((ObjectResult.Unclear) result).what());
+        errors.add(((ObjectResult.Unclear) result).what());
       }
-      assertThat(told.getLast()).startsWith("orders at " + endpoint).contains("Connection refused");
+      assertThat(errors.getLast())
+          .startsWith("orders at " + endpoint)
+          .contains("Connection refused");
     }
   }
 
   @Test
-  void aCreateSaysIfNoneMatchAndItsChecksum() throws IOException {
+  void createSendsIfNoneMatchAndChecksum() throws IOException {
     try (ScriptedServer server = ScriptedServer.storing()) {
       assertThat(server.call(CREATE)).isEqualTo(new ObjectResult.Stored("\"abc\""));
 
-      ScriptedServer.Seen put = server.seen().get(0);
+      ScriptedServer.RecordedRequest put = server.requests().get(0);
       assertThat(put.method()).isEqualTo("PUT");
       assertThat(put.path()).isEqualTo("/orders/log/1");
       assertThat(put.headers().getFirst("If-None-Match")).isEqualTo("*");
@@ -150,42 +152,42 @@ final class AwsObjectStoreTest {
    * ignores it.
    */
   @Test
-  void aLargeWriteAsksForNoLeave() throws IOException {
+  void largeWriteOmitsExpectContinue() throws IOException {
     byte[] bytes = new byte[3 << 20];
     try (ScriptedServer server = ScriptedServer.storing()) {
       assertThat(server.call(new ObjectRequest.Create("log/1", bytes)))
           .isEqualTo(new ObjectResult.Stored("\"abc\""));
-      assertThat(server.seen().get(0).headers().getFirst("Expect")).isNull();
-      assertThat(server.seen().get(0).body()).hasSize(bytes.length);
+      assertThat(server.requests().get(0).headers().getFirst("Expect")).isNull();
+      assertThat(server.requests().get(0).body()).hasSize(bytes.length);
     }
   }
 
   @Test
-  void checksumsCanBeLeftOut() throws IOException {
+  void checksumsCanBeDisabled() throws IOException {
     try (ScriptedServer server = ScriptedServer.storing();
         AwsObjectStore store = AwsObjectStore.open(server.access().withChecksums(false))) {
       ScriptedServer.call(store, CREATE);
-      assertThat(server.seen().get(0).headers().keySet())
+      assertThat(server.requests().get(0).headers().keySet())
           .noneMatch(name -> name.toLowerCase(Locale.ROOT).contains("checksum"));
     }
   }
 
   @Test
-  void aReplacementNamesTheEtagBareOrQuoted() throws IOException {
+  void replaceSendsQuotedOrUnquotedEtag() throws IOException {
     ObjectRequest replace = new ObjectRequest.Replace("root", new byte[1], "\"0a1b\"");
     try (ScriptedServer server = ScriptedServer.storing();
         AwsObjectStore bare = AwsObjectStore.open(server.access());
         AwsObjectStore quoted = AwsObjectStore.open(server.access().withQuotedEtags(true))) {
       ScriptedServer.call(bare, replace);
       ScriptedServer.call(quoted, replace);
-      assertThat(server.seen())
+      assertThat(server.requests())
           .extracting(seen -> seen.headers().getFirst("If-Match"))
           .containsExactly("0a1b", "\"0a1b\"");
     }
   }
 
   @Test
-  void anAnswerWithoutAnEtagIsOfNoUse() throws IOException {
+  void responseWithoutEtagYieldsUnknownOutcome() throws IOException {
     try (ScriptedServer server =
         new ScriptedServer(exchange -> exchange.sendResponseHeaders(200, -1))) {
       assertThat(server.call(CREATE))
@@ -197,7 +199,7 @@ final class AwsObjectStoreTest {
 
   /** Uses a separate JVM to remove credentials from the environment and to capture all output. */
   @Test
-  void missingCredentialsAreNamedAndNothingElseIsPrinted() throws IOException {
+  void reportsMissingCredentialsWithoutOtherOutput() throws IOException {
     List<String> command =
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -209,7 +211,7 @@ final class AwsObjectStoreTest {
             "-Dquorate.test.log=OFF",
             "-cp",
             System.getProperty("java.class.path"),
-            WithoutCredentials.class.getName());
+            NoCredentialsMain.class.getName());
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
     builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
     builder.environment().put("AWS_EC2_METADATA_DISABLED", "true");
@@ -226,9 +228,9 @@ final class AwsObjectStoreTest {
   }
 
   /** Main class of the child JVM. */
-  static final class WithoutCredentials {
+  static final class NoCredentialsMain {
     public static void main(String[] arguments) {
-      BucketAccess access = BucketAccess.at(URI.create("http://127.0.0.1:9"), "orders");
+      BucketConfig access = BucketConfig.at(URI.create("http://127.0.0.1:9"), "orders");
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
         System.out.println(ScriptedServer.call(store, CREATE));
       }

@@ -82,23 +82,23 @@ final class CredentialsTest {
   private static void answer(HttpExchange exchange) throws IOException {
     String asked = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
     String path = exchange.getRequestURI().getPath();
-    String answer;
+    String response;
     if (asked.contains("Action=AssumeRoleWithWebIdentity") && asked.contains("token-of-the-pod")) {
-      answer = role("AssumeRoleWithWebIdentity", "POD");
+      response = role("AssumeRoleWithWebIdentity", "POD");
     } else if (asked.contains("Action=AssumeRole&") && signer(exchange).startsWith("BASE/")) {
-      answer = role("AssumeRole", "ROLE");
+      response = role("AssumeRole", "ROLE");
     } else if (path.equals("/federation/credentials")
         && "token-of-sso".equals(exchange.getRequestHeaders().getFirst("x-amz-sso_bearer_token"))) {
-      answer =
+      response =
           """
           {"roleCredentials": {"accessKeyId": "SSO", "secretAccessKey": "secret",
            "sessionToken": "session", "expiration": 4070908800000}}
           """;
     } else {
-      answer = signer(exchange);
+      response = signer(exchange);
       exchange.getResponseHeaders().set("ETag", "\"1\"");
     }
-    byte[] body = answer.getBytes(StandardCharsets.UTF_8);
+    byte[] body = response.getBytes(StandardCharsets.UTF_8);
     exchange.sendResponseHeaders(200, body.length);
     try (OutputStream out = exchange.getResponseBody()) {
       out.write(body);
@@ -122,7 +122,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aServiceAccountOfKubernetesHasARole() throws Exception {
+  void usesKubernetesServiceAccountRole() throws Exception {
     environment.put("AWS_ROLE_ARN", "arn:aws:iam::1:role/quorate");
     environment.put(
         "AWS_WEB_IDENTITY_TOKEN_FILE",
@@ -145,7 +145,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aProfileIsSignedInBySso() throws Exception {
+  void usesSsoProfile() throws Exception {
     configure(SSO);
     byte[] name =
         MessageDigest.getInstance("SHA-1").digest("corp".getBytes(StandardCharsets.UTF_8));
@@ -161,7 +161,7 @@ final class CredentialsTest {
   }
 
   @Test
-  void aSessionOfSsoThatHasEndedIsToldAndMayBeRenewed() throws Exception {
+  void expiredSsoSessionIsReportedAsRetryable() throws Exception {
     configure(SSO);
     assertThat(signerOfARead())
         .startsWith("Unclear[what=orders at http://127.0.0.1:")
@@ -170,19 +170,19 @@ final class CredentialsTest {
   }
 
   @Test
-  void aProfileThatIsNotThereIsNamed() throws Exception {
+  void reportsMissingProfile() throws Exception {
     configure("[profile other]\naws_access_key_id = a\n");
     assertThat(signerOfARead())
         .endsWith("Profile file contained no credentials for profile 'dev']");
   }
 
   @Test
-  void nothingThatIsSetUpIsRefused() throws Exception {
+  void failsWhenNoCredentialsAreConfigured() throws Exception {
     assertThat(signerOfARead()).startsWith("Refused").contains("set AWS_ACCESS_KEY_ID and");
   }
 
   @Test
-  void aProxyInTheWayIsNamed() throws Exception {
+  void errorNamesTheProxy() throws Exception {
     int port = FreePorts.one();
     environment.put("http_proxy", "http://127.0.0.1:" + port);
     environment.put("AWS_ACCESS_KEY_ID", "KEY");
@@ -208,7 +208,7 @@ final class CredentialsTest {
                 "-Duser.home=" + home,
                 "-cp",
                 System.getProperty("java.class.path"),
-                Reader.class.getName())
+                ReadObjectMain.class.getName())
             .redirectErrorStream(true)
             .redirectOutput(printed.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("AWS_"));
@@ -228,14 +228,14 @@ final class CredentialsTest {
   }
 
   /** Main class of the child process. */
-  static final class Reader {
+  static final class ReadObjectMain {
     public static void main(String[] arguments) {
       URI url = URI.create(System.getenv("BUCKET_AT"));
-      try (AwsObjectStore store = AwsObjectStore.open(BucketAccess.at(url, "orders"))) {
-        CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
+      try (AwsObjectStore store = AwsObjectStore.open(BucketConfig.at(url, "orders"))) {
+        CompletableFuture<ObjectResult> response = new CompletableFuture<>();
         store.submit(
-            new ObjectRequest.Get("key", null), TimeUnit.SECONDS.toNanos(30), answer::complete);
-        ObjectResult result = answer.join();
+            new ObjectRequest.Get("key", null), TimeUnit.SECONDS.toNanos(30), response::complete);
+        ObjectResult result = response.join();
         System.out.println(
             ANSWER
                 + (result instanceof ObjectResult.Found found

@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A mock HTTP server that handles every request with the same script and records the requests. */
 final class ScriptedServer implements AutoCloseable {
-  static final BucketAccess.Keys KEYS = new BucketAccess.Keys("access", "secret");
+  static final BucketConfig.AccessKeys KEYS = new BucketConfig.AccessKeys("access", "secret");
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** Produces the response to a request. */
@@ -32,11 +32,11 @@ final class ScriptedServer implements AutoCloseable {
   }
 
   /** A recorded request. */
-  record Seen(String method, String path, Headers headers, byte[] body) {}
+  record RecordedRequest(String method, String path, Headers headers, byte[] body) {}
 
   private final HttpServer server;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final List<Seen> seen = new CopyOnWriteArrayList<>();
+  private final List<RecordedRequest> requests = new CopyOnWriteArrayList<>();
 
   ScriptedServer(Script script) throws IOException {
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -46,8 +46,8 @@ final class ScriptedServer implements AutoCloseable {
         exchange -> {
           try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
-            seen.add(
-                new Seen(
+            requests.add(
+                new RecordedRequest(
                     exchange.getRequestMethod(),
                     exchange.getRequestURI().toString(),
                     exchange.getRequestHeaders(),
@@ -65,15 +65,15 @@ final class ScriptedServer implements AutoCloseable {
         "<?xml version=\"1.0\"?><Error><Code>%s</Code><Message>test error</Message></Error>"
             .formatted(code);
     boolean empty = code.isEmpty() || status == 304;
-    return saying(status, "application/xml", empty ? "" : xml, headers);
+    return responding(status, "application/xml", empty ? "" : xml, headers);
   }
 
   /** Returns a server that responds with the given status, content type and body. */
-  static ScriptedServer saying(int status, String type, String text) throws IOException {
-    return saying(status, type, text, Map.of());
+  static ScriptedServer responding(int status, String type, String text) throws IOException {
+    return responding(status, type, text, Map.of());
   }
 
-  private static ScriptedServer saying(
+  private static ScriptedServer responding(
       int status, String type, String text, Map<String, String> headers) throws IOException {
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     return new ScriptedServer(exchange -> {
@@ -96,16 +96,16 @@ final class ScriptedServer implements AutoCloseable {
     });
   }
 
-  BucketAccess access() {
-    return BucketAccess.at(uri(), "orders").withKeys(KEYS);
+  BucketConfig access() {
+    return BucketConfig.at(uri(), "orders").withKeys(KEYS);
   }
 
   URI uri() {
     return URI.create("http://127.0.0.1:" + server.getAddress().getPort());
   }
 
-  List<Seen> seen() {
-    return seen;
+  List<RecordedRequest> requests() {
+    return requests;
   }
 
   /** Sends one request with a new client. */

@@ -79,7 +79,7 @@ final class S3CodecTest implements CodecContract<S3Message> {
   }
 
   @Test
-  void strayAttachmentsAreRefused() {
+  void rejectsUnexpectedAttachments() {
     assertRefused(codec.encode(new Ping(1)).head(), List.of(new byte[1]), "attachments");
   }
 }

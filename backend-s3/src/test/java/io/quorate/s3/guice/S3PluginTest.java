@@ -24,8 +24,8 @@ import io.quorate.s3.S3Config.Reads;
 import io.quorate.s3.S3Config.Requests;
 import io.quorate.s3.S3Config.Snapshots;
 import io.quorate.s3.S3Config.Timing;
-import io.quorate.s3.aws.BucketAccess;
-import io.quorate.s3.storage.StorePlace;
+import io.quorate.s3.aws.BucketConfig;
+import io.quorate.s3.storage.StoreLocation;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class S3PluginTest {
   private static final String LEAST = "bucket = orders";
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private static ConfigDocument document(String text) {
     return ConfigDocument.parse("quorate.s3 {" + text + "}");
@@ -61,20 +61,20 @@ final class S3PluginTest {
   }
 
   @Test
-  void aBucketAloneMeansTheDefaults() {
+  void usesDefaultsWhenOnlyBucketIsSet() {
     ConfigDocument document = document(LEAST);
     S3Plugin.Settings settings = read(document);
     assertThat(settings.config()).isEqualTo(S3Config.defaults());
-    assertThat(settings.place())
-        .isEqualTo(new StorePlace.Bucket(BucketAccess.amazon("orders", null), true));
+    assertThat(settings.location())
+        .isEqualTo(new StoreLocation.Bucket(BucketConfig.amazon("orders", null), true));
     assertThat(document.problems()).isEmpty();
   }
 
   @Test
-  void aFolderCostsNothingAndIsNotSpared() {
+  void directoryStoreHasNoRateLimit() {
     ConfigDocument document = document("store = folder, folder = data/bucket");
     S3Plugin.Settings settings = read(document);
-    assertThat(settings.place()).isEqualTo(new StorePlace.Folder(Path.of("data/bucket")));
+    assertThat(settings.location()).isEqualTo(new StoreLocation.Directory(Path.of("data/bucket")));
     assertThat(settings.config().append().putsPerSecondMax()).isZero();
     assertThat(document.problems()).isEmpty();
   }
@@ -125,15 +125,15 @@ final class S3PluginTest {
                     Duration.ofMillis(30),
                     Duration.ofMillis(700)),
                 new Snapshots(77, 1 << 20, 9, Duration.ofHours(2))));
-    assertThat(settings.place())
+    assertThat(settings.location())
         .isEqualTo(
-            new StorePlace.Bucket(
-                new BucketAccess(
+            new StoreLocation.Bucket(
+                new BucketConfig(
                     "orders",
                     "eu-central-1",
                     URI.create("http://127.0.0.1:9000"),
                     false,
-                    new BucketAccess.Keys("quorate", "quorate"),
+                    new BucketConfig.AccessKeys("quorate", "quorate"),
                     false,
                     true),
                 false));
@@ -143,7 +143,7 @@ final class S3PluginTest {
 
   /** This configuration was valid when the default timeout was 3 s, and must remain valid. */
   @Test
-  void aLongHeartbeatIntervalAloneStillHasATimeoutThatFits() {
+  void longHeartbeatIntervalUsesLegacyTimeout() {
     ConfigDocument document = document(LEAST + ", heartbeat-interval = 1 s");
     assertThat(read(document).config().timing().failureTimeout()).isEqualTo(Duration.ofSeconds(3));
     assertThat(document.problems()).isEmpty();
@@ -151,10 +151,11 @@ final class S3PluginTest {
 
   /** Servers other than Amazon's rarely have a host name for each bucket. */
   @Test
-  void anEndpointMeansPathStyle() {
-    StorePlace place = read(document(LEAST + ", endpoint = \"http://127.0.0.1:9000\"")).place();
-    assertThat(place).isInstanceOf(StorePlace.Bucket.class);
-    assertThat(((StorePlace.Bucket) place).access().pathStyle()).isTrue();
+  void customEndpointEnablesPathStyle() {
+    StoreLocation location =
+        read(document(LEAST + ", endpoint = \"http://127.0.0.1:9000\"")).location();
+    assertThat(location).isInstanceOf(StoreLocation.Bucket.class);
+    assertThat(((StoreLocation.Bucket) location).access().pathStyle()).isTrue();
   }
 
   @ParameterizedTest
@@ -168,7 +169,7 @@ final class S3PluginTest {
         "bucket = orders, store = disk | must be one of bucket, folder, was \"disk\"",
         "bucket = orders, puts-in-flight = 17 | between 1 and 16",
       })
-  void whatIsWrongIsSaidWithItsKey(String text, String problem) {
+  void invalidValueIsReportedWithItsKey(String text, String problem) {
     ConfigDocument document = document(text);
     read(document);
     assertThat(document.problems()).singleElement().asString().contains(problem);
@@ -183,7 +184,7 @@ final class S3PluginTest {
         "prefix = \"/p/\" | quorate.s3.prefix must be at most 200 letters",
         "backoff-max = 1 ms | quorate.s3.backoff-max must be at least backoff-min",
       })
-  void whatDoesNotGoTogetherIsRefusedAfterAllKeysWereRead(String text, String problem) {
+  void rejectsInconsistentSettingsAfterReadingAllKeys(String text, String problem) {
     ConfigDocument document = document(LEAST + ", sweep-interval = 2 h, " + text);
     assertThatThrownBy(() -> read(document))
         .isInstanceOf(IllegalArgumentException.class)
@@ -200,19 +201,19 @@ final class S3PluginTest {
   }
 
   @Test
-  void opensAFolder() throws Exception {
-    Path folder = temporary.resolve("bucket");
-    try (ObjectStore store = open(injector("store = folder, folder = \"" + folder + "\""))) {
-      CompletableFuture<ObjectResult> answer = new CompletableFuture<>();
+  void opensDirectoryStore() throws Exception {
+    Path directory = tempDir.resolve("bucket");
+    try (ObjectStore store = open(injector("store = folder, folder = \"" + directory + "\""))) {
+      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
       store.submit(
-          new ObjectRequest.Get("absent", null), TimeUnit.SECONDS.toNanos(10), answer::complete);
-      assertThat(answer.get(10, TimeUnit.SECONDS)).isEqualTo(new ObjectResult.Absent());
+          new ObjectRequest.Get("absent", null), TimeUnit.SECONDS.toNanos(10), response::complete);
+      assertThat(response.get(10, TimeUnit.SECONDS)).isEqualTo(new ObjectResult.Absent());
     }
   }
 
   @Test
-  void aFolderThatCannotBeOneIsSaid() throws Exception {
-    Path file = Files.createFile(temporary.resolve("file"));
+  void reportsUnusableDirectory() throws Exception {
+    Path file = Files.createFile(tempDir.resolve("file"));
     Injector injector = injector("store = folder, folder = \"" + file.resolve("under") + "\"");
     assertThatThrownBy(() -> open(injector))
         .isInstanceOf(StartException.class)

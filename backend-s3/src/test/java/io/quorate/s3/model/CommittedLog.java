@@ -2,7 +2,7 @@
 
 package io.quorate.s3.model;
 
-import io.quorate.s3.model.Violation.Promise;
+import io.quorate.s3.model.SafetyViolation.Invariant;
 
 /**
  * The reference log and the outcomes that clients have observed. It is hidden from the replicas and
@@ -12,7 +12,7 @@ final class CommittedLog {
   private final byte[] commands;
   private final byte[] epochs;
   private int last;
-  private int shown;
+  private int observed;
   private int denied;
 
   CommittedLog(int slots) {
@@ -24,7 +24,7 @@ final class CommittedLog {
     this.commands = other.commands.clone();
     this.epochs = other.epochs.clone();
     this.last = other.last;
-    this.shown = other.shown;
+    this.observed = other.observed;
     this.denied = other.denied;
   }
 
@@ -41,8 +41,8 @@ final class CommittedLog {
   }
 
   /** Returns the highest slot that a client has observed through an acknowledgement or a read. */
-  int shown() {
-    return shown;
+  int observed() {
+    return observed;
   }
 
   void append(int epoch, int command) {
@@ -55,16 +55,16 @@ final class CommittedLog {
   /** Records that a command was acknowledged at the given slot. */
   void acknowledge(int slot, int command) {
     if (slot > last || commands[slot] != command) {
-      throw new Violation(
-          Promise.ACKNOWLEDGED_IS_LOGGED,
+      throw new SafetyViolation(
+          Invariant.ACKNOWLEDGED_IS_LOGGED,
           "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
     }
-    show(slot);
+    observe(slot);
   }
 
   /** Records that a read observed the given slot. */
-  void show(int slot) {
-    shown = Math.max(shown, slot);
+  void observe(int slot) {
+    observed = Math.max(observed, slot);
   }
 
   /** Records that a client was notified that the command will never commit. */
@@ -76,8 +76,9 @@ final class CommittedLog {
   private void checkDenied() {
     for (int slot = 1; slot <= last; slot++) {
       if ((denied >> commands[slot] & 1) != 0) {
-        throw new Violation(
-            Promise.NOT_COMMITTED_IS_NOT_LOGGED, "command " + commands[slot] + " at slot " + slot);
+        throw new SafetyViolation(
+            Invariant.NOT_COMMITTED_IS_NOT_LOGGED,
+            "command " + commands[slot] + " at slot " + slot);
       }
     }
   }
@@ -85,8 +86,8 @@ final class CommittedLog {
   /** Checks that a command applied by a replica matches the log. */
   void checkApplied(int slot, int command) {
     if (slot > last || commands[slot] != command) {
-      throw new Violation(
-          Promise.APPLIED_IS_LOGGED,
+      throw new SafetyViolation(
+          Invariant.APPLIED_IS_LOGGED,
           "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
     }
   }
@@ -95,7 +96,7 @@ final class CommittedLog {
     return slot > last ? "nothing" : "command " + commands[slot];
   }
 
-  void addTo(Fingerprint all) {
-    all.addAll(commands).addAll(epochs).add(last | shown << 8).add(denied);
+  void addTo(StateFingerprint all) {
+    all.addAll(commands).addAll(epochs).add(last | observed << 8).add(denied);
   }
 }

@@ -5,7 +5,7 @@ package io.quorate.s3.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.quorate.s3.model.Violation.Promise;
+import io.quorate.s3.model.SafetyViolation.Invariant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,45 +19,45 @@ final class S3ModelTest {
   private static final int STATES_MAX = 30_000_000;
 
   @Test
-  void nothingBreaksInASmallScope() {
-    assertHolds(Scope.of(2, 2).with(Budget.HANDOVERS, 1));
+  void invariantsHoldInSmallScope() {
+    assertHolds(ModelBounds.of(2, 2).with(BoundedAction.HANDOVERS, 1));
   }
 
   @Test
-  void anEpochThatIsNotSealedIsFound() {
-    assertBroken(Rule.SEAL_BEFORE_TAKING_OVER);
+  void detectsTakeoverWithoutSeal() {
+    assertBroken(SafetyRule.SEAL_BEFORE_TAKING_OVER);
   }
 
   @Tag("slow")
   @ParameterizedTest
-  @EnumSource(Rule.class)
-  void eachRuleIsNeeded(Rule rule) {
+  @EnumSource(SafetyRule.class)
+  void eachRuleIsNeeded(SafetyRule rule) {
     assertBroken(rule);
   }
 
   @Tag("slow")
   @ParameterizedTest(name = "{0}")
   @MethodSource
-  void nothingBreaks(String what, Scope scope) {
+  void invariantsHold(String what, ModelBounds scope) {
     assertHolds(scope);
   }
 
-  static Stream<Arguments> nothingBreaks() {
-    Scope two = Scope.of(2, 2);
+  static Stream<Arguments> invariantsHold() {
+    ModelBounds two = ModelBounds.of(2, 2);
     return Stream.of(
-        arguments("truncation", two.with(Budget.SNAPSHOTS, 1)),
+        arguments("truncation", two.with(BoundedAction.SNAPSHOTS, 1)),
         arguments(
             "truncation and repeated requests",
-            two.with(Budget.SNAPSHOTS, 1).with(Budget.REPETITIONS, 1)),
-        arguments("reads at leader and follower", two.with(Budget.READS, 2)),
-        arguments("leases", two.with(Budget.READS, 1).leases(2, 4)),
-        arguments("pushes", Scope.of(3, 2).pushing()),
+            two.with(BoundedAction.SNAPSHOTS, 1).with(BoundedAction.REPETITIONS, 1)),
+        arguments("reads at leader and follower", two.with(BoundedAction.READS, 2)),
+        arguments("leases", two.with(BoundedAction.READS, 1).leases(2, 4)),
+        arguments("pushes", ModelBounds.of(3, 2).pushing()),
         arguments(
             "restart with state loss",
-            Scope.of(1, 2).with(Budget.CRASHES, 1).with(Budget.REPETITIONS, 1)),
+            ModelBounds.of(1, 2).with(BoundedAction.CRASHES, 1).with(BoundedAction.REPETITIONS, 1)),
         arguments(
             "three epochs with garbage collection",
-            Scope.of(1, 3).with(Budget.SNAPSHOTS, 1).with(Budget.SWEPT, 1)));
+            ModelBounds.of(1, 3).with(BoundedAction.SNAPSHOTS, 1).with(BoundedAction.SWEPT, 1)));
   }
 
   /**
@@ -67,91 +67,93 @@ final class S3ModelTest {
   @Tag("slow")
   @ParameterizedTest
   @EnumSource
-  void nothingBreaksByChance(Clocks clocks) {
-    Scope wide =
-        Scope.of(6, 5)
+  void invariantsHoldOnRandomWalks(LeaseMode clocks) {
+    ModelBounds wide =
+        ModelBounds.of(6, 5)
             .sized(3, 3, 8)
             .pushing()
-            .with(Budget.SNAPSHOTS, 3)
-            .with(Budget.REPETITIONS, 3)
-            .with(Budget.READS, 2)
-            .with(Budget.CRASHES, 2)
-            .with(Budget.CLAIMS_GIVEN_UP, 2)
-            .with(Budget.SWEPT, 2)
-            .with(Budget.HANDOVERS, 1);
+            .with(BoundedAction.SNAPSHOTS, 3)
+            .with(BoundedAction.REPETITIONS, 3)
+            .with(BoundedAction.READS, 2)
+            .with(BoundedAction.CRASHES, 2)
+            .with(BoundedAction.CLAIMS_GIVEN_UP, 2)
+            .with(BoundedAction.SWEPT, 2)
+            .with(BoundedAction.HANDOVERS, 1);
     int walks = 4_000;
-    Walks.Sum sum = Walks.run(clocks == Clocks.LEASES ? wide.leases(2, 12) : wide, 1, walks, 260);
+    RandomWalks.CoverageTotals sum =
+        RandomWalks.run(clocks == LeaseMode.LEASES ? wide.leases(2, 12) : wide, 1, walks, 260);
     assertThat(sum.epochs()).as("%s", sum).isGreaterThan(4 * walks);
     assertThat(sum.truncated()).as("%s", sum).isGreaterThan(walks / 2);
     assertThat(sum.shown()).as("%s", sum).isGreaterThan(2 * walks);
   }
 
-  enum Clocks {
+  enum LeaseMode {
     NONE,
     LEASES
   }
 
-  private static void assertHolds(Scope scope) {
-    Search.Result result = Search.through(scope, STATES_MAX);
+  private static void assertHolds(ModelBounds scope) {
+    ModelChecker.Result result = ModelChecker.depthFirst(scope, STATES_MAX);
     if (result.violation() != null) {
-      result = Search.forShortest(scope, STATES_MAX); // find a readable counterexample
+      result = ModelChecker.breadthFirst(scope, STATES_MAX); // find a readable counterexample
     }
     assertThat(result.violation()).as("%s", result).isNull();
-    assertThat(result.whole()).as("%s", result).isTrue();
+    assertThat(result.exhaustive()).as("%s", result).isTrue();
   }
 
-  private static void assertBroken(Rule rule) {
-    Search.Result result = Search.forShortest(scopeFor(rule).without(rule), STATES_MAX);
+  private static void assertBroken(SafetyRule rule) {
+    ModelChecker.Result result =
+        ModelChecker.breadthFirst(scopeFor(rule).without(rule), STATES_MAX);
     assertThat(result.violation()).as("%s", result).isNotNull();
-    assertThat(result.violation().promise()).as("%s", result).isEqualTo(promiseOf(rule));
+    assertThat(result.violation().invariant()).as("%s", result).isEqualTo(invariantOf(rule));
   }
 
   /** Returns a small scope in which disabling the rule causes a violation. */
-  private static Scope scopeFor(Rule rule) {
-    Scope two = Scope.of(2, 2);
+  private static ModelBounds scopeFor(SafetyRule rule) {
+    ModelBounds two = ModelBounds.of(2, 2);
     return switch (rule) {
       case ACKNOWLEDGE_WITHOUT_GAPS, READ_BACK_WHAT_IS_UNCLEAR, SEND_THE_SAME_BYTES_AGAIN ->
-          two.with(Budget.REPETITIONS, 1);
+          two.with(BoundedAction.REPETITIONS, 1);
       case GIVE_EACH_ROOT_A_NEW_NONCE -> two.sized(3, 2, 4);
-      case TAKE_A_NEW_EPOCH_AT_EACH_START -> two.with(Budget.CRASHES, 1);
+      case TAKE_A_NEW_EPOCH_AT_EACH_START -> two.with(BoundedAction.CRASHES, 1);
       case SEAL_BEFORE_TAKING_OVER, ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS ->
-          two.with(Budget.SNAPSHOTS, 1);
+          two.with(BoundedAction.SNAPSHOTS, 1);
       case KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH,
           RAISE_THE_WATERMARK_BEFORE_DELETING,
           REPLACE_THE_ROOT_THAT_YOU_READ_FIRST ->
-          Scope.of(3, 3).with(Budget.SNAPSHOTS, 1);
-      case LINK_BY_HASH_AND_EPOCH -> Scope.of(4, 2).pushing();
+          ModelBounds.of(3, 3).with(BoundedAction.SNAPSHOTS, 1);
+      case LINK_BY_HASH_AND_EPOCH -> ModelBounds.of(4, 2).pushing();
       case CHECK_THE_ROOT_AFTER_A_READ_HAS_COME, WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ ->
-          two.with(Budget.READS, 2);
-      case WAIT_OUT_THE_OLD_LEASE -> two.with(Budget.READS, 1).leases(2, 4);
+          two.with(BoundedAction.READS, 2);
+      case WAIT_OUT_THE_OLD_LEASE -> two.with(BoundedAction.READS, 1).leases(2, 4);
       case COUNT_A_LEASE_FROM_THE_FIRST_SENDING ->
-          Scope.of(3, 2)
-              .with(Budget.SNAPSHOTS, 1)
-              .with(Budget.REPETITIONS, 1)
-              .with(Budget.READS, 1)
+          ModelBounds.of(3, 2)
+              .with(BoundedAction.SNAPSHOTS, 1)
+              .with(BoundedAction.REPETITIONS, 1)
+              .with(BoundedAction.READS, 1)
               .leases(2, 4);
     };
   }
 
   /** Returns the invariant that is violated when the rule is disabled. */
-  private static Promise promiseOf(Rule rule) {
+  private static Invariant invariantOf(SafetyRule rule) {
     return switch (rule) {
       case SEAL_BEFORE_TAKING_OVER,
           REPLACE_THE_ROOT_THAT_YOU_READ_FIRST,
           RAISE_THE_WATERMARK_BEFORE_DELETING ->
-          Promise.EPOCH_BEGINS_AT_THE_END;
+          Invariant.EPOCH_BEGINS_AT_THE_END;
       case KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH, ACKNOWLEDGE_WITHOUT_GAPS, SEND_THE_SAME_BYTES_AGAIN ->
-          Promise.ACKNOWLEDGED_IS_LOGGED;
+          Invariant.ACKNOWLEDGED_IS_LOGGED;
       case READ_BACK_WHAT_IS_UNCLEAR, ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS ->
-          Promise.NOT_COMMITTED_IS_NOT_LOGGED;
-      case LINK_BY_HASH_AND_EPOCH -> Promise.APPLIED_IS_LOGGED;
+          Invariant.NOT_COMMITTED_IS_NOT_LOGGED;
+      case LINK_BY_HASH_AND_EPOCH -> Invariant.APPLIED_IS_LOGGED;
       case GIVE_EACH_ROOT_A_NEW_NONCE, TAKE_A_NEW_EPOCH_AT_EACH_START ->
-          Promise.SLOTS_HAVE_ONE_WRITER;
+          Invariant.SLOTS_HAVE_ONE_WRITER;
       case CHECK_THE_ROOT_AFTER_A_READ_HAS_COME,
           WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ,
           WAIT_OUT_THE_OLD_LEASE,
           COUNT_A_LEASE_FROM_THE_FIRST_SENDING ->
-          Promise.READS_ARE_FRESH;
+          Invariant.READS_ARE_FRESH;
     };
   }
 }

@@ -2,9 +2,9 @@
 
 package io.quorate.s3.mutant;
 
-import io.quorate.s3.backup.BucketBackups;
-import io.quorate.s3.backup.LostAnswersTest;
-import io.quorate.s3.backup.RestoredRoot;
+import io.quorate.s3.backup.BackupCleanupTest;
+import io.quorate.s3.backup.GroupRestorer;
+import io.quorate.s3.backup.S3BackupStore;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
@@ -24,15 +24,15 @@ final class BackupMutantsTest implements MutantSuite {
     return List.of(
         MutantCase.story(
             SourceMutant.named("delete the parts after the manifest was sent")
-                .replace(BucketBackups.class, SENT, ""),
-            LostAnswersTest.class,
-            "aBackupThatIsInterruptedDuringItsManifestKeepsItsParts",
+                .replace(S3BackupStore.class, SENT, ""),
+            BackupCleanupTest.class,
+            "backupInterruptedDuringManifestWriteKeepsItsParts",
             "manifest and part"),
         MutantCase.story(
             SourceMutant.named("delete the snapshot after the root was sent")
-                .replace(RestoredRoot.class, SENT, ""),
-            LostAnswersTest.class,
-            "aRestoreThatIsInterruptedDuringItsRootKeepsItsSnapshot",
+                .replace(GroupRestorer.class, SENT, ""),
+            BackupCleanupTest.class,
+            "restoreInterruptedDuringRootWriteKeepsItsSnapshot",
             "root, manifest and part"));
   }
 }

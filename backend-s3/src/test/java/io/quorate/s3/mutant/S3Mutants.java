@@ -9,12 +9,12 @@ import io.quorate.sim.rule.Rule;
 /** Mutants that each break one rule of {@code docs/protocol/s3.md}. */
 final class S3Mutants {
   private static final String PROTOCOL = "io.quorate.s3.protocol.";
-  private static final String CLAIM = PROTOCOL + "claim.Claim";
-  private static final String PIPELINE = PROTOCOL + "append.Pipeline";
-  private static final String LEADERSHIP = PROTOCOL + "Leadership";
-  private static final String EPOCH_END = PROTOCOL + "EpochEnd";
-  private static final String FOLLOWING = PROTOCOL + "Following";
-  private static final String PUBLISHER = PROTOCOL + "compaction.Publisher";
+  private static final String CLAIM = PROTOCOL + "claim.TakeoverAttempt";
+  private static final String PIPELINE = PROTOCOL + "append.AppendPipeline";
+  private static final String LEADERSHIP = PROTOCOL + "LeaderState";
+  private static final String EPOCH_END = PROTOCOL + "EpochEndResolver";
+  private static final String FOLLOWING = PROTOCOL + "FollowerState";
+  private static final String PUBLISHER = PROTOCOL + "compaction.SnapshotPublisher";
   private static final String READS = PROTOCOL + "reads.LeaderReads";
 
   private S3Mutants() {}
@@ -29,32 +29,32 @@ final class S3Mutants {
   }
 
   /** Makes consensus time follow jumps of the leader's wall clock. */
-  static SourceMutant wallClockBelieved() {
+  static SourceMutant followsWallClock() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
-            "Now steady = new GroupTime(read).at(read, ");
+            "Now steady = new ConsensusClock(read).at(read, ");
   }
 
   /** Halts on the first fatal response instead of confirming it. */
-  static SourceMutant nothingDoubted() {
+  static SourceMutant haltWithoutConfirmation() {
     return SourceMutant.named(
             "halt as soon as the root appears missing (rule: Doubt what would halt you)")
         .replace(
-            PROTOCOL + "store.Doubt",
-            "return times > 1 && sentNanos - firstNanos >= PATIENCE_NANOS;",
+            PROTOCOL + "store.FaultConfirmation",
+            "return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;",
             "return true;");
   }
 
   /** Makes a new member start its failure timeout before it has discovered the leader. */
-  static SourceMutant strangersSuspected() {
+  static SourceMutant undiscoveredLeaderSuspected() {
     return SourceMutant.named(
             "suspect the leader before discovering it (rule: Hear the leader before missing it)")
         .replace(
-            PROTOCOL + "LeaderContact",
-            "long listensSince = Math.max(heardNanos, registry.settledNanos());",
-            "long listensSince = heardNanos;");
+            PROTOCOL + "LeaderFailureDetector",
+            "long listensSince = Math.max(lastContactNanos, registry.settledNanos());",
+            "long listensSince = lastContactNanos;");
   }
 
   /** Makes a candidate take over without sealing the log. */
@@ -67,11 +67,11 @@ final class S3Mutants {
     return SourceMutant.named("delete seals (rule: Keep the seal that ends an epoch)")
         .replace(
             PUBLISHER,
-            "deletions.add(site.keys().slot(segment.epoch(), slot), now, out);",
+            "deletions.add(context.keys().slot(segment.epoch(), slot), now, out);",
             """
-            deletions.add(site.keys().slot(segment.epoch(), slot), now, out);
+            deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
                     if (slot + 1 == segment.end()) {
-                      deletions.add(site.keys().slot(segment.epoch(), slot + 1), now, out);
+                      deletions.add(context.keys().slot(segment.epoch(), slot + 1), now, out);
                     }
             """);
   }
@@ -85,9 +85,9 @@ final class S3Mutants {
             """
                 replacement = started;
                 for (long slot = before.truncateSlot(); slot < next.truncateSlot(); slot++) {
-                  Segment segment = before.segmentOf(slot);
+                  EpochSegment segment = before.segmentOf(slot);
                   if (segment != null) {
-                    deletions.add(site.keys().slot(segment.epoch(), slot), now, out);
+                    deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
                   }
                 }
                 started.send(now, out);
@@ -98,27 +98,27 @@ final class S3Mutants {
   static SourceMutant freshEtag() {
     return SourceMutant.named(
             "take over with a fresh ETag (rule: Replace the root that you read first)")
-        .replace(CLAIM, "return !ended && view.isCurrent(basis);", "return !ended;")
+        .replace(CLAIM, "return !ended && view.isCurrent(baseRoot);", "return !ended;")
         .replace(
             CLAIM,
-            "if (!ended && !view.isCurrent(basis) && !isMine()) {",
-            "if (!ended && view.known().epoch() != basis.epoch() && !isMine()) {")
+            "if (!ended && !view.isCurrent(baseRoot) && !isMine()) {",
+            "if (!ended && view.known().epoch() != baseRoot.epoch() && !isMine()) {")
         .replace(
             CLAIM,
-            "    volley.stop();\n    Root next =\n        basis.takenOver(",
+            "    sealing.stop();\n    RootManifest next =\n        baseRoot.takenOver(",
             """
-                volley.stop();
-                reader.ask((sentNanos, later, more) -> replaceNow(later, more), now, out);
+                sealing.stop();
+                reader.read((sentNanos, later, more) -> replaceNow(later, more), now, out);
               }
 
               private void replaceNow(Now now, Effects out) {
-                Root next =
+                RootManifest next =
                     view.known().takenOver(
             """)
         .replace(
             CLAIM,
-            "new Replacement(store, basis, etag, next, this);",
-            "new Replacement(store, view.known(), String.valueOf(view.etag()), next, this);");
+            "new RootUpdate(store, baseRoot, etag, next, this);",
+            "new RootUpdate(store, view.known(), String.valueOf(view.etag()), next, this);");
   }
 
   /** Acknowledges a durable slot without waiting for earlier slots. */
@@ -132,7 +132,7 @@ final class S3Mutants {
   }
 
   /** Treats a seal as the end of the epoch without reading the root afterwards. */
-  static SourceMutant sealIsVerdict() {
+  static SourceMutant unconfirmedSeal() {
     return SourceMutant.named(
             "trust a seal without reading the root (rule: Ask the root about seals and gaps)")
         .replace(
@@ -183,7 +183,9 @@ final class S3Mutants {
   static SourceMutant noLeaseWait() {
     return SourceMutant.named("skip the lease wait (rule: Wait out the old lease)")
         .replace(
-            LEADERSHIP, "long wait = site.config().leaseWaitNanos(leaseMillis);", "long wait = 0;");
+            LEADERSHIP,
+            "long wait = context.config().leaseWaitNanos(leaseMillis);",
+            "long wait = 0;");
   }
 
   /** Starts the lease when the response arrives instead of when the write was first sent. */
@@ -200,7 +202,7 @@ final class S3Mutants {
   static SourceMutant pullBelowEpoch() {
     return SourceMutant.named("accept an entry from an older epoch (rule: Link by hash and epoch)")
         .replace(
-            PROTOCOL + "log.LogMark",
+            PROTOCOL + "log.LogPosition",
             "&& entry.epoch() >= epoch && entry.parentHash().equals(hash)",
             "");
   }
@@ -214,13 +216,13 @@ final class S3Mutants {
             "new ObjectRequest.Create(slot.key, slot.attempts == 1 ? slot.bytes : other(slot)),")
         .replace(
             PIPELINE,
-            "  private boolean isMoot(Slot slot) {",
+            "  private boolean isResolved(InFlightSlot slot) {",
             """
-              private byte[] other(Slot slot) {
+              private byte[] other(InFlightSlot slot) {
                 try {
                   Entry entry =
-                      ((StoredObject.Data)
-                              StoredObject.decode(slot.key, group, epoch, slot.slot, slot.bytes))
+                      ((LogObject.Data)
+                              LogObject.decode(slot.key, group, epoch, slot.slot, slot.bytes))
                           .entry();
                   Entry later =
                       Entry.seal(
@@ -232,39 +234,40 @@ final class S3Mutants {
                           entry.count(),
                           entry.timeNanos() + slot.attempts,
                           entry.parentHash());
-                  return new StoredObject.Data(later, site.incarnation()).bytes(group);
-                } catch (CorruptObject e) {
+                  return new LogObject.Data(later, context.incarnation()).bytes(group);
+                } catch (CorruptObjectException e) {
                   throw new IllegalStateException(e);
                 }
               }
 
-              private boolean isMoot(Slot slot) {
+              private boolean isResolved(InFlightSlot slot) {
             """);
   }
 
   /** Updates the root without a fresh nonce. */
   static SourceMutant noNonce() {
     return SourceMutant.named("no nonce (rule: Give each root a new nonce)")
-        .replace(CLAIM, "            site.draw(),\n", "            new java.util.UUID(0, 0),\n")
-        .replace(PUBLISHER, "site.draw()", "new java.util.UUID(0, 0)");
+        .replace(
+            CLAIM, "            context.randomId(),\n", "            new java.util.UUID(0, 0),\n")
+        .replace(PUBLISHER, "context.randomId()", "new java.util.UUID(0, 0)");
   }
 
   /** Makes a restarted process resume its node's previous epoch. */
   static SourceMutant oldEpoch() {
     return SourceMutant.named("restart into the old epoch (rule: Take a new epoch at each start)")
         .replace(
-            PROTOCOL + "store.Site",
-            "        draw(seat.random()),\n",
+            PROTOCOL + "store.ReplicaContext",
+            "        randomId(seat.random()),\n",
             "        new UUID(0, seat.self().value().hashCode()),\n")
         .replace(
             FOLLOWING,
             "claim(\"epoch \" + root.epoch() + \" was previously led by this node\", now, out);",
-            "follow(why, now, out);")
+            "follow(reason, now, out);")
         .replace(
             FOLLOWING,
             "    reads.onEnd(sentNanos, log.committed().slot(), now, out);\n",
             """
-                if (view.known().leader().incarnation().equals(site.incarnation())
+                if (view.known().leader().incarnation().equals(context.incarnation())
                     && claim == null
                     && !sealed) {
                   win(0, now, out);
@@ -276,12 +279,12 @@ final class S3Mutants {
   }
 
   /** Treats a snapshot published before the leader crashed as evidence that it is alive. */
-  static SourceMutant rootTakenForLife() {
+  static SourceMutant rootCountsAsHeartbeat() {
     return SourceMutant.named(
             "treat a new root as a heartbeat (rule: Take over only from a silent leader)")
         .replace(
             FOLLOWING,
             "if (root.epoch() > state.epoch()) {",
-            "trust(\"a new root\", now); if (root.epoch() > state.epoch()) {");
+            "onLeaderAlive(\"a new root\", now); if (root.epoch() > state.epoch()) {");
   }
 }

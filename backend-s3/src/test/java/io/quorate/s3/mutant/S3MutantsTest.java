@@ -4,10 +4,10 @@ package io.quorate.s3.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
 
-import io.quorate.s3.story.InterleavingsTest;
 import io.quorate.s3.story.ReaderInterleavingsTest;
 import io.quorate.s3.story.S3MembersTest;
 import io.quorate.s3.story.S3ScenariosTest;
+import io.quorate.s3.story.TakeoverInterleavingsTest;
 import io.quorate.s3.world.S3Worlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 final class S3MutantsTest implements MutantSuite {
 
   /** Runs a simulation whose configuration and faults are derived from the seed. */
-  static final class Swarm implements LongFunction<@Nullable String> {
+  static final class RandomSimulation implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(S3Worlds.swarm()).time(Duration.ofSeconds(6));
 
@@ -50,21 +50,21 @@ final class S3MutantsTest implements MutantSuite {
         story(
             S3Mutants.clockBeforeQueues(),
             S3ScenariosTest.class,
-            "aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead",
+            "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
-            S3Mutants.wallClockBelieved(),
+            S3Mutants.followsWallClock(),
             S3ScenariosTest.class,
-            "clocksThatAreSetAheadAndBackEndNoLivingSession",
+            "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),
-        swarm(S3Mutants.nothingDoubted(), 1),
+        swarm(S3Mutants.haltWithoutConfirmation(), 1),
         story(
-            S3Mutants.strangersSuspected(),
+            S3Mutants.undiscoveredLeaderSuspected(),
             S3MembersTest.class,
-            "aNewcomerThatDoesNotKnowTheLeaderYetDoesNotSuspectIt",
+            "newMemberDoesNotSuspectUndiscoveredLeader",
             "expected: 1L"),
         story(
-            S3Mutants.rootTakenForLife(),
+            S3Mutants.rootCountsAsHeartbeat(),
             S3ScenariosTest.class,
             "aSnapshotDoesNotKeepADeadLeaderAlive",
             "a new leader replaces"),
@@ -79,12 +79,12 @@ final class S3MutantsTest implements MutantSuite {
         swarm(S3Mutants.oldEpoch(), 2),
         story(
             S3Mutants.freshEtag(),
-            InterleavingsTest.class,
-            "slowCandidateMeetsTruncation",
+            TakeoverInterleavingsTest.class,
+            "truncationDefeatsSlowCandidate",
             "epoch 2 begins at"),
         story(
-            S3Mutants.sealIsVerdict(),
-            InterleavingsTest.class,
+            S3Mutants.unconfirmedSeal(),
+            TakeoverInterleavingsTest.class,
             "lateSealOnDeletedData",
             "a committed entry as not committed"),
         story(
@@ -117,6 +117,6 @@ final class S3MutantsTest implements MutantSuite {
   }
 
   private static MutantCase swarm(SourceMutant mutant, long seed) {
-    return new MutantCase(mutant, new Worlds(Swarm.class, seed, 20), "");
+    return new MutantCase(mutant, new Worlds(RandomSimulation.class, seed, 20), "");
   }
 }

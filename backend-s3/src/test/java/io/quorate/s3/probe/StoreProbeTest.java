@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.folder.FolderStore;
-import io.quorate.s3.probe.BadStore.Flaw;
-import io.quorate.s3.probe.ProbeReport.Line;
-import io.quorate.s3.probe.ProbeReport.Verdict;
+import io.quorate.s3.folder.DirectoryObjectStore;
+import io.quorate.s3.probe.FaultyObjectStore.Defect;
+import io.quorate.s3.probe.ProbeReport.CheckResult;
+import io.quorate.s3.probe.ProbeReport.CheckStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,21 +31,23 @@ final class StoreProbeTest {
       new ProbeOptions(
           8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ofSeconds(30));
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
-  private static ProbeReport probe(BadStore store) {
+  private static ProbeReport probe(FaultyObjectStore store) {
     return StoreProbe.run(store, "probe/", SHORT);
   }
 
   @Test
-  void aStoreThatKeepsItsPromisesIsFit() {
-    BadStore store = new BadStore(Flaw.NONE);
+  void correctStorePasses() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
     ProbeReport report = probe(store);
 
-    assertThat(report.lines()).extracting(Line::requirement).containsExactly(Requirement.values());
-    assertThat(report.lines()).extracting(Line::verdict).containsOnly(Verdict.KEPT);
-    assertThat(report.fit()).isTrue();
-    assertThat(report.unfit()).isFalse();
+    assertThat(report.lines())
+        .extracting(CheckResult::requirement)
+        .containsExactly(StoreRequirement.values());
+    assertThat(report.lines()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
+    assertThat(report.passed()).isTrue();
+    assertThat(report.failed()).isFalse();
     assertThat(report.refusal("orders")).isEmpty();
   }
 
@@ -62,18 +64,18 @@ final class StoreProbeTest {
     "ETAGS_ARE_OF_THE_LENGTH, ETAGS, ETag",
     "READS_IGNORE_THEIR_CONDITION, CONDITIONAL_READ, a read with the current " + "ETag returned",
   })
-  void aStoreThatBreaksOneIsRefusedByName(Flaw flaw, Requirement requirement, String seen) {
-    ProbeReport report = probe(new BadStore(flaw));
+  void reportsViolatedRequirement(Defect flaw, StoreRequirement requirement, String seen) {
+    ProbeReport report = probe(new FaultyObjectStore(flaw));
 
-    assertThat(report.fit()).isFalse();
-    assertThat(report.unfit()).isTrue();
-    Line line =
+    assertThat(report.passed()).isFalse();
+    assertThat(report.failed()).isTrue();
+    CheckResult line =
         report.lines().stream().filter(l -> l.requirement() == requirement).findAny().orElseThrow();
-    assertThat(line.verdict()).isEqualTo(Verdict.BROKEN);
+    assertThat(line.verdict()).isEqualTo(CheckStatus.BROKEN);
     assertThat(line.detail()).contains(seen);
     assertThat(report.refusal("orders in eu-central-1").orElseThrow())
         .startsWith("orders in eu-central-1 would lose acknowledged commands")
-        .contains(requirement.sentence())
+        .contains(requirement.description())
         .contains(seen)
         .endsWith("Use a store whose conditional writes are atomic");
   }
@@ -81,14 +83,14 @@ final class StoreProbeTest {
   /** These stores handle sequential requests correctly, so only a race exposes them. */
   @ParameterizedTest
   @EnumSource(names = {"CREATE_IS_CHECK_THEN_ACT", "REPLACE_IS_CHECK_THEN_ACT"})
-  void aStoreThatChecksAndThenActsIsFoundByRacingOnly(Flaw flaw) {
-    List<Line> broken =
-        probe(new BadStore(flaw)).lines().stream()
-            .filter(line -> line.verdict() == Verdict.BROKEN)
+  void onlyRacesDetectCheckThenAct(Defect flaw) {
+    List<CheckResult> broken =
+        probe(new FaultyObjectStore(flaw)).lines().stream()
+            .filter(line -> line.verdict() == CheckStatus.BROKEN)
             .toList();
     assertThat(broken).hasSize(1);
     assertThat(broken.get(0).requirement())
-        .isIn(Requirement.ATOMIC_CREATE, Requirement.ATOMIC_REPLACE);
+        .isIn(StoreRequirement.ATOMIC_CREATE, StoreRequirement.ATOMIC_REPLACE);
   }
 
   @ParameterizedTest
@@ -97,30 +99,30 @@ final class StoreProbeTest {
     "EVERYTHING_IS_FORBIDDEN, access denied for s3:GetObject",
     "NOTHING_IS_ANSWERED, request timed out",
   })
-  void aStoreThatCannotBeAskedIsNotFitAndNotAccused(Flaw flaw, String seen) {
-    ProbeReport report = probe(new BadStore(flaw));
+  void inaccessibleStoreIsInconclusive(Defect flaw, String seen) {
+    ProbeReport report = probe(new FaultyObjectStore(flaw));
 
-    assertThat(report.fit()).isFalse();
-    assertThat(report.unfit()).isFalse();
+    assertThat(report.passed()).isFalse();
+    assertThat(report.failed()).isFalse();
     assertThat(report.refusal("orders").orElseThrow())
         .startsWith("orders could not be probed: ")
         .containsOnlyOnce(seen);
   }
 
   @Test
-  void listsAreNotVital() {
-    ProbeReport report = probe(new BadStore(Flaw.LISTS_ARE_EMPTY));
-    assertThat(report.fit()).isTrue();
+  void listingIsOptional() {
+    ProbeReport report = probe(new FaultyObjectStore(Defect.LISTS_ARE_EMPTY));
+    assertThat(report.passed()).isTrue();
     assertThat(report.lines())
         .anySatisfy(line -> {
-          assertThat(line.requirement()).isEqualTo(Requirement.LIST);
-          assertThat(line.verdict()).isEqualTo(Verdict.BROKEN);
+          assertThat(line.requirement()).isEqualTo(StoreRequirement.LIST);
+          assertThat(line.verdict()).isEqualTo(CheckStatus.BROKEN);
         });
   }
 
   @Test
-  void answersThatAreUnclearNowAndThenAreNoFlaw() {
-    BadStore store = new BadStore(Flaw.SOME_ANSWERS_ARE_UNCLEAR);
+  void toleratesOccasionalErrors() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.SOME_ANSWERS_ARE_UNCLEAR);
     ProbeReport report = probe(store);
     assertThat(report.refusal("orders")).isEmpty();
     assertThat(report.leftBehind()).isEmpty();
@@ -128,51 +130,51 @@ final class StoreProbeTest {
   }
 
   @Test
-  void aStoreThatWantsTimeBetweenTwoWritesOfAKeyIsFit() {
-    BadStore store = new BadStore(Flaw.A_KEY_IS_WRITTEN_NOW_AND_THEN);
+  void toleratesPerKeyRateLimit() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.PER_KEY_RATE_LIMIT);
     ProbeReport report = probe(store);
     assertThat(report.refusal("orders")).isEmpty();
-    assertThat(report.lines()).extracting(Line::verdict).containsOnly(Verdict.KEPT);
+    assertThat(report.lines()).extracting(CheckResult::verdict).containsOnly(CheckStatus.KEPT);
     assertThat(store.keys()).isEmpty();
   }
 
   @Test
-  void nothingIsLeftBehind() throws IOException {
-    BadStore store = new BadStore(Flaw.NONE);
+  void deletesScratchObjects() throws IOException {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
     assertThat(probe(store).leftBehind()).isEmpty();
     assertThat(store.keys()).isEmpty();
 
-    BadStore broken = new BadStore(Flaw.CREATE_IS_CHECK_THEN_ACT);
+    FaultyObjectStore broken = new FaultyObjectStore(Defect.CREATE_IS_CHECK_THEN_ACT);
     probe(broken);
     assertThat(broken.keys()).isEmpty();
   }
 
   @Test
-  void whatCouldNotBeDeletedIsNamed() {
-    ProbeReport report = probe(new BadStore(Flaw.DELETIONS_ARE_FORBIDDEN));
+  void reportsUndeletedKeys() {
+    ProbeReport report = probe(new FaultyObjectStore(Defect.DELETIONS_ARE_FORBIDDEN));
     assertThat(report.refusal("orders").orElseThrow())
         .contains("access denied for s3:DeleteObject");
     assertThat(report.leftBehind()).isNotEmpty().allMatch(key -> key.startsWith("probe/"));
   }
 
   @Test
-  void aProbeWhoseTimeIsUpSaysSoAndTidiesUp() {
-    BadStore store = new BadStore(Flaw.NONE);
-    List<Requirement> begun = new ArrayList<>();
+  void reportsTimeoutAndCleansUp() {
+    FaultyObjectStore store = new FaultyObjectStore(Defect.NONE);
+    List<StoreRequirement> begun = new ArrayList<>();
     ProbeOptions noTime =
         new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ZERO);
     ProbeReport report = StoreProbe.run(store, "probe/", noTime, begun::add);
 
-    assertThat(begun).containsExactly(Requirement.READ_AFTER_WRITE);
-    assertThat(report.unfit()).isFalse();
+    assertThat(begun).containsExactly(StoreRequirement.READ_AFTER_WRITE);
+    assertThat(report.failed()).isFalse();
     assertThat(report.refusal("orders"))
         .contains("orders could not be probed: the probe timed out");
     assertThat(store.keys()).isEmpty();
   }
 
   @Test
-  void aProbeThatHeardNothingSaysWhatItSawInstead() {
-    ObjectStore nobody =
+  void timeoutReportsUnderlyingError() {
+    ObjectStore unreachable =
         new ObjectStore() {
           @Override
           public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
@@ -184,7 +186,7 @@ final class StoreProbeTest {
         };
     ProbeReport report =
         StoreProbe.run(
-            nobody,
+            unreachable,
             "probe/",
             new ProbeOptions(8, 10, Duration.ofSeconds(20), Duration.ofSeconds(1), Duration.ZERO),
             begun -> {});
@@ -194,11 +196,11 @@ final class StoreProbeTest {
   }
 
   @Test
-  void theFolderStoreIsFit() throws IOException {
-    try (FolderStore store = FolderStore.open(temporary)) {
+  void directoryStorePasses() throws IOException {
+    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
       ProbeReport report = StoreProbe.run(store, "probe/", ProbeOptions.QUICK);
       assertThat(report.refusal("the directory")).isEmpty();
-      try (Stream<Path> objects = Files.list(temporary.resolve("objects"))) {
+      try (Stream<Path> objects = Files.list(tempDir.resolve("objects"))) {
         assertThat(objects).isEmpty();
       }
     }

@@ -2,16 +2,16 @@
 
 package io.quorate.s3.protocol;
 
-import static io.quorate.s3.protocol.Bench.A;
-import static io.quorate.s3.protocol.Bench.B;
-import static io.quorate.s3.protocol.Bench.slot;
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.slot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.s3.layout.StoredObject;
-import io.quorate.s3.protocol.Bench.Member;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import io.quorate.sim.contract.RecordingEffects;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -22,10 +22,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests how the leader writes entries to the bucket. */
 class AppendTest {
-  private final Bench bench = new Bench(A);
+  private final S3TestHarness harness = new S3TestHarness(A);
 
-  private Member leader() {
-    Member leader = bench.start(A);
+  private TestReplica leader() {
+    TestReplica leader = harness.start(A);
     leader.settle();
     assertThat(leader.leads()).isTrue();
     assertThat(leader.committed()).isEqualTo(1); // the takeover entry
@@ -33,20 +33,20 @@ class AppendTest {
   }
 
   @Test
-  void oneCreateCarriesOneBatch() {
-    Member leader = leader();
-    int before = bench.bucket.executed.size();
+  void writesEachBatchWithOneCreate() {
+    TestReplica leader = leader();
+    int before = harness.bucket.executed.size();
     assertThat(leader.submit()).isEqualTo(2);
     leader.settle();
     assertThat(leader.committed()).isEqualTo(2);
-    assertThat(bench.bucket.executed.subList(before, bench.bucket.executed.size()))
+    assertThat(harness.bucket.executed.subList(before, harness.bucket.executed.size()))
         .singleElement()
         .isInstanceOf(ObjectRequest.Create.class);
   }
 
   @Test
-  void theStatusTellsRootSegmentWindowAndTrouble() {
-    Member leader = leader();
+  void statusReportsRootSegmentWindowAndError() {
+    TestReplica leader = leader();
     assertThat(leader.core.status().details())
         .containsEntry("root_version", "1")
         .containsEntry("segment", "epoch 1 from slot 1")
@@ -62,19 +62,19 @@ class AppendTest {
     assertThat(leader.core.status().details())
         .hasEntrySatisfying(
             "trouble",
-            trouble -> assertThat(trouble).contains("the store rejected", "no permission"));
+            lastError -> assertThat(lastError).contains("the store rejected", "no permission"));
   }
 
   @Test
   void onlyTheContiguousPrefixIsAcknowledged() {
-    Member leader = leader();
+    TestReplica leader = leader();
     leader.submit();
     leader.submit();
     leader.submit();
-    leader.carryOut(leader.take(ObjectRequest.Create.class, slot(1, 4)));
-    leader.carryOut(leader.take(ObjectRequest.Create.class, slot(1, 3)));
+    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 4)));
+    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 3)));
     assertThat(leader.committed()).isEqualTo(1);
-    leader.carryOut(leader.take(ObjectRequest.Create.class, slot(1, 2)));
+    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 2)));
     assertThat(leader.committed()).isEqualTo(4);
   }
 
@@ -89,75 +89,74 @@ class AppendTest {
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("unclearAnswers")
-  void whateverTheAnswerAnExecutedWriteBecomesDurable(String name, ObjectResult result) {
-    Member leader = leader();
+  void executedWriteCommitsDespiteError(String name, ObjectResult result) {
+    TestReplica leader = leader();
     leader.submit();
-    RecordingEffects.Asked create = leader.take(ObjectRequest.Create.class, slot(1, 2));
-    bench.bucket.execute(create.request());
+    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    harness.bucket.execute(create.request());
     leader.answer(create, result);
-    bench.run(Duration.ofSeconds(10));
+    harness.run(Duration.ofSeconds(10));
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(leader.leads()).isTrue();
   }
 
   @ParameterizedTest(name = "{0}")
   @MethodSource("unclearAnswers")
-  void whateverTheAnswerAWriteThatWasNotExecutedIsResentWithTheSameBytes(
-      String name, ObjectResult result) {
-    Member leader = leader();
+  void unexecutedWriteIsRetriedWithSameBytes(String name, ObjectResult result) {
+    TestReplica leader = leader();
     leader.submit();
-    RecordingEffects.Asked create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
     leader.answer(create, result);
-    bench.run(Duration.ofSeconds(10));
+    harness.run(Duration.ofSeconds(10));
     assertThat(leader.committed()).isEqualTo(2);
-    assertThat(bench.bucket.get(create.request().key()))
+    assertThat(harness.bucket.get(create.request().key()))
         .isEqualTo(((ObjectRequest.Create) create.request()).bytes());
   }
 
   @Test
-  void a412AfterTheOwnWriteIsDurableIsNoFailure() {
-    Member leader = leader();
+  void readBackConfirmsOwnWrite() {
+    TestReplica leader = leader();
     leader.submit();
-    leader.loseAnswer(leader.take(ObjectRequest.Create.class, slot(1, 2)));
-    leader.carryOut(leader.take(ObjectRequest.Get.class, slot(1, 2)));
+    leader.loseResponse(leader.take(ObjectRequest.Create.class, slot(1, 2)));
+    leader.execute(leader.take(ObjectRequest.Get.class, slot(1, 2)));
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(leader.out.notCommitted).isEmpty();
   }
 
   @Test
   void aSealedSlotEndsTheLeadershipWithExactOutcomes() {
-    Member leader = leader();
+    TestReplica leader = leader();
     leader.submit();
     leader.submit();
     leader.submit();
-    bench.seal(1, 3);
+    harness.seal(1, 3);
     leader.settle();
     assertThat(leader.committed()).isEqualTo(2);
     assertThat(leader.out.notCommitted)
         .singleElement()
-        .satisfies(answer -> {
-          assertThat(answer.fromSlot()).isEqualTo(3);
-          assertThat(answer.why().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
+        .satisfies(response -> {
+          assertThat(response.fromSlot()).isEqualTo(3);
+          assertThat(response.why().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
         });
     // Slot 4 was stored after the seal, so it is an orphan.
-    assertThat(bench.object(1, 4)).isInstanceOf(StoredObject.Data.class);
+    assertThat(harness.object(1, 4)).isInstanceOf(LogObject.Data.class);
     // No other replica takes over, so this one eventually starts a new epoch.
-    bench.run(Duration.ofSeconds(2));
+    harness.run(Duration.ofSeconds(2));
     assertThat(leader.leads()).isTrue();
-    assertThat(bench.root().epoch()).isEqualTo(2);
-    assertThat(bench.root().open().start()).isEqualTo(3);
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    assertThat(harness.root().open().start()).isEqualTo(3);
     assertThat(leader.committed()).isEqualTo(3);
   }
 
   @Test
-  void foreignDataUnderAnOwnKeyHalts() {
-    Member leader = leader();
+  void haltsOnUnexpectedDataInOwnSlot() {
+    TestReplica leader = leader();
     leader.submit();
-    RecordingEffects.Asked create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
     byte[] bytes = ((ObjectRequest.Create) create.request()).bytes().clone();
     bytes[bytes.length - 1] ^= 1;
-    bench.bucket.put(create.request().key(), bytes);
-    leader.carryOut(create);
+    harness.bucket.put(create.request().key(), bytes);
+    leader.execute(create);
     leader.settle();
     assertThat(leader.out.halts).isNotEmpty();
     assertThat(leader.out.halts.getFirst()).contains(create.request().key()).contains("restart");
@@ -166,52 +165,52 @@ class AppendTest {
 
   @Test
   void nothingIsAdmittedWhileTheWindowIsFull() {
-    Member leader = leader();
+    TestReplica leader = leader();
     for (int i = 0; i < 4; i++) {
-      assertThat(leader.core.saturated(false, bench.now())).isFalse();
+      assertThat(leader.core.saturated(false, harness.now())).isFalse();
       leader.submit();
     }
-    assertThat(leader.core.saturated(true, bench.now())).isTrue();
-    leader.carryOut(leader.take(ObjectRequest.Create.class, slot(1, 2)));
-    assertThat(leader.core.saturated(true, bench.now())).isFalse();
+    assertThat(leader.core.saturated(true, harness.now())).isTrue();
+    leader.execute(leader.take(ObjectRequest.Create.class, slot(1, 2)));
+    assertThat(leader.core.saturated(true, harness.now())).isFalse();
   }
 
   @Test
-  void theHeadOfTheLineIsSentOnceMoreWhenItIsLate() {
-    Member leader = leader();
+  void hedgesOldestSlotWhenSlow() {
+    TestReplica leader = leader();
     for (int i = 0; i < 40; i++) {
       leader.submit();
-      bench.advance(Duration.ofMillis(20));
+      harness.advance(Duration.ofMillis(20));
       leader.settle();
     }
     long slot = leader.submit();
-    RecordingEffects.Asked first = leader.take(ObjectRequest.Create.class, slot(1, slot));
+    RecordingEffects.StoreRequest first = leader.take(ObjectRequest.Create.class, slot(1, slot));
     leader.wait(Duration.ofMillis(50));
-    RecordingEffects.Asked second = leader.take(ObjectRequest.Create.class, slot(1, slot));
+    RecordingEffects.StoreRequest second = leader.take(ObjectRequest.Create.class, slot(1, slot));
     assertThat(((ObjectRequest.Create) second.request()).bytes())
         .isEqualTo(((ObjectRequest.Create) first.request()).bytes());
-    leader.carryOut(second);
+    leader.execute(second);
     assertThat(leader.committed()).isEqualTo(slot);
-    leader.carryOut(first); // gets 412, because the hedged request won
+    leader.execute(first); // gets 412, because the hedged request won
     leader.settle();
     assertThat(leader.committed()).isEqualTo(slot);
     assertThat(leader.leads()).isTrue();
   }
 
   @Test
-  void answersThatAreLostAreNotWaitedFor() {
-    Member leader = leader();
+  void hedgesRepeatedlyWhenResponsesAreLost() {
+    TestReplica leader = leader();
     for (int i = 0; i < 40; i++) {
       leader.submit();
-      bench.advance(Duration.ofMillis(20));
+      harness.advance(Duration.ofMillis(20));
       leader.settle();
     }
     long slot = leader.submit();
     leader.wait(Duration.ofSeconds(3));
-    assertThat(leader.out.asked)
+    assertThat(leader.out.storeRequests)
         .filteredOn(asked -> asked.request().key().endsWith(slot(1, slot)))
         .hasSizeBetween(4, 8);
-    leader.carryOut(leader.out.asked.removeLast());
+    leader.execute(leader.out.storeRequests.removeLast());
     assertThat(leader.committed()).isEqualTo(slot);
   }
 
@@ -220,16 +219,16 @@ class AppendTest {
    * gateway that has lost its store also returns 503.
    */
   @Test
-  void aLeaderThatIsAskedForLessLoadStaysForAMinute() {
-    Bench two = new Bench(A, B);
-    Member leader = two.start(A);
+  void throttledLeaderStallsAfterOneMinute() {
+    S3TestHarness two = new S3TestHarness(A, B);
+    TestReplica leader = two.start(A);
     leader.settle();
     leader.held = true;
     leader.submit();
     Duration passed = Duration.ZERO;
     while (leader.leads() && passed.toSeconds() < 100) {
-      while (!leader.out.asked.isEmpty()) {
-        leader.answer(leader.out.asked.removeFirst(), new ObjectResult.Throttled());
+      while (!leader.out.storeRequests.isEmpty()) {
+        leader.answer(leader.out.storeRequests.removeFirst(), new ObjectResult.Throttled());
       }
       leader.wait(Duration.ofMillis(500));
       passed = passed.plusMillis(500);
@@ -239,13 +238,13 @@ class AppendTest {
   }
 
   @Test
-  void aLeaderThatTheStoreDoesNotAnswerAdmitsNothingAndGoesOnResolving() {
-    Bench two = new Bench(A, B);
-    Member leader = two.start(A);
+  void leaderStallsUntilStoreResponds() {
+    S3TestHarness two = new S3TestHarness(A, B);
+    TestReplica leader = two.start(A);
     leader.settle();
     leader.held = true;
     leader.submit();
-    RecordingEffects.Asked create = leader.take(ObjectRequest.Create.class, slot(1, 2));
+    RecordingEffects.StoreRequest create = leader.take(ObjectRequest.Create.class, slot(1, 2));
     leader.wait(Duration.ofSeconds(11));
     assertThat(leader.phase()).isEqualTo("STALLED");
     assertThat(leader.submit()).isEqualTo(-1);
@@ -253,7 +252,7 @@ class AppendTest {
     leader.out.sent.clear();
     leader.wait(Duration.ofSeconds(2));
     assertThat(leader.out.sent).isEmpty(); // lets another replica take over
-    leader.carryOut(create);
+    leader.execute(create);
     leader.settle();
     leader.held = false;
     two.run(Duration.ofSeconds(2));

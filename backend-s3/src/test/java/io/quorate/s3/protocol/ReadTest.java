@@ -2,9 +2,9 @@
 
 package io.quorate.s3.protocol;
 
-import static io.quorate.s3.protocol.Bench.A;
-import static io.quorate.s3.protocol.Bench.B;
-import static io.quorate.s3.protocol.Bench.slot;
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.slot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -12,7 +12,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.s3.S3Config;
-import io.quorate.s3.protocol.Bench.Member;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
 import io.quorate.sim.contract.RecordingEffects;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -20,76 +20,78 @@ import org.junit.jupiter.api.Test;
 /** Tests reads on leaders and followers. */
 class ReadTest {
   private static final S3Config LEASED =
-      Bench.CONFIG.with(
+      S3TestHarness.CONFIG.with(
           new S3Config.Reads(Duration.ofSeconds(5), 0.01, S3Config.ReadBarrier.COMMITTED));
 
   private static final S3Config COMMITTED =
-      Bench.CONFIG.with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
+      S3TestHarness.CONFIG.with(
+          new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
 
-  private static Member leader(Bench bench) {
-    Member a = bench.start(A);
-    bench.settle();
+  private static TestReplica leader(S3TestHarness harness) {
+    TestReplica a = harness.start(A);
+    harness.settle();
     assertThat(a.leads()).isTrue();
     return a;
   }
 
   @Test
   void aReadWaitsForARootReadThatBeganAfterIt() {
-    Bench bench = new Bench(A);
-    Member a = leader(bench);
+    S3TestHarness harness = new S3TestHarness(A);
+    TestReplica a = leader(harness);
     a.held = true;
     long first = a.read(ReadConsistency.LINEARIZABLE);
-    RecordingEffects.Asked get = a.take(ObjectRequest.Get.class, "root");
+    RecordingEffects.StoreRequest get = a.take(ObjectRequest.Get.class, "root");
     long second = a.read(ReadConsistency.LINEARIZABLE);
     long third = a.read(ReadConsistency.LINEARIZABLE);
-    assertThat(a.out.asked).isEmpty(); // only one root read is in flight at a time
-    assertThat(a.carryOut(get)).isInstanceOf(ObjectResult.Unchanged.class);
+    assertThat(a.out.storeRequests).isEmpty(); // only one root read is in flight at a time
+    assertThat(a.execute(get)).isInstanceOf(ObjectResult.Unchanged.class);
     assertThat(a.out.answers).containsOnlyKeys(first);
-    a.carryOut(a.take(ObjectRequest.Get.class, "root"));
+    a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsKeys(second, third);
-    assertThat(a.out.asked).isEmpty();
+    assertThat(a.out.storeRequests).isEmpty();
   }
 
   @Test
-  void aRootReadWhoseAnswerIsLostIsSentAgainBeforeItsTimeIsOver() {
-    Bench bench = new Bench(A);
-    Member a = leader(bench);
+  void slowRootReadIsHedged() {
+    S3TestHarness harness = new S3TestHarness(A);
+    TestReplica a = leader(harness);
     a.held = true;
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    final RecordingEffects.Asked lost = a.take(ObjectRequest.Get.class, "root");
+    final RecordingEffects.StoreRequest lost = a.take(ObjectRequest.Get.class, "root");
     a.wait(Duration.ofMillis(200));
-    a.carryOut(a.take(ObjectRequest.Get.class, "root"));
+    a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsOnlyKeys(read);
-    a.carryOut(lost); // the first response arrives late
-    assertThat(a.out.asked).isEmpty();
+    a.execute(lost); // the first response arrives late
+    assertThat(a.out.storeRequests).isEmpty();
     long next = a.read(ReadConsistency.LINEARIZABLE);
     assertThat(a.out.answers).doesNotContainKey(next);
-    a.carryOut(a.take(ObjectRequest.Get.class, "root"));
+    a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsKey(next);
   }
 
   @Test
   void aReadSeesWhatWasAcknowledgedBeforeIt() {
-    Bench bench = new Bench(COMMITTED, A);
-    Member a = leader(bench);
+    S3TestHarness harness = new S3TestHarness(COMMITTED, A);
+    TestReplica a = leader(harness);
     a.submit();
     a.submit();
-    a.carryOut(a.take(ObjectRequest.Create.class, slot(1, 2)));
+    a.execute(a.take(ObjectRequest.Create.class, slot(1, 2)));
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    a.carryOut(a.take(ObjectRequest.Get.class, "root"));
+    a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsEntry(read, 2L);
   }
 
   @Test
   void withTheSentBarrierAReadWaitsForEverythingSent() {
-    Bench bench =
-        new Bench(
-            Bench.CONFIG.with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT)),
+    S3TestHarness harness =
+        new S3TestHarness(
+            S3TestHarness.CONFIG.with(
+                new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT)),
             A);
-    Member a = leader(bench);
+    TestReplica a = leader(harness);
     a.submit();
     long read = a.read(ReadConsistency.LINEARIZABLE);
-    a.carryOut(a.take(ObjectRequest.Get.class, "root"));
+    a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.out.answers).containsEntry(read, 2L);
   }
 
@@ -99,10 +101,10 @@ class ReadTest {
    */
   @Test
   void aBoundedReadWaitsForWhatWasSentBeforeItsBound() {
-    Bench bench = new Bench(A);
-    Member a = leader(bench);
+    S3TestHarness harness = new S3TestHarness(A);
+    TestReplica a = leader(harness);
     a.submit();
-    bench.advance(Duration.ofMillis(100));
+    harness.advance(Duration.ofMillis(100));
     long lenient = a.read(ReadConsistency.bounded(Duration.ofMillis(101)));
     long strict = a.read(ReadConsistency.bounded(Duration.ofMillis(100)));
     a.settle();
@@ -111,14 +113,14 @@ class ReadTest {
 
   @Test
   void aDeposedLeaderServesNoRead() {
-    Bench bench = new Bench(A, B);
-    Member a = leader(bench);
-    bench.start(B);
-    bench.run(Duration.ofSeconds(1));
-    a.cut = true;
+    S3TestHarness harness = new S3TestHarness(A, B);
+    TestReplica a = leader(harness);
+    harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    a.partitioned = true;
     a.held = true;
-    bench.run(Duration.ofSeconds(8));
-    assertThat(bench.root().epoch()).isEqualTo(2);
+    harness.run(Duration.ofSeconds(8));
+    assertThat(harness.root().epoch()).isEqualTo(2);
     long read = a.read(ReadConsistency.LINEARIZABLE);
     a.settle();
     assertThat(a.out.answers).doesNotContainKey(read);
@@ -127,23 +129,23 @@ class ReadTest {
 
   @Test
   void leaseReadsAreOffUnlessConfigured() {
-    Bench bench = new Bench(A);
-    Member a = leader(bench);
+    S3TestHarness harness = new S3TestHarness(A);
+    TestReplica a = leader(harness);
     long read = a.read(ReadConsistency.LEASE);
     assertThat(a.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
   @Test
   void aLeaseCountsFromTheFirstAttempt() {
-    Bench bench = new Bench(LEASED, A);
-    Member a = leader(bench);
+    S3TestHarness harness = new S3TestHarness(LEASED, A);
+    TestReplica a = leader(harness);
     a.held = true;
     a.submit();
-    RecordingEffects.Asked create = a.take(ObjectRequest.Create.class, slot(1, 2));
-    a.loseAnswer(create); // the write executes, but times out
-    RecordingEffects.Asked readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
-    bench.advance(Duration.ofMillis(5_100));
-    a.carryOut(readBack);
+    RecordingEffects.StoreRequest create = a.take(ObjectRequest.Create.class, slot(1, 2));
+    a.loseResponse(create); // the write executes, but times out
+    RecordingEffects.StoreRequest readBack = a.take(ObjectRequest.Get.class, slot(1, 2));
+    harness.advance(Duration.ofMillis(5_100));
+    a.execute(readBack);
     assertThat(a.committed()).isEqualTo(2);
     long read = a.read(ReadConsistency.LEASE);
     assertThat(a.out.answers).doesNotContainKey(read); // the lease has expired
@@ -152,106 +154,106 @@ class ReadTest {
   }
 
   @Test
-  void aLeaseReadAsksNobodyWhileTheLeaseHolds() {
-    Bench bench = new Bench(LEASED, A);
-    Member a = leader(bench);
+  void leaseReadSendsNoRequest() {
+    S3TestHarness harness = new S3TestHarness(LEASED, A);
+    TestReplica a = leader(harness);
     a.submit();
-    bench.settle();
-    bench.advance(Duration.ofSeconds(4));
+    harness.settle();
+    harness.advance(Duration.ofSeconds(4));
     long read = a.read(ReadConsistency.LEASE);
     assertThat(a.out.answers).containsEntry(read, 2L);
-    assertThat(a.out.asked).isEmpty();
-    bench.advance(Duration.ofMillis(1_001));
+    assertThat(a.out.storeRequests).isEmpty();
+    harness.advance(Duration.ofMillis(1_001));
     long late = a.read(ReadConsistency.LEASE);
     assertThat(a.out.answers).doesNotContainKey(late);
-    assertThat(a.asks(ObjectRequest.Get.class, "root")).isTrue();
+    assertThat(a.hasPending(ObjectRequest.Get.class, "root")).isTrue();
   }
 
   @Test
-  void aFollowerAsksTheLeader() {
-    Bench bench = new Bench(A, B);
-    Member a = leader(bench);
-    Member b = bench.start(B);
-    bench.run(Duration.ofSeconds(1));
+  void followerGetsReadIndexFromLeader() {
+    S3TestHarness harness = new S3TestHarness(A, B);
+    TestReplica a = leader(harness);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
     a.submit();
     a.settle();
     long read = b.read(ReadConsistency.LINEARIZABLE);
-    bench.settle();
+    harness.settle();
     assertThat(b.out.answers).containsEntry(read, 2L);
   }
 
   @Test
-  void aFollowerThatMayBeAheadOfItsLeaderSendsReadsToIt() {
+  void followerRedirectsReadsWithCommittedBarrier() {
     // The follower may have read a slot from the bucket that the leader does not yet know is
     // durable.
-    Bench bench = new Bench(COMMITTED, A, B);
-    leader(bench);
-    Member b = bench.start(B);
-    bench.run(Duration.ofSeconds(1));
+    S3TestHarness harness = new S3TestHarness(COMMITTED, A, B);
+    leader(harness);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.LINEARIZABLE);
-    bench.settle();
+    harness.settle();
     assertThat(b.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(b.out.rejectedReads.get(read).leader()).isEqualTo(A);
   }
 
   @Test
-  void aFollowerWhoseLeaderIsSilentRefusesAfterAWhile() {
-    Bench bench = new Bench(A, B);
-    Member a = leader(bench);
-    Member b = bench.start(B);
-    bench.run(Duration.ofSeconds(1));
-    a.cut = true;
+  void followerReadTimesOutWithoutLeader() {
+    S3TestHarness harness = new S3TestHarness(A, B);
+    TestReplica a = leader(harness);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    a.partitioned = true;
     a.held = true;
     long read = b.read(ReadConsistency.LINEARIZABLE);
-    bench.run(Duration.ofSeconds(8));
+    harness.run(Duration.ofSeconds(8));
     assertThat(b.out.rejectedReads).containsKey(read);
   }
 
   @Test
-  void aBoundedReadIsServedFromARecentLookAtTheEndOfTheLog() {
-    Bench bench = new Bench(A, B);
-    Member a = leader(bench);
-    Member b = bench.start(B);
-    bench.run(Duration.ofSeconds(1));
-    b.cut = true;
+  void boundedReadReusesRecentLogPoll() {
+    S3TestHarness harness = new S3TestHarness(A, B);
+    TestReplica a = leader(harness);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    b.partitioned = true;
     a.submit();
-    bench.settle();
-    bench.advance(Duration.ofSeconds(1));
+    harness.settle();
+    harness.advance(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
     assertThat(b.out.answers).doesNotContainKey(read);
-    bench.settle();
+    harness.settle();
     assertThat(b.out.answers).containsEntry(read, 2L); // read from the bucket, without the leader
     long again = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
     assertThat(b.out.answers).containsEntry(again, 2L);
-    assertThat(b.out.asked).isEmpty();
+    assertThat(b.out.storeRequests).isEmpty();
   }
 
   @Test
   void aBoundedReadIsRefusedWhenTheBucketDoesNotAnswer() {
-    Bench bench = new Bench(A, B);
-    leader(bench);
-    Member b = bench.start(B);
-    bench.run(Duration.ofSeconds(1));
+    S3TestHarness harness = new S3TestHarness(A, B);
+    leader(harness);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
     b.held = true;
-    bench.advance(Duration.ofSeconds(1));
+    harness.advance(Duration.ofSeconds(1));
     long read = b.read(ReadConsistency.bounded(Duration.ofMillis(500)));
-    bench.run(Duration.ofSeconds(4));
+    harness.run(Duration.ofSeconds(4));
     assertThat(b.out.rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
   @Test
   void readsWriteNothing() {
-    Bench bench = new Bench(A, B);
-    Member a = leader(bench);
-    Member b = bench.start(B);
-    bench.run(Duration.ofSeconds(1));
-    bench.bucket.executed.clear();
+    S3TestHarness harness = new S3TestHarness(A, B);
+    TestReplica a = leader(harness);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    harness.bucket.executed.clear();
     for (int i = 0; i < 100; i++) {
       a.read(ReadConsistency.LINEARIZABLE);
       b.read(ReadConsistency.LINEARIZABLE);
       b.read(ReadConsistency.bounded(Duration.ofMillis(1)));
-      bench.run(Duration.ofMillis(5));
+      harness.run(Duration.ofMillis(5));
     }
-    assertThat(bench.bucket.executed).allMatch(r -> r instanceof ObjectRequest.Get);
+    assertThat(harness.bucket.executed).allMatch(r -> r instanceof ObjectRequest.Get);
   }
 }

@@ -2,9 +2,9 @@
 
 package io.quorate.s3.protocol;
 
-import static io.quorate.s3.protocol.Bench.A;
-import static io.quorate.s3.protocol.Bench.B;
-import static io.quorate.s3.protocol.Bench.C;
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -12,8 +12,8 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.s3.layout.CorruptObject;
-import io.quorate.s3.layout.Registration;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.MemberRegistration;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
@@ -21,28 +21,28 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how member registrations are created, replaced and deleted. */
 class RegistryTest {
-  private static final Duration FORGET_AFTER = Bench.CONFIG.members().forgetAfter();
+  private static final Duration FORGET_AFTER = S3TestHarness.CONFIG.members().forgetAfter();
 
-  private final Bench bench = new Bench(A, B, C);
+  private final S3TestHarness harness = new S3TestHarness(A, B, C);
 
   @BeforeEach
   void aLeads() {
-    bench.addresses.put(A, "a:1");
-    assertThat(bench.start(A)).isNotNull();
-    bench.run(Duration.ofSeconds(2));
-    assertThat(bench.running.get(A).leads()).isTrue();
+    harness.addresses.put(A, "a:1");
+    assertThat(harness.start(A)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
+    assertThat(harness.running.get(A).leads()).isTrue();
   }
 
   private boolean isRegistered(NodeId node) {
-    ObjectRequest read = new ObjectRequest.Get(bench.keys.node(node), null);
-    return bench.bucket.execute(read) instanceof ObjectResult.Found;
+    ObjectRequest read = new ObjectRequest.Get(harness.keys.node(node), null);
+    return harness.bucket.execute(read) instanceof ObjectResult.Found;
   }
 
-  private Registration registration(NodeId node) {
-    String key = bench.keys.node(node);
+  private MemberRegistration registration(NodeId node) {
+    String key = harness.keys.node(node);
     try {
-      return Registration.decode(key, bench.root().group(), node, bench.bucket.get(key));
-    } catch (CorruptObject e) {
+      return MemberRegistration.decode(key, harness.root().group(), node, harness.bucket.get(key));
+    } catch (CorruptObjectException e) {
       throw new AssertionError(e);
     }
   }
@@ -50,71 +50,71 @@ class RegistryTest {
   /** B has no address, so it behaves like an earlier release and does not register itself. */
   @Test
   void theLeaderRegistersAMemberOfAnEarlierRelease() {
-    assertThat(bench.start(B)).isNotNull();
-    bench.run(Duration.ofSeconds(5));
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(5));
     assertThat(registration(B).own()).isFalse();
     assertThat(registration(B).address()).as("address is left to the configuration").isEmpty();
     assertThat(isRegistered(C)).as("C never contacted the leader").isFalse();
 
-    bench.running.remove(B);
-    bench.run(FORGET_AFTER.plusSeconds(5));
+    harness.running.remove(B);
+    harness.run(FORGET_AFTER.plusSeconds(5));
     assertThat(isRegistered(B)).isFalse();
 
-    assertThat(bench.start(B)).isNotNull();
-    bench.run(FORGET_AFTER);
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(FORGET_AFTER);
     assertThat(isRegistered(B)).as("B is registered again").isTrue();
   }
 
   @Test
-  void aRestartTakesItsRegistrationOver() {
-    bench.addresses.put(B, "b:1");
-    assertThat(bench.start(B)).isNotNull();
-    bench.run(Duration.ofSeconds(2));
+  void restartReplacesRegistration() {
+    harness.addresses.put(B, "b:1");
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
     assertThat(registration(B).address()).isEqualTo("b:1");
 
-    bench.addresses.put(B, "b:2");
-    assertThat(bench.start(B)).isNotNull();
-    bench.run(Duration.ofSeconds(2));
+    harness.addresses.put(B, "b:2");
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
     assertThat(registration(B).address()).isEqualTo("b:2");
   }
 
   @Test
   void aDamagedRegistrationIsReplacedByItsOwner() {
-    bench.addresses.put(B, "b:1");
-    String key = bench.keys.node(B);
-    ObjectResult put = bench.bucket.execute(new ObjectRequest.Put(key, new byte[100]));
+    harness.addresses.put(B, "b:1");
+    String key = harness.keys.node(B);
+    ObjectResult put = harness.bucket.execute(new ObjectRequest.Put(key, new byte[100]));
     assertThat(put).isInstanceOf(ObjectResult.Stored.class);
-    assertThat(bench.start(B)).isNotNull();
-    bench.run(Duration.ofSeconds(5));
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(5));
     assertThat(registration(B).address()).isEqualTo("b:1");
   }
 
   /** Every refresh of the registrations loses at least one response. */
   @Test
-  void lostAnswersHideNobody() {
+  void discoversAllMembersDespiteLostResponses() {
     for (int i = 1; i <= 30; i++) {
       NodeId node = NodeId.of("m" + i);
-      Registration one = new Registration(node, "m:" + i, new UUID(0, i), true);
-      bench.bucket.execute(
-          new ObjectRequest.Put(bench.keys.node(node), one.bytes(bench.root().group())));
+      MemberRegistration one = new MemberRegistration(node, "m:" + i, new UUID(0, i), true);
+      harness.bucket.execute(
+          new ObjectRequest.Put(harness.keys.node(node), one.bytes(harness.root().group())));
     }
-    bench.unansweredEvery = 4;
-    Bench.Member a = bench.running.get(A);
-    bench.run(Bench.CONFIG.members().interval().plusSeconds(30));
-    a.wait(Bench.CONFIG.timing().failureTimeout());
+    harness.unansweredEvery = 4;
+    S3TestHarness.TestReplica a = harness.running.get(A);
+    harness.run(S3TestHarness.CONFIG.members().interval().plusSeconds(30));
+    a.wait(S3TestHarness.CONFIG.timing().failureTimeout());
     assertThat(a.out.sent).extracting(Outgoing::to).contains(NodeId.of("m1"), NodeId.of("m30"));
   }
 
   /** Time during which the leader was paused must not count towards the expiry of other members. */
   @Test
-  void aLeaderThatSleptForgetsNobody() {
-    bench.addresses.put(B, "b:1");
-    assertThat(bench.start(B)).isNotNull();
-    bench.run(Duration.ofSeconds(2));
-    bench.advance(FORGET_AFTER.multipliedBy(2));
-    Bench.Member a = bench.running.get(A);
+  void pausedLeaderExpiresNoMembers() {
+    harness.addresses.put(B, "b:1");
+    assertThat(harness.start(B)).isNotNull();
+    harness.run(Duration.ofSeconds(2));
+    harness.advance(FORGET_AFTER.multipliedBy(2));
+    S3TestHarness.TestReplica a = harness.running.get(A);
     a.step(Event.Tick.INSTANCE);
-    assertThat(a.asks(ObjectRequest.Delete.class, "nodes/")).isFalse();
+    assertThat(a.hasPending(ObjectRequest.Delete.class, "nodes/")).isFalse();
   }
 
   /**
@@ -122,10 +122,10 @@ class RegistryTest {
    * those.
    */
   @Test
-  void noKeyOfTheLogOrASnapshotIsARegistration() {
-    assertThat(bench.keys.parse(bench.keys.node(B))).isNull();
-    assertThat(bench.keys.registered(bench.keys.node(B))).isEqualTo(B);
-    assertThat(bench.keys.registered(bench.keys.root())).isNull();
-    assertThat(bench.keys.registered(bench.keys.nodes() + "not/a name")).isNull();
+  void registrationKeysAreDistinctFromDataKeys() {
+    assertThat(harness.keys.parse(harness.keys.node(B))).isNull();
+    assertThat(harness.keys.registered(harness.keys.node(B))).isEqualTo(B);
+    assertThat(harness.keys.registered(harness.keys.root())).isNull();
+    assertThat(harness.keys.registered(harness.keys.nodes() + "not/a name")).isNull();
   }
 }

@@ -3,8 +3,8 @@
 package io.quorate.s3.refinement;
 
 import io.quorate.s3.backend.S3Backend;
-import io.quorate.s3.world.BucketRules;
-import io.quorate.s3.world.S3Variations;
+import io.quorate.s3.world.S3BucketInvariant;
+import io.quorate.s3.world.S3ConfigGenerator;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
@@ -23,34 +23,35 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    S3Explainer explainer = new S3Explainer();
+    S3RefinementMapping mapping = new S3RefinementMapping();
     SimBackend backend =
         new SimBackend(
             "s3",
-            random -> explained(new S3Backend(S3Variations.draw(random).with("")), explainer),
+            random ->
+                withChecker(new S3Backend(S3ConfigGenerator.generate(random).with("")), mapping),
             Traits.SHARED_STORE,
-            () -> List.of(new BucketRules("")));
+            () -> List.of(new S3BucketInvariant("")));
     return Simulation.of(backend);
   }
 
   @Test
-  void theSpecificationExplainsEveryStep() {
-    explain(2, 3);
+  void specificationAllowsEveryStep() {
+    assertRefines(2, 3);
   }
 
   @Test
   @Tag("slow")
-  void theSpecificationExplainsEveryStepOfManyWorlds() {
-    explain(1_000, 150);
+  void specificationAllowsEveryStepForManySeeds() {
+    assertRefines(1_000, 150);
   }
 
   @Test
   @Tag("full")
-  void anAcknowledgementOutOfOrderIsNotExplained() {
-    assertNotExplained(
+  void detectsOutOfOrderAcknowledgement() {
+    assertViolatesSpecification(
         SourceMutant.named("acknowledge out of order")
             .replace(
-                "io.quorate.s3.protocol.append.Pipeline",
+                "io.quorate.s3.protocol.append.AppendPipeline",
                 "while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt) {",
                 "while (!closed && oldest != null && oldest.slot <= slot.slot) {"),
         "to commit");
@@ -58,11 +59,11 @@ final class RefinementTest extends RefinementSuite {
 
   @Tag("slow")
   @Test
-  void aSealTakenForAVerdictIsNotExplained() {
-    assertNotExplained(
+  void detectsUnconfirmedSeal() {
+    assertViolatesSpecification(
         SourceMutant.named("trust a seal without reading the root")
             .replace(
-                "io.quorate.s3.protocol.EpochEnd",
+                "io.quorate.s3.protocol.EpochEndResolver",
                 "    confirming = true;\n",
                 "    if (!confirming) { end(sealedAt, now, out); return; }\n"),
         "to Resolve");

@@ -18,13 +18,13 @@ final class GoldenTraceTest implements GoldenTrace {
   }
 
   @Override
-  public void lose(Scenario s, Teller teller) {
+  public void injectDataLoss(Scenario s, TraceRecorder teller) {
     Hold slot = s.bucket().holdNext(each -> each.request() instanceof ObjectRequest.Create);
     Pending write = s.client(1).put(1, 4);
     s.until(slot::holds, SOON, "the write to the store is in flight");
     slot.releaseSilently();
     s.await(write);
     s.untilEqual();
-    teller.tell("The store executes a write, but the response is lost", s);
+    teller.endSection("The store executes a write, but the response is lost", s);
   }
 }

@@ -2,8 +2,8 @@
 
 package io.quorate.s3.story;
 
-import static io.quorate.s3.story.Bucketful.SOON;
-import static io.quorate.s3.story.Bucketful.by;
+import static io.quorate.s3.story.S3ScenarioFixture.TIMEOUT;
+import static io.quorate.s3.story.S3ScenarioFixture.by;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -28,14 +28,14 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void slowReader() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode slow = s.follower(2);
     final long n = b.next();
     cutOff(s, slow);
     b.truncateAbove(1, n + 4, 1);
     b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
-    s.until(() -> s.count("snapshot.installed") > 0, SOON, "the follower installs the snapshot");
+    s.until(() -> s.count("snapshot.installed") > 0, TIMEOUT, "the follower installs the snapshot");
     s.heal();
     s.untilEqual();
     s.check();
@@ -47,7 +47,7 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void slowReaderOfARecreatedSlot() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode slow = s.follower(2);
     final long n = b.next();
@@ -75,7 +75,7 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void snapshotRace() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode slow = s.follower(2);
     final long n = b.next();
@@ -86,14 +86,14 @@ public final class ReaderInterleavingsTest {
         b.bucket()
             .hold(
                 r -> r.request() instanceof ObjectRequest.Get && r.key().contains("/part-"), 1_000);
-    s.until(parts::holds, SOON, "the follower reads a snapshot part");
+    s.until(parts::holds, TIMEOUT, "the follower reads a snapshot part");
     s.cluster().network().heal();
     String part = parts.caught().getFirst().key();
     for (int i = 0; i < 3; i++) {
       s.puts(1, 3, 10);
       b.publish();
     }
-    s.until(() -> b.bucket().get(part) == null, SOON, "the snapshot is deleted");
+    s.until(() -> b.bucket().get(part) == null, TIMEOUT, "the snapshot is deleted");
     parts.release();
     s.untilEqual();
     s.check();
@@ -106,15 +106,15 @@ public final class ReaderInterleavingsTest {
   @Test
   public void lateSnapshotOfADeposedLeader() {
     S3Config sweeping =
-        Bucketful.config()
+        S3ScenarioFixture.config()
             .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofMillis(700)));
-    Bucketful b = Bucketful.start(3, sweeping, StoreOptions.CALM);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, sweeping, StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.puts(1, 4, 10);
     Hold late = b.bucket().hold(b.publication().and(by(old)), 100);
     b.askForSnapshot();
-    s.until(late::holds, SOON, "the snapshot's root update is in flight");
+    s.until(late::holds, TIMEOUT, "the snapshot's root update is in flight");
     final long slot = b.next() - 1;
     s.pause(old);
     b.untilAnotherLeads(old);
@@ -123,13 +123,13 @@ public final class ReaderInterleavingsTest {
     s.resume(old);
     s.puts(2, 4, 10);
     b.publish();
-    s.until(() -> !hasFolder(b, slot), SOON, "the old leader's snapshot is deleted");
+    s.until(() -> !hasSnapshot(b, slot), TIMEOUT, "the old leader's snapshot is deleted");
     s.check();
   }
 
-  private static boolean hasFolder(Bucketful b, long slot) {
-    String folder = b.keys().snapshots() + String.format("%016x-", slot);
-    return b.bucket().objects().keySet().stream().anyMatch(key -> key.startsWith(folder));
+  private static boolean hasSnapshot(S3ScenarioFixture b, long slot) {
+    String prefix = b.keys().snapshots() + String.format("%016x-", slot);
+    return b.bucket().objects().keySet().stream().anyMatch(key -> key.startsWith(prefix));
   }
 
   /**
@@ -138,18 +138,18 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void snapshotCasBeforeTakeoverCas() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode candidate = s.follower(1);
     s.puts(1, 4, 10);
     final long n = b.next();
     Hold claim = b.bucket().hold(b.claim().and(by(candidate)), 1);
     s.isolate(candidate);
-    s.until(claim::holds, SOON, "the candidate sends its root update");
+    s.until(claim::holds, TIMEOUT, "the candidate sends its root update");
     b.publish();
     claim.release();
     assertThat(s.count("s3.root replacement lost")).isPositive();
-    s.until(() -> b.root().epoch() > 1, SOON, "a second takeover succeeds");
+    s.until(() -> b.root().epoch() > 1, TIMEOUT, "a second takeover succeeds");
     assertThat(b.endOf(1)).isEqualTo(n);
     s.await(s.client(1).put(1, 11));
     s.check();
@@ -158,18 +158,18 @@ public final class ReaderInterleavingsTest {
   /** A takeover makes a concurrent snapshot publication fail, and the old leader steps down. */
   @Test
   public void snapshotCasAfterTakeoverCas() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.puts(1, 4, 10);
     Hold publication = b.bucket().hold(b.publication().and(by(old)), 100);
     b.askForSnapshot();
-    s.until(publication::holds, SOON, "the leader publishes a snapshot");
+    s.until(publication::holds, TIMEOUT, "the leader publishes a snapshot");
     s.isolate(old);
     b.untilAnotherLeads(old);
     publication.release();
     assertThat(b.snapshotSlot()).isZero();
-    s.until(() -> !old.isLeader(), SOON, "the old leader steps down");
+    s.until(() -> !old.isLeader(), TIMEOUT, "the old leader steps down");
     s.check();
   }
 
@@ -179,7 +179,7 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void staleRead() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.isolate(old);
@@ -204,7 +204,9 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void staleReadByLease() {
-    Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.await(s.client(1).put(1, 11));
@@ -235,7 +237,9 @@ public final class ReaderInterleavingsTest {
   /** A late confirmation of an old write must not renew the leader's lease. */
   @Test
   public void leaseFromRetry() {
-    Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.await(s.client(3).put(3, 10)); // lets the client discover the leader
@@ -243,7 +247,7 @@ public final class ReaderInterleavingsTest {
     Hold writes = b.bucket().hold(b.data().and(by(old)), 1_000);
     Hold reads = b.bucket().hold(by(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
     final Pending first = s.client(1).put(1, 11);
-    s.until(writes::holds, SOON, "the write is in flight");
+    s.until(writes::holds, TIMEOUT, "the write is in flight");
     writes.releaseSilently();
     s.isolate(old);
     s.happens("cut-client c2 " + old.id());
@@ -253,7 +257,7 @@ public final class ReaderInterleavingsTest {
     s.await(s.client(2).put(1, 12));
     s.until(
         () -> reads.caught().stream().anyMatch(b.slot(n).and(r -> !r.answered())),
-        SOON,
+        TIMEOUT,
         "the old leader reads back its slot");
     reads.release(b.slot(n)); // confirms the write long after the takeover
     for (int i = 0; i < 50; i++) {
@@ -286,8 +290,9 @@ public final class ReaderInterleavingsTest {
 
   private static void leaderIsReadAfterFollower(ReadConsistency consistency) {
     S3Config barrier =
-        Bucketful.config().with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
-    Bucketful b = Bucketful.start(3, barrier, StoreOptions.CALM);
+        S3ScenarioFixture.config()
+            .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, barrier, StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode leader = s.leader();
     onlySees(s, "c1", leader);
@@ -296,7 +301,7 @@ public final class ReaderInterleavingsTest {
     Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
     Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
     final Pending first = s.client(1).put(1, 11);
-    s.until(write::holds, SOON, "the write is in flight");
+    s.until(write::holds, TIMEOUT, "the write is in flight");
     write.releaseSilently();
     Pending shown = null;
     for (int i = 0; i < 40 && (shown == null || !shown.isDone() || shown.value() != 11); i++) {
@@ -320,7 +325,7 @@ public final class ReaderInterleavingsTest {
   /** Deletes that are delayed until after a takeover are harmless. */
   @Test
   public void lateDelete() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.puts(1, 6, 10);
@@ -328,7 +333,7 @@ public final class ReaderInterleavingsTest {
     s.puts(1, 6, 10);
     Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
     b.publish();
-    s.until(deletes::holds, SOON, "slots below the watermark are being deleted");
+    s.until(deletes::holds, TIMEOUT, "slots below the watermark are being deleted");
     s.crash(old);
     b.untilAnotherLeads(old);
     s.restart(old);
@@ -345,7 +350,7 @@ public final class ReaderInterleavingsTest {
   @Test
   public void hedgeStorm() {
     S3Config hedging =
-        Bucketful.config()
+        S3ScenarioFixture.config()
             .with(
                 new S3Config.Requests(
                     Duration.ofMillis(200),
@@ -359,7 +364,7 @@ public final class ReaderInterleavingsTest {
                     Duration.ofMillis(100)));
     StoreOptions tails =
         new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000, false);
-    Bucketful b = Bucketful.start(3, hedging, tails);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, hedging, tails);
     Scenario s = b.scenario();
     s.puts(1, 120, 10);
     assertThat(s.count("s3.412 on own data")).isPositive();
@@ -373,7 +378,7 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void pushThenStalePull() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     SimNode old = s.leader();
     SimNode successor = s.follower(1);
@@ -381,9 +386,9 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
     final Pending first = s.client(1).put(1, 11);
-    s.until(lost::holds, SOON, "slot n is in flight");
+    s.until(lost::holds, TIMEOUT, "slot n is in flight");
     final Pending second = s.client(2).put(2, 12);
-    s.until(() -> b.isData(1, n + 1), SOON, "the orphan is stored");
+    s.until(() -> b.isData(1, n + 1), TIMEOUT, "the orphan is stored");
     // The partitioned successor takes over. The reader stays connected to the old leader but cannot
     // reach the bucket.
     Hold roots = b.bucket().hold(by(reader).and(r -> r.key().equals(b.keys().root())), 1_000);
@@ -393,12 +398,12 @@ public final class ReaderInterleavingsTest {
     b.untilAnotherLeads(old);
     assertThat(s.leader()).isSameAs(successor);
     join(s, successor, reader);
-    s.until(() -> reader.commitSlot() >= n, SOON, "the follower receives slot n of epoch 2");
+    s.until(() -> reader.commitSlot() >= n, TIMEOUT, "the follower receives slot n of epoch 2");
     assertThat(reader.commitSlot()).isEqualTo(n);
     s.isolate(reader);
     Hold orphan = b.bucket().hold(by(reader).and(b.slot(n + 1)), 1);
     b.bucket().faults().mend(reader.id());
-    s.until(orphan::holds, SOON, "the follower reads the next slot using its stale root");
+    s.until(orphan::holds, TIMEOUT, "the follower reads the next slot using its stale root");
     assertThat(orphan.caught().getFirst().key()).isEqualTo(b.keys().slot(1, n + 1));
     orphan.release();
     s.run(Duration.ofMillis(100));
@@ -421,7 +426,9 @@ public final class ReaderInterleavingsTest {
    */
   @Test
   public void clockJump() {
-    Bucketful b = Bucketful.start(3, Bucketful.leases(Duration.ofMillis(500)), StoreOptions.CALM);
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofMillis(500)), StoreOptions.CALM);
     Scenario s = b.scenario();
     for (int i = 1; i <= 3; i++) {
       s.node(i).clock().step(i == 2 ? -3_600_000_000_000L : 7_200_000_000_000L);
@@ -440,7 +447,7 @@ public final class ReaderInterleavingsTest {
   /** If an operator restores an old root, all replicas halt with an error. */
   @Test
   public void rootWentBackwards() {
-    Bucketful b = Bucketful.start(3);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
     Scenario s = b.scenario();
     String key = b.keys().root();
     byte[] backup = Arrays.copyOf(b.bucket().get(key), b.bucket().get(key).length);
@@ -454,13 +461,13 @@ public final class ReaderInterleavingsTest {
     final byte[] newest = b.bucket().get(key);
     s.cluster().nodes().forEach(SimNode::expectHalt);
     b.bucket().plant(key, backup);
-    s.until(() -> nobodyLives(s), SOON, "all replicas reject the root");
+    s.until(() -> allHalted(s), TIMEOUT, "all replicas reject the root");
     b.bucket().plant(key, newest);
     s.await(s.client(1).put(1, 12));
     s.check();
   }
 
-  private static boolean nobodyLives(Scenario s) {
+  private static boolean allHalted(Scenario s) {
     return s.cluster().nodes().stream().noneMatch(SimNode::isLive);
   }
 }

@@ -2,7 +2,7 @@
 
 package io.quorate.s3.story;
 
-import static io.quorate.s3.story.Bucketful.SOON;
+import static io.quorate.s3.story.S3ScenarioFixture.TIMEOUT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -21,12 +21,12 @@ import org.junit.jupiter.api.Test;
 /** Tests that replicas join the group when they start and leave it when they stop. */
 public final class S3MembersTest {
   private static final Duration FORGET_AFTER = Duration.ofSeconds(5);
-  private static final NodeId NEWCOMER = NodeId.of("n4");
+  private static final NodeId NEW_MEMBER = NodeId.of("n4");
 
-  private static Bucketful start() {
+  private static S3ScenarioFixture start() {
     S3Config config =
-        Bucketful.config().with(new S3Config.Members(Duration.ofMinutes(1), FORGET_AFTER));
-    Bucketful started = Bucketful.start(3, config, StoreOptions.CALM);
+        S3ScenarioFixture.config().with(new S3Config.Members(Duration.ofMinutes(1), FORGET_AFTER));
+    S3ScenarioFixture started = S3ScenarioFixture.start(3, config, StoreOptions.CALM);
     started.scenario().run(Duration.ofSeconds(1)); // let the replicas discover each other
     return started;
   }
@@ -54,11 +54,11 @@ public final class S3MembersTest {
    * over.
    */
   @Test
-  public void aNewcomerFollowsTheLeaderOfAnIdleGroup() {
-    Bucketful b = start();
+  public void newMemberFollowsLeaderOfIdleGroup() {
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     SimNode leader = s.leader();
-    s.cluster().join(NEWCOMER);
+    s.cluster().join(NEW_MEMBER);
     untilMembersAre(s, Duration.ofSeconds(1), "n1", "n2", "n3", "n4");
     s.run(Duration.ofSeconds(20));
     assertThat(s.leader()).isSameAs(leader);
@@ -68,11 +68,12 @@ public final class S3MembersTest {
 
   /** Member discovery takes longer than the failure timeout in this scenario. */
   @Test
-  public void aNewcomerThatDoesNotKnowTheLeaderYetDoesNotSuspectIt() {
-    Bucketful b = start();
+  public void newMemberDoesNotSuspectUndiscoveredLeader() {
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
-    b.bucket().hold(r -> r.node().equals(NEWCOMER) && r.request() instanceof ObjectRequest.List, 2);
-    s.cluster().join(NEWCOMER);
+    b.bucket()
+        .hold(r -> r.node().equals(NEW_MEMBER) && r.request() instanceof ObjectRequest.List, 2);
+    s.cluster().join(NEW_MEMBER);
     s.run(Duration.ofSeconds(3));
     assertThat(b.root().epoch()).isEqualTo(1);
     s.check();
@@ -80,8 +81,8 @@ public final class S3MembersTest {
 
   /** Checks the documented request cost of member discovery with the default settings. */
   @Test
-  public void anIdleGroupAsksLittleForItsMembers() {
-    Bucketful b = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
+  public void memberDiscoveryIsCheapWhenIdle() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = b.scenario();
     s.run(Duration.ofMinutes(2));
     AtomicInteger lists = new AtomicInteger();
@@ -106,27 +107,27 @@ public final class S3MembersTest {
    * data.
    */
   @Test
-  public void aNewcomerThatReachesNobodyTakesOver() {
-    Bucketful b = start();
+  public void isolatedNewMemberTakesOver() {
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     SimNode old = s.leader();
     s.await(s.client(1).put(1, 11));
-    s.cluster().join(NEWCOMER);
-    s.isolate(s.cluster().node(NEWCOMER));
+    s.cluster().join(NEW_MEMBER);
+    s.isolate(s.cluster().node(NEW_MEMBER));
     b.untilAnotherLeads(old);
-    assertThat(b.root().leader().node()).isEqualTo(NEWCOMER);
+    assertThat(b.root().leader().node()).isEqualTo(NEW_MEMBER);
     s.check();
   }
 
   @Test
-  public void whoStopsInGoodOrderIsForgottenAtOnce() {
-    Bucketful b = start();
+  public void cleanShutdownRemovesMemberImmediately() {
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     SimNode going = s.follower(1);
     going.order(new AdminCommand.Leave());
     s.until(
         () -> b.bucket().get(b.keys().node(going.id())) == null,
-        SOON,
+        TIMEOUT,
         "the member has deregistered");
     going.retire();
     untilMembersAre(s, Duration.ofSeconds(2), others(s, going));
@@ -134,8 +135,8 @@ public final class S3MembersTest {
   }
 
   @Test
-  public void whoIsSwitchedOffIsForgottenAfterAWhile() {
-    Bucketful b = start();
+  public void crashedMemberExpires() {
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     SimNode going = s.follower(1);
     going.retire();
@@ -148,16 +149,18 @@ public final class S3MembersTest {
 
   /** A live member that expires during a partition must be able to rejoin. */
   @Test
-  public void whoWasOnlyCutOffRegistersAgain() {
-    Bucketful b = start();
+  public void partitionedMemberRegistersAgain() {
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     SimNode cut = s.follower(1);
     s.isolate(cut);
     s.happens("store-cut " + cut.id());
     s.until(
-        () -> !knownTo(s, s.leader()).contains(cut.id().value()), SOON, "the member has expired");
+        () -> !knownTo(s, s.leader()).contains(cut.id().value()),
+        TIMEOUT,
+        "the member has expired");
     s.heal();
-    untilMembersAre(s, SOON, "n1", "n2", "n3");
+    untilMembersAre(s, TIMEOUT, "n1", "n2", "n3");
     s.check();
   }
 
@@ -167,7 +170,7 @@ public final class S3MembersTest {
    */
   @Test
   public void allMachinesAreReplaced() {
-    Bucketful b = start();
+    S3ScenarioFixture b = start();
     Scenario s = b.scenario();
     for (int i = 4; i <= 6; i++) {
       SimNode old = s.leader();

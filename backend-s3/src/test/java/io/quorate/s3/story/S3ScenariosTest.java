@@ -23,17 +23,17 @@ public final class S3ScenariosTest implements BackendContract {
 
   @Override
   public SimBackend withDefaults() {
-    return S3Worlds.with(Bucketful.config());
+    return S3Worlds.with(S3ScenarioFixture.config());
   }
 
   @Override
   public SimBackend withLeases() {
-    return S3Worlds.with(Bucketful.leases(Duration.ofSeconds(1)));
+    return S3Worlds.with(S3ScenarioFixture.leases(Duration.ofSeconds(1)));
   }
 
   @Override
   public Scenario group() {
-    return Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM).scenario();
+    return S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM).scenario();
   }
 
   @Override
@@ -44,7 +44,7 @@ public final class S3ScenariosTest implements BackendContract {
   /** Followers first read the updated root when they already suspect the leader that wrote it. */
   @Test
   public void aSnapshotDoesNotKeepADeadLeaderAlive() {
-    Bucketful group = Bucketful.start(3, S3Config.defaults(), StoreOptions.CALM);
+    S3ScenarioFixture group = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
     Scenario s = group.scenario();
     s.await(s.client(1).put(1, 10));
     s.run(Duration.ofSeconds(5));

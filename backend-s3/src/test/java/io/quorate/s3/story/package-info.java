@@ -1,6 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Scripted failure scenarios. Starting point: {@link io.quorate.s3.story.InterleavingsTest}. */
+/**
+ * Scripted failure scenarios. Starting point: {@link
+ * io.quorate.s3.story.TakeoverInterleavingsTest}.
+ */
 @NullMarked
 package io.quorate.s3.story;
 

@@ -64,12 +64,12 @@ final class S3SeedsTest implements SwarmContract {
   // local snapshot discarded a partial download.
   @ParameterizedTest
   @ValueSource(longs = {208, 1189})
-  void seedsThatOnceFailed(long seed) {
+  void regressionSeeds(long seed) {
     PinnedSeeds.assertPasses(SWARM.seed(seed));
   }
 
   @Test
-  void aSwarmWithLinearizableReadsEverywhereStaysRight() {
+  void followerReadsAreLinearizable() {
     Simulation barrier = Simulation.of(S3Worlds.swarmWithBarrier()).time(Duration.ofSeconds(10));
     assertThat(SwarmContract.staysRight(barrier, 3_000, 15))
         .containsKeys("s3.take-over", "snapshot.installed");
@@ -77,7 +77,7 @@ final class S3SeedsTest implements SwarmContract {
 
   @Test
   @Tag("slow")
-  void aLargeSwarmWithLinearizableReadsEverywhereStaysRight() {
+  void followerReadsAreLinearizableForManySeeds() {
     Simulation barrier = Simulation.of(S3Worlds.swarmWithBarrier()).time(Duration.ofSeconds(10));
     assertThat(SwarmContract.staysRight(barrier, 3_000, 500))
         .containsKeys("s3.take-over", "snapshot.installed");

@@ -13,8 +13,8 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.codec.VsrCodec;
 import io.quorate.vsr.protocol.VsrReplica;
-import io.quorate.vsr.protocol.group.Group;
 import io.quorate.vsr.protocol.group.Quorums;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 
@@ -67,7 +67,7 @@ public final class VsrBackend implements Backend {
   /**
    * Returns the state of a replica that crashed during a view change, with the view of its last op
    * as the last normal view. The view determines the configuration term of the initial voters; see
-   * {@link Group#inTermOf}.
+   * {@link ReplicaGroup#inTermOf}.
    */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
@@ -98,7 +98,7 @@ public final class VsrBackend implements Backend {
     long lastView = Math.max(before.lastNormalView(), found.head().epoch());
     Configuration only = Configuration.ofVoters(List.of(self));
     // The only member leads every view, so it can start directly above a later epoch.
-    long next = Group.firstViewOf(only, self, Math.max(before.view(), lastView));
+    long next = ReplicaGroup.firstViewOf(only, self, Math.max(before.view(), lastView));
     long first = Math.max(next, epoch + 1);
     return new Alone(
         found.head().configure(lastView, only.from(first).encode()),

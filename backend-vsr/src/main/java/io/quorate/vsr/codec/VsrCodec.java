@@ -29,17 +29,17 @@ import io.quorate.vsr.codec.proto.StartViewHead;
 import io.quorate.vsr.codec.proto.StateAckHead;
 import io.quorate.vsr.codec.proto.StateChunkHead;
 import io.quorate.vsr.codec.proto.VsrHead;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Members;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.ReadIndex;
 import io.quorate.vsr.message.VsrMessage.ReadIndexReply;
 import io.quorate.vsr.message.VsrMessage.Recovery;
@@ -77,7 +77,7 @@ public final class VsrCodec implements MessageCodec {
       case PrepareOk ok -> {
         PrepareOkHead.Builder part =
             PrepareOkHead.newBuilder().setOp(ok.op()).setCheckpoint(ok.checkpoint());
-        Heads.ifKnown(ok.hash(), part::setHash);
+        HeaderCodec.ifKnown(ok.hash(), part::setHash);
         head.setPrepareOk(part);
       }
       case Commit commit -> head.setCommit(commit(commit));
@@ -92,37 +92,37 @@ public final class VsrCodec implements MessageCodec {
               DoViewChangeHead.newBuilder()
                   .setLastNormalView(change.lastNormalView())
                   .setCommit(change.commit())
-                  .setLog(Heads.of(change.log()))
+                  .setLog(HeaderCodec.of(change.log()))
                   .setBodies(change.bodies())
                   .addAllFaulty(change.faulty())
-                  .addAllIncarnations(Heads.of(change.incarnations())));
+                  .addAllIncarnations(HeaderCodec.of(change.incarnations())));
       case StartView start ->
           head.setStartView(
               StartViewHead.newBuilder()
                   .setCommit(start.commit())
-                  .setLog(Heads.of(start.log()))
+                  .setLog(HeaderCodec.of(start.log()))
                   .setNonce(start.nonce()));
-      case RequestStartView question ->
-          head.setRequestStartView(RequestStartViewHead.newBuilder().setNonce(question.nonce()));
-      case Recovery question ->
+      case RequestStartView request ->
+          head.setRequestStartView(RequestStartViewHead.newBuilder().setNonce(request.nonce()));
+      case Recovery request ->
           head.setRecovery(
               RecoveryHead.newBuilder()
-                  .setIncarnation(question.incarnation())
-                  .setNonce(question.nonce()));
-      case RecoveryResponse answer -> head.setRecoveryResponse(response(answer));
-      case GetPrepares question ->
+                  .setIncarnation(request.incarnation())
+                  .setNonce(request.nonce()));
+      case RecoveryResponse response -> head.setRecoveryResponse(response(response));
+      case GetState request ->
           head.setGetPrepares(
               GetPreparesHead.newBuilder()
-                  .setFromOp(question.fromOp())
-                  .setThroughOp(question.throughOp() == Long.MAX_VALUE ? 0 : question.throughOp()));
-      case Prepares prepares -> {
+                  .setFromOp(request.fromOp())
+                  .setThroughOp(request.throughOp() == Long.MAX_VALUE ? 0 : request.throughOp()));
+      case NewState prepares -> {
         head.setPrepares(PreparesHead.getDefaultInstance());
         attachments = frames(prepares.entries());
       }
       case StateChunk chunk -> {
         head.setStateChunk(
             StateChunkHead.newBuilder()
-                .setSnapshot(Heads.of(chunk.snapshot()))
+                .setSnapshot(HeaderCodec.of(chunk.snapshot()))
                 .setOffset(chunk.offset()));
         attachments = List.of(chunk.bytes());
       }
@@ -131,12 +131,13 @@ public final class VsrCodec implements MessageCodec {
               StateAckHead.newBuilder()
                   .setSnapshotId(ack.snapshotId())
                   .setNextOffset(ack.nextOffset()));
-      case Members told ->
+      case Members announcement ->
           head.setMembers(
-              MembersHead.newBuilder().setGroup(ByteString.copyFrom(told.members().encode())));
-      case GetMembers question -> head.setGetMembers(GetMembersHead.getDefaultInstance());
-      case ReadIndex question ->
-          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(question.requestId()));
+              MembersHead.newBuilder()
+                  .setGroup(ByteString.copyFrom(announcement.members().encode())));
+      case GetMembers request -> head.setGetMembers(GetMembersHead.getDefaultInstance());
+      case ReadIndex request ->
+          head.setReadIndex(ReadIndexHead.newBuilder().setRequestId(request.requestId()));
       case ReadIndexReply reply ->
           head.setReadIndexReply(
               ReadIndexReplyHead.newBuilder().setRequestId(reply.requestId()).setOp(reply.op()));
@@ -144,13 +145,13 @@ public final class VsrCodec implements MessageCodec {
     return new WireMessage(head.build().toByteArray(), attachments);
   }
 
-  private static RecoveryResponseHead response(RecoveryResponse answer) {
+  private static RecoveryResponseHead response(RecoveryResponse response) {
     return RecoveryResponseHead.newBuilder()
-        .setIncarnation(answer.incarnation())
-        .setNonce(answer.nonce())
-        .setGranted(answer.granted())
-        .setPrimary(answer.primary())
-        .addAllIncarnations(Heads.of(answer.incarnations()))
+        .setIncarnation(response.incarnation())
+        .setNonce(response.nonce())
+        .setGranted(response.granted())
+        .setPrimary(response.primary())
+        .addAllIncarnations(HeaderCodec.of(response.incarnations()))
         .build();
   }
 
@@ -177,7 +178,7 @@ public final class VsrCodec implements MessageCodec {
             .setSentNanos(ok.sentNanos())
             .setWallNanos(ok.wallNanos())
             .setDiskFull(ok.diskFull());
-    Heads.ifKnown(ok.hash(), part::setHash);
+    HeaderCodec.ifKnown(ok.hash(), part::setHash);
     return part.build();
   }
 
@@ -212,8 +213,8 @@ public final class VsrCodec implements MessageCodec {
               + "; the sender may run a newer release");
     }
     long view = notNegative(head.getView(), "view");
-    boolean carries = head.hasPrepare() || head.hasPrepares() || head.hasStateChunk();
-    if (!carries && !wire.attachments().isEmpty()) {
+    boolean hasPayload = head.hasPrepare() || head.hasPrepares() || head.hasStateChunk();
+    if (!hasPayload && !wire.attachments().isEmpty()) {
       throw new MalformedMessage(
           "unexpected attachments in a message of type " + head.getKindCase());
     }
@@ -227,18 +228,20 @@ public final class VsrCodec implements MessageCodec {
           new PrepareOk(
               view,
               notNegative(head.getPrepareOk().getOp(), "op"),
-              head.getPrepareOk().hasHash() ? Heads.hash(head.getPrepareOk().getHash()) : null,
+              head.getPrepareOk().hasHash()
+                  ? HeaderCodec.hash(head.getPrepareOk().getHash())
+                  : null,
               notNegative(head.getPrepareOk().getCheckpoint(), "op"));
       case COMMIT -> commit(view, head.getCommit());
       case COMMIT_OK -> commitOk(view, head.getCommitOk());
       case RECOVERY ->
           new Recovery(
               view,
-              Heads.positive(head.getRecovery().getIncarnation(), "incarnation"),
+              HeaderCodec.positive(head.getRecovery().getIncarnation(), "incarnation"),
               head.getRecovery().getNonce());
       case RECOVERY_RESPONSE -> response(view, head.getRecoveryResponse());
       case GET_PREPARES -> getPrepares(view, head.getGetPrepares());
-      case PREPARES -> new Prepares(view, Heads.entries(view, wire.attachments()));
+      case PREPARES -> new NewState(view, HeaderCodec.entries(view, wire.attachments()));
       case STATE_CHUNK -> chunk(view, head.getStateChunk(), wire.attachments());
       case STATE_ACK ->
           new StateAck(
@@ -262,16 +265,16 @@ public final class VsrCodec implements MessageCodec {
       throws MalformedMessage {
     return new RecoveryResponse(
         view,
-        Heads.positive(head.getIncarnation(), "incarnation"),
+        HeaderCodec.positive(head.getIncarnation(), "incarnation"),
         head.getNonce(),
         head.getGranted(),
         head.getPrimary(),
-        Heads.incarnations(head.getIncarnationsList()));
+        HeaderCodec.incarnations(head.getIncarnationsList()));
   }
 
-  private static GetPrepares getPrepares(long view, GetPreparesHead head) throws MalformedMessage {
+  private static GetState getPrepares(long view, GetPreparesHead head) throws MalformedMessage {
     long through = notNegative(head.getThroughOp(), "op");
-    return new GetPrepares(
+    return new GetState(
         view, notNegative(head.getFromOp(), "op"), through == 0 ? Long.MAX_VALUE : through);
   }
 
@@ -284,7 +287,7 @@ public final class VsrCodec implements MessageCodec {
   }
 
   private static DoViewChange change(long view, DoViewChangeHead head) throws MalformedMessage {
-    LogShape log = Heads.shape(head.getLog());
+    LogSummary log = HeaderCodec.shape(head.getLog());
     long lastNormalView = notNegative(head.getLastNormalView(), "view");
     long commit = notNegative(head.getCommit(), "op");
     long bodies = notNegative(head.getBodies(), "op");
@@ -320,11 +323,11 @@ public final class VsrCodec implements MessageCodec {
         log,
         bodies,
         faulty,
-        Heads.incarnations(head.getIncarnationsList()));
+        HeaderCodec.incarnations(head.getIncarnationsList()));
   }
 
   private static StartView start(long view, StartViewHead head) throws MalformedMessage {
-    LogShape log = Heads.shape(head.getLog());
+    LogSummary log = HeaderCodec.shape(head.getLog());
     long commit = notNegative(head.getCommit(), "op");
     if (commit < log.base() || commit > log.op() || log.lastView() > view) {
       throw new MalformedMessage(
@@ -342,7 +345,7 @@ public final class VsrCodec implements MessageCodec {
 
   private static Prepare prepare(long view, PrepareHead head, List<byte[]> attachments)
       throws MalformedMessage {
-    List<Entry> entries = Heads.entries(view, attachments);
+    List<Entry> entries = HeaderCodec.entries(view, attachments);
     if (entries.size() != 1) {
       throw new MalformedMessage("Prepare must have exactly one op, but has " + entries.size());
     }
@@ -372,7 +375,7 @@ public final class VsrCodec implements MessageCodec {
     return new CommitOk(
         view,
         notNegative(head.getOp(), "op"),
-        head.hasHash() ? Heads.hash(head.getHash()) : null,
+        head.hasHash() ? HeaderCodec.hash(head.getHash()) : null,
         notNegative(head.getCheckpoint(), "op"),
         notNegative(head.getRound(), "round"),
         head.getSentNanos(),
@@ -391,6 +394,7 @@ public final class VsrCodec implements MessageCodec {
       throw new MalformedMessage(
           "chunk at offset " + offset + " extends beyond the end of the snapshot");
     }
-    return new StateChunk(view, Heads.snapshot(head.getSnapshot()), offset, attachments.get(0));
+    return new StateChunk(
+        view, HeaderCodec.snapshot(head.getSnapshot()), offset, attachments.get(0));
   }
 }

@@ -59,53 +59,53 @@ public final class VsrPlugin implements BackendPlugin {
 
   static VsrConfig read(ConfigSection section) {
     // Read all settings before validating, so that invalid values are reported together.
-    Safeguards byDefault = Safeguards.defaults();
-    boolean leases = section.clusterWide().flag("lease-reads", byDefault.leaseReads());
+    Safeguards defaults = Safeguards.defaults();
+    boolean leases = section.clusterWide().flag("lease-reads", defaults.leaseReads());
     ConfigSection shared = leaseTiming(section, leases);
     Timing timing = Timing.defaults();
-    Duration patience = duration(shared, "view-change-timeout", timing.viewChangeTimeout());
-    Duration patienceMax =
+    Duration timeout = duration(shared, "view-change-timeout", timing.viewChangeTimeout());
+    Duration limit =
         duration(
             section.renamedFrom("patience-max"),
             "view-change-timeout-max",
-            Timing.patienceMax(patience));
+            Timing.patienceMax(timeout));
     Duration heartbeat = duration(section, "heartbeat-interval", timing.heartbeatInterval());
     Duration stall = duration(section, "disk-stall-timeout", timing.diskStallTimeout());
     Duration rest =
         section
             .renamedFrom("rest")
-            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.LONGEST);
-    double drift = clockDrift(shared, byDefault.clockDriftMax());
-    Duration tolerance = duration(section, "clock-tolerance", byDefault.clockToleranceMax());
+            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.MAX_PAUSE);
+    double drift = clockDrift(shared, defaults.clockDriftMax());
+    Duration tolerance = duration(section, "clock-tolerance", defaults.clockToleranceMax());
     int replication = section.clusterWide().number("replication-quorum", 0, 0, 1024);
     int viewChange = section.clusterWide().number("view-change-quorum", 0, 0, 1024);
     Pipeline pipeline = pipeline(section);
     Snapshots snapshots = snapshots(section);
     return new VsrConfig(
-        new Timing(patience, patienceMax, heartbeat, stall, rest),
+        new Timing(timeout, limit, heartbeat, stall, rest),
         new Safeguards(leases, drift, tolerance, replication, viewChange),
         pipeline,
         snapshots);
   }
 
   private static Pipeline pipeline(ConfigSection section) {
-    Pipeline byDefault = Pipeline.defaults();
+    Pipeline defaults = Pipeline.defaults();
     return new Pipeline(
-        (int) bytes(section, "prepare-size-max", byDefault.prepareBytesMax(), 64L << 20),
+        (int) bytes(section, "prepare-size-max", defaults.prepareBytesMax(), 64L << 20),
         bytes(
             section.renamedFrom("ahead-bytes-max"),
             "out-of-order-bytes-max",
-            byDefault.aheadBytesMax(),
+            defaults.aheadBytesMax(),
             4L << 30),
-        section.number("batches-in-flight-max", byDefault.batchesInFlightMax(), 1, 65536),
-        bytes(section, "uncommitted-bytes-max", byDefault.uncommittedBytesMax(), 4L << 30),
-        bytes(section, "log-window", byDefault.logWindowBytes(), 16L << 30));
+        section.number("batches-in-flight-max", defaults.batchesInFlightMax(), 1, 65536),
+        bytes(section, "uncommitted-bytes-max", defaults.uncommittedBytesMax(), 4L << 30),
+        bytes(section, "log-window", defaults.logWindowBytes(), 16L << 30));
   }
 
   private static Snapshots snapshots(ConfigSection section) {
-    Snapshots byDefault = Snapshots.defaults();
+    Snapshots defaults = Snapshots.defaults();
     return new Snapshots(
-        (int) bytes(section, "snapshot-chunk", byDefault.chunkBytes(), 64L << 20),
-        section.number("retain-slots", (int) byDefault.retainSlots(), 0, Integer.MAX_VALUE));
+        (int) bytes(section, "snapshot-chunk", defaults.chunkBytes(), 64L << 20),
+        section.number("retain-slots", (int) defaults.retainSlots(), 0, Integer.MAX_VALUE));
   }
 }

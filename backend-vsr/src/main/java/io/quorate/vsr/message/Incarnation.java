@@ -32,13 +32,13 @@ public record Incarnation(NodeId node, long number, long nonce) {
    * Returns the senders whose messages are stale, because another sender knows a later incarnation
    * of them.
    *
-   * @param told the incarnations that each sender reported, including its own
+   * @param reported the incarnations that each sender reported, including its own
    */
-  public static List<NodeId> outdated(SortedMap<NodeId, List<Incarnation>> told) {
+  public static List<NodeId> outdated(SortedMap<NodeId, List<Incarnation>> reported) {
     List<NodeId> outdated = new ArrayList<>();
-    for (NodeId node : told.keySet()) {
-      long own = numberOf(node, told.getOrDefault(node, List.of()));
-      if (told.values().stream().anyMatch(known -> numberOf(node, known) > own)) {
+    for (NodeId node : reported.keySet()) {
+      long own = numberOf(node, reported.getOrDefault(node, List.of()));
+      if (reported.values().stream().anyMatch(known -> numberOf(node, known) > own)) {
         outdated.add(node);
       }
     }

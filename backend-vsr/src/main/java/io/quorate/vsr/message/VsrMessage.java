@@ -48,7 +48,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /** A message that only the primary of the view sends. */
-  sealed interface OfPrimary extends VsrMessage {}
+  sealed interface FromPrimary extends VsrMessage {}
 
   /** A message that only the primary of the view handles. */
   sealed interface ToPrimary extends VsrMessage {}
@@ -81,14 +81,19 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long view,
       long lastNormalView,
       long commit,
-      LogShape log,
+      LogSummary log,
       long bodies,
       List<Long> faulty,
       List<Incarnation> incarnations)
       implements VsrMessage {
     /** Creates a message from a replica that knows of no disk loss. */
     public DoViewChange(
-        long view, long lastNormalView, long commit, LogShape log, long bodies, List<Long> faulty) {
+        long view,
+        long lastNormalView,
+        long commit,
+        LogSummary log,
+        long bodies,
+        List<Long> faulty) {
       this(view, lastNormalView, commit, log, bodies, faulty, List.of());
     }
 
@@ -105,7 +110,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
      * Returns true if the sender definitely never acknowledged the op with this view of origin (a
      * nack). Rule: Never deny a damaged op.
      */
-    public boolean denies(long op, long viewOfOrigin) {
+    public boolean nacks(long op, long viewOfOrigin) {
       if (op <= log.base() || faulty.contains(op)) {
         return false;
       }
@@ -120,7 +125,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * @param commit the primary's commit-number
    * @param nonce the nonce of the {@link RequestStartView} that this answers, or 0
    */
-  record StartView(long view, long commit, LogShape log, long nonce) implements OfPrimary {}
+  record StartView(long view, long commit, LogSummary log, long nonce) implements FromPrimary {}
 
   /**
    * Requests {@link StartView} from the primary. The sender has entered the view but lacks its log.
@@ -160,7 +165,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       implements VsrMessage {}
 
   /** Replicates one op (VRR §4.1 step 3). Sent before the op is durable on the primary. */
-  record Prepare(long view, long commit, Entry entry) implements OfPrimary {
+  record Prepare(long view, long commit, Entry entry) implements FromPrimary {
     @Override
     public boolean bringsEntries() {
       return true;
@@ -201,7 +206,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long echoedRound,
       long sentNanos,
       long pauseNanos)
-      implements OfPrimary {
+      implements FromPrimary {
 
     /** Creates a message that announces no pause. */
     public Commit(
@@ -257,14 +262,14 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * Requests ops starting at {@code fromOp}, like GetState in VRR §5.2.
+   * Requests ops starting at {@code fromOp} (VRR §5.2).
    *
    * @param throughOp the last op requested, or {@link Long#MAX_VALUE} for all
    */
-  record GetPrepares(long view, long fromOp, long throughOp) implements VsrMessage {}
+  record GetState(long view, long fromOp, long throughOp) implements VsrMessage {}
 
   /** The requested ops, which may or may not be committed. */
-  record Prepares(long view, List<Entry> entries) implements VsrMessage {
+  record NewState(long view, List<Entry> entries) implements VsrMessage {
     @Override
     public boolean bringsEntries() {
       return true;
@@ -278,7 +283,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * @param offset the position of the chunk's first byte in the snapshot
    */
   record StateChunk(long view, SnapshotRef snapshot, long offset, byte[] bytes)
-      implements OfPrimary {
+      implements FromPrimary {
     @Override
     public boolean mayOvertake() {
       return false;

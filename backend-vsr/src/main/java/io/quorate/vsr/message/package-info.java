@@ -5,7 +5,7 @@
  * carry.
  *
  * <p>Starting points: {@link io.quorate.vsr.message.VsrMessage}, {@link
- * io.quorate.vsr.message.LogShape}.
+ * io.quorate.vsr.message.LogSummary}.
  */
 @NullMarked
 package io.quorate.vsr.message;

@@ -9,28 +9,34 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.quorum.Followers;
 import io.quorate.core.quorum.Heartbeats;
 import io.quorate.vsr.message.VsrMessage.Commit;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
-import io.quorate.vsr.protocol.statetransfer.Checkpoints;
+import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
 
 /** Sends the primary's heartbeat, the {@code Commit} message (VRR §4.1 step 6). */
 record CommitSender(
     VsrLog log,
-    Group group,
-    Followers<Peer> peers,
+    ReplicaGroup group,
+    Followers<BackupProgress> peers,
     Heartbeats heartbeats,
-    Checkpoints checkpoints) {
+    CheckpointCompactor checkpoints) {
 
   /** Sends a heartbeat. If many bytes are in flight, one that names no op goes ahead of them. */
-  void sendTo(Peer peer, long pauseNanos, Now now, Effects out) {
-    if (peer.isCrowded()) {
+  void sendTo(BackupProgress peer, long pauseNanos, Now now, Effects out) {
+    if (peer.isCongested()) {
       send(peer, 0, 0, Long.MAX_VALUE, 0, now, out);
     }
     send(peer, log.last(), log.commit(), heartbeats.quorumAgeNanos(now), pauseNanos, now, out);
   }
 
   private void send(
-      Peer peer, long op, long commit, long quorumAgeNanos, long pauseNanos, Now now, Effects out) {
+      BackupProgress peer,
+      long op,
+      long commit,
+      long quorumAgeNanos,
+      long pauseNanos,
+      Now now,
+      Effects out) {
     out.send(
         new Outgoing(
             peer.node(),
@@ -52,7 +58,7 @@ record CommitSender(
   }
 
   private long checkpointOf(NodeId voter) {
-    Peer peer = peers.find(voter);
+    BackupProgress peer = peers.find(voter);
     return peer == null ? log.checkpoint() : peer.checkpoint();
   }
 }

@@ -5,8 +5,8 @@ package io.quorate.vsr.protocol;
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.group.ChangeRequest;
-import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -26,7 +26,7 @@ import io.quorate.core.quorum.LeaderProtocol;
 import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
 import io.quorate.vsr.message.VsrMessage.ReadIndex;
@@ -36,10 +36,10 @@ import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
 import io.quorate.vsr.protocol.clock.GroupClock;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
-import io.quorate.vsr.protocol.statetransfer.Checkpoints;
-import io.quorate.vsr.protocol.statetransfer.Supplier;
+import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
+import io.quorate.vsr.protocol.statetransfer.OpSender;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -56,11 +56,11 @@ import org.jspecify.annotations.Nullable;
 final class Primary implements LeaderProtocol {
   private final VsrConfig config;
   private final VsrLog log;
-  private final Group group;
+  private final ReplicaGroup group;
   private final GroupClock clock;
-  private final Checkpoints checkpoints;
-  private final LeaderDuties<Peer> duties;
-  private final Followers<Peer> peers;
+  private final CheckpointCompactor checkpoints;
+  private final LeaderDuties<BackupProgress> duties;
+  private final Followers<BackupProgress> peers;
   private final Heartbeats heartbeats;
   private final CommitSender commits;
   private final StateTransfer stateTransfer;
@@ -71,9 +71,9 @@ final class Primary implements LeaderProtocol {
   Primary(
       VsrConfig config,
       VsrLog log,
-      Group group,
-      Supplier supplier,
-      Checkpoints checkpoints,
+      ReplicaGroup group,
+      OpSender sender,
+      CheckpointCompactor checkpoints,
       AdaptiveTimeout timeout,
       Now now) {
     this.config = config;
@@ -88,7 +88,7 @@ final class Primary implements LeaderProtocol {
     this.peers = duties.followers();
     this.heartbeats = duties.heartbeats();
     this.commits = new CommitSender(log, group, peers, heartbeats, checkpoints);
-    this.stateTransfer = new StateTransfer(log, supplier, config.snapshots().chunkBytes());
+    this.stateTransfer = new StateTransfer(log, sender, config.snapshots().chunkBytes());
     this.inherited = log.last();
     this.openAtNanos = now.monotonicNanos() + config.patienceMaxNanos();
   }
@@ -114,7 +114,7 @@ final class Primary implements LeaderProtocol {
   }
 
   private void startView(NodeId to, long nonce, Effects out) {
-    out.send(new Outgoing(to, new StartView(log.view(), log.commit(), log.shape(), nonce)));
+    out.send(new Outgoing(to, new StartView(log.view(), log.commit(), log.summary(), nonce)));
   }
 
   /**
@@ -146,8 +146,8 @@ final class Primary implements LeaderProtocol {
     log.append(entry);
     duties.onAppended(entry);
     Prepare message = new Prepare(log.view(), log.commit(), entry);
-    for (Peer peer : peers.all()) {
-      if (!peers.isPaused(peer) && peer.takes(entry)) {
+    for (BackupProgress peer : peers.all()) {
+      if (!peers.isPaused(peer) && peer.tryTrack(entry)) {
         out.send(new Outgoing(peer.node(), message));
       }
     }
@@ -176,19 +176,19 @@ final class Primary implements LeaderProtocol {
 
   /** Handles a backup's message of this view. */
   void onMessage(NodeId from, ToPrimary message, Now now, Effects out) {
-    Peer peer = peer(from);
+    BackupProgress peer = peer(from);
     peer.heard(now);
     switch (message) {
       case PrepareOk ok -> { // VRR §4.1 step 5
         acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
-        if (!clock.knows(from, now)) {
+        if (!clock.hasSample(from, now)) {
           commits.sendTo(peer, 0, now, out);
         }
       }
       case CommitOk ok -> {
         peer.echoed(ok.round());
         peers.reportDisk(from, ok.diskFull(), now);
-        if (group.votes(from)) {
+        if (group.isVoter(from)) {
           clock.observe(from, ok.sentNanos(), ok.wallNanos(), now);
         }
         acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
@@ -203,7 +203,12 @@ final class Primary implements LeaderProtocol {
   }
 
   private void acknowledge(
-      Peer peer, long op, @Nullable ChainHash hash, long checkpoint, Now now, Effects out) {
+      BackupProgress peer,
+      long op,
+      @Nullable ChainHash hash,
+      long checkpoint,
+      Now now,
+      Effects out) {
     // In this view, a backup can hold only ops that are in the primary's log.
     Check.that(op <= log.last(), "acknowledged op %s exceeds last op %s", op, log.last());
     ChainHash own = hash == null || op < log.base().slot() ? null : log.hashAt(op);
@@ -214,7 +219,7 @@ final class Primary implements LeaderProtocol {
         op);
     peer.acknowledge(op, checkpoint);
     if (op == log.last()) {
-      peer.keepsUp();
+      peer.resumePush();
     }
     advanceCommit(now, out);
     duties.advanceTransfer(out);
@@ -259,9 +264,9 @@ final class Primary implements LeaderProtocol {
   /** Explicitly configured quorums fit only some group sizes. */
   @Override
   public @Nullable Refusal checkChange(ChangeRequest wanted) {
-    Configuration begun = ChangeRules.begun(group.configuration(), wanted.change());
-    for (Configuration step : ChangeRules.course(begun)) {
-      String why = group.misfit(step.voters().size());
+    Configuration begun = MembershipChangeRules.firstStep(group.configuration(), wanted.change());
+    for (Configuration step : MembershipChangeRules.steps(begun)) {
+      String why = group.quorumError(step.voters().size());
       if (!why.isEmpty()) {
         return Refusal.of(RefusalCode.UNSUPPORTED, why);
       }
@@ -274,8 +279,8 @@ final class Primary implements LeaderProtocol {
   public void configure(Configuration step, Now now, Effects out) {
     Configuration next = step;
     if (step.isJoint()) {
-      Configuration settled = ChangeRules.settled(step);
-      next = settled.from(Group.firstViewOf(settled, group.self(), log.view()));
+      Configuration settled = MembershipChangeRules.leaveJoint(step);
+      next = settled.from(ReplicaGroup.firstViewOf(settled, group.self(), log.view()));
     }
     out.trace(new Trace.Noted("vsr §7 members", "proposed configuration: " + next));
     prepareControl(EntryKind.CONFIGURATION, next.encode(), now, out);
@@ -285,10 +290,10 @@ final class Primary implements LeaderProtocol {
   void updateMembers(Now now, Effects out) {
     long bytesMax = 2 * config.pipeline().uncommittedBytesMax();
     for (NodeId added :
-        peers.update(group.configuration(), node -> new Peer(node, bytesMax, now))) {
+        peers.update(group.configuration(), node -> new BackupProgress(node, bytesMax, now))) {
       startView(added, 0, out);
     }
-    peers.all().sort(Comparator.comparing(Peer::node));
+    peers.all().sort(Comparator.comparing(BackupProgress::node));
   }
 
   /** Sends StartView to a learner or lagging replica that was just sent the configuration. */
@@ -300,7 +305,7 @@ final class Primary implements LeaderProtocol {
 
   @Override
   public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
-    for (Peer peer : peers.all()) {
+    for (BackupProgress peer : peers.all()) {
       commits.sendTo(peer, pauseNanos, now, out);
     }
   }
@@ -310,15 +315,15 @@ final class Primary implements LeaderProtocol {
     out.send(new Outgoing(backup, new ReadIndexReply(log.view(), requestId, op)));
   }
 
-  void onGetPrepares(NodeId from, GetPrepares request, Now now, Effects out) {
-    Peer peer = peer(from);
+  void onGetState(NodeId from, GetState request, Now now, Effects out) {
+    BackupProgress peer = peer(from);
     peer.heard(now);
     if (!peers.isPaused(peer)) {
-      stateTransfer.onGetPrepares(peer, request, now, out);
+      stateTransfer.onGetState(peer, request, now, out);
     }
   }
 
-  private void onRequestStartView(Peer peer, long nonce, Now now, Effects out) {
+  private void onRequestStartView(BackupProgress peer, long nonce, Now now, Effects out) {
     NodeId from = peer.node();
     if (nonce != 0) {
       peer.forgetAcknowledged();
@@ -357,14 +362,14 @@ final class Primary implements LeaderProtocol {
 
   /** Discards the acknowledgements of a backup that has lost its disk. */
   void onRecovery(NodeId from, Now now) {
-    Peer peer = peer(from);
+    BackupProgress peer = peer(from);
     peer.heard(now);
     peer.forgetAll();
     peers.reportDisk(from, false, now);
   }
 
   void onChunkRead(Event.SnapshotChunk chunk, Now now, Effects out) {
-    Peer peer = peers.find(chunk.to());
+    BackupProgress peer = peers.find(chunk.to());
     if (peer != null) {
       stateTransfer.onChunkRead(peer, chunk, now, out);
     }
@@ -423,12 +428,12 @@ final class Primary implements LeaderProtocol {
     return clock.synchronised(now);
   }
 
-  LeaderDuties<Peer> duties() {
+  LeaderDuties<BackupProgress> duties() {
     return duties;
   }
 
-  private Peer peer(NodeId node) {
-    Peer peer = peers.find(node);
+  private BackupProgress peer(NodeId node) {
+    BackupProgress peer = peers.find(node);
     if (peer == null) {
       throw new IllegalStateException(node + " is not a known peer");
     }

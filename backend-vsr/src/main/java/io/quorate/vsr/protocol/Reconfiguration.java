@@ -12,20 +12,20 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
 import io.quorate.vsr.message.VsrMessage.Members;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Adopts committed configurations and sends them to replicas with a stale one (VRR §7.1). */
-record Reconfiguration(VsrLog log, Group group) {
+record Reconfiguration(VsrLog log, ReplicaGroup group) {
   /**
    * Adopts a new configuration once it is known to be committed. If the voters have changed,
    * notifies all old and new members.
    *
    * @return the first view of the new voters, or 0 if the voters are unchanged
    */
-  long takeUp(@Nullable Primary leading, Now now, Effects out) {
+  long adoptCommitted(@Nullable Primary leading, Now now, Effects out) {
     GroupView latest = log.members();
     Configuration before = group.configuration();
     if (latest.configuration().equals(before)) {
@@ -53,10 +53,10 @@ record Reconfiguration(VsrLog log, Group group) {
    *
    * @return true if the message must not be processed further
    */
-  boolean differ(NodeId from, VsrMessage message, @Nullable Primary leading, Effects out) {
-    if (message instanceof Members told) {
-      if (told.members().slot() > log.members().slot()) {
-        log.learnMembers(told.members());
+  boolean handleMismatch(NodeId from, VsrMessage message, @Nullable Primary leading, Effects out) {
+    if (message instanceof Members announcement) {
+      if (announcement.members().slot() > log.members().slot()) {
+        log.learnMembers(announcement.members());
       }
       return true;
     }

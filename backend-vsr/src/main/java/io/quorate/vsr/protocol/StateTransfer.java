@@ -9,27 +9,27 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.log.VsrLog;
-import io.quorate.vsr.protocol.statetransfer.Supplier;
+import io.quorate.vsr.protocol.statetransfer.OpSender;
 
 /** The primary's side of state transfer (VRR §5.2): sends a backup ops, or else a snapshot. */
-record StateTransfer(VsrLog log, Supplier supplier, int chunkBytes) {
+record StateTransfer(VsrLog log, OpSender sender, int chunkBytes) {
 
-  void onGetPrepares(Peer peer, GetPrepares request, Now now, Effects out) {
+  void onGetState(BackupProgress peer, GetState request, Now now, Effects out) {
     SnapshotRef sending = peer.snapshot();
-    if (supplier.has(request.fromOp())) {
+    if (sender.has(request.fromOp())) {
       peer.endSnapshot();
-      if (supplier.give(peer.node(), request.fromOp(), request.throughOp(), out) == log.last()) {
-        peer.keepsUp();
+      if (sender.sendOps(peer.node(), request.fromOp(), request.throughOp(), out) == log.last()) {
+        peer.resumePush();
       }
     } else if (sending == null || sending.slot() < log.base().slot()) {
       sendSnapshot(peer, request.fromOp(), now, out);
     }
   }
 
-  private void sendSnapshot(Peer peer, long fromOp, Now now, Effects out) {
+  private void sendSnapshot(BackupProgress peer, long fromOp, Now now, Effects out) {
     SnapshotRef snapshot = log.snapshot();
     Check.that(
         snapshot != null && snapshot.slot() >= log.base().slot(),
@@ -41,11 +41,11 @@ record StateTransfer(VsrLog log, Supplier supplier, int chunkBytes) {
               "vsr §5.2 state transfer",
               peer.node() + " needs op " + fromOp + "; sending " + snapshot));
       peer.startSnapshot(snapshot, chunkBytes, now, out);
-      peer.lacks(fromOp);
+      peer.recordMissingOp(fromOp);
     }
   }
 
-  void onChunkRead(Peer peer, Event.SnapshotChunk chunk, Now now, Effects out) {
+  void onChunkRead(BackupProgress peer, Event.SnapshotChunk chunk, Now now, Effects out) {
     switch (peer.onChunkRead(chunk, now)) {
       case NEXT ->
           out.send(

@@ -18,22 +18,22 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Defects;
+import io.quorate.core.quorum.FatalLogChecks;
 import io.quorate.core.quorum.ForwardedReads;
-import io.quorate.core.quorum.LoadIds;
+import io.quorate.core.quorum.LoadIdGenerator;
 import io.quorate.core.quorum.RequestRouter;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.FromPrimary;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Members;
-import io.quorate.vsr.message.VsrMessage.OfPrimary;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.ReadIndex;
 import io.quorate.vsr.message.VsrMessage.ReadIndexReply;
 import io.quorate.vsr.message.VsrMessage.Recovery;
@@ -42,15 +42,15 @@ import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import io.quorate.vsr.message.VsrMessage.ToPrimary;
-import io.quorate.vsr.protocol.group.Group;
 import io.quorate.vsr.protocol.group.Quorums;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
-import io.quorate.vsr.protocol.recovery.Amnesia;
-import io.quorate.vsr.protocol.recovery.HeadRecovery;
-import io.quorate.vsr.protocol.statetransfer.Checkpoints;
-import io.quorate.vsr.protocol.statetransfer.Missing;
+import io.quorate.vsr.protocol.recovery.DiskLossRecovery;
+import io.quorate.vsr.protocol.recovery.LogTailRecovery;
+import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
+import io.quorate.vsr.protocol.statetransfer.OpFetcher;
 import io.quorate.vsr.protocol.statetransfer.OpRepair;
-import io.quorate.vsr.protocol.statetransfer.Supplier;
+import io.quorate.vsr.protocol.statetransfer.OpSender;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 import io.quorate.vsr.protocol.viewchange.Status;
 import io.quorate.vsr.protocol.viewchange.ViewChange;
@@ -68,21 +68,21 @@ import org.jspecify.annotations.Nullable;
 public final class VsrReplica implements ReplicaCore {
   private final VsrConfig config;
   private final NodeId self;
-  private final Group group;
+  private final ReplicaGroup group;
   private final VsrLog log;
   private final Reconfiguration reconfiguration;
   private final SoftState state;
   private final AdaptiveTimeout timeout;
   private final ViewChange viewChange;
-  private final Missing missing;
-  private final Following following;
-  private final Supplier supplier;
-  private final Checkpoints checkpoints;
-  private final HeadRecovery recovery;
-  private final Amnesia amnesia;
+  private final OpFetcher fetcher;
+  private final PrimaryMessageHandler primaryMessages;
+  private final OpSender sender;
+  private final CheckpointCompactor checkpoints;
+  private final LogTailRecovery recovery;
+  private final DiskLossRecovery diskLossRecovery;
   private final OpRepair repair;
   private final RequestRouter router;
-  private final LoadIds loads = new LoadIds();
+  private final LoadIdGenerator loads = new LoadIdGenerator();
 
   private @Nullable Primary primary;
   private @Nullable NodeId askedLast;
@@ -94,18 +94,18 @@ public final class VsrReplica implements ReplicaCore {
   public VsrReplica(Seat seat, VsrConfig config) {
     this.config = config;
     this.self = seat.self();
-    Configuration founders = Configuration.ofVoters(seat.members());
+    Configuration initialMembers = Configuration.ofVoters(seat.members());
     this.group =
-        new Group(
+        new ReplicaGroup(
             self,
-            founders,
+            initialMembers,
             voters ->
                 Quorums.of(
                     voters,
                     config.safeguards().replicationQuorum(),
                     config.safeguards().viewChangeQuorum()));
     long heartbeatNanos = config.timing().heartbeatInterval().toNanos();
-    this.log = new VsrLog(founders, config.pipeline().logWindowBytes());
+    this.log = new VsrLog(initialMembers, config.pipeline().logWindowBytes());
     this.reconfiguration = new Reconfiguration(log, group);
     this.state = new SoftState(self);
     this.timeout =
@@ -115,15 +115,16 @@ public final class VsrReplica implements ReplicaCore {
             config.timing().patienceMax().toNanos(),
             heartbeatNanos);
     this.viewChange = new ViewChange(config, log, group, state, loads, timeout, seat.random());
-    this.missing = new Missing(log, config.pipeline().aheadBytesMax(), heartbeatNanos);
-    this.supplier = new Supplier(log, loads, config.pipeline().prepareBytesMax());
-    this.checkpoints = new Checkpoints(log, loads, config.snapshots().retainSlots());
+    this.fetcher = new OpFetcher(log, config.pipeline().aheadBytesMax(), heartbeatNanos);
+    this.sender = new OpSender(log, loads, config.pipeline().prepareBytesMax());
+    this.checkpoints = new CheckpointCompactor(log, loads, config.snapshots().retainSlots());
     long nonce = seat.random().nextLong() | 1;
-    this.recovery = new HeadRecovery(log, nonce, heartbeatNanos);
-    this.amnesia = new Amnesia(log, group, state, nonce, 2 * heartbeatNanos);
+    this.recovery = new LogTailRecovery(log, nonce, heartbeatNanos);
+    this.diskLossRecovery = new DiskLossRecovery(log, group, state, nonce, 2 * heartbeatNanos);
     this.repair = new OpRepair(log, group, 2 * heartbeatNanos);
-    this.following =
-        new Following(log, group, state, viewChange, missing, checkpoints, recovery, repair);
+    this.primaryMessages =
+        new PrimaryMessageHandler(
+            log, group, state, viewChange, fetcher, checkpoints, recovery, repair);
     ForwardedReads reads =
         new ForwardedReads(
             (primary, requestId, out) ->
@@ -137,7 +138,7 @@ public final class VsrReplica implements ReplicaCore {
   @Override
   public void restore(DurableState durable, Now now, Effects out) {
     lastNow = now;
-    if (Defects.haltsWithoutSnapshot(durable, out)) {
+    if (FatalLogChecks.haltIfSnapshotMissing(durable, out)) {
       return;
     }
     log.restore(durable);
@@ -146,11 +147,11 @@ public final class VsrReplica implements ReplicaCore {
       return;
     }
     out.members(group.configuration());
-    repair.wake(durable.faulty(), now, out);
+    repair.start(durable.faulty(), now, out);
     viewSeen = log.view();
     applied = log.commit();
     viewChange.start(now, out);
-    askIfDiskLost(now, out);
+    tickDiskLossRecovery(now, out);
     log.flush(now, out);
   }
 
@@ -167,7 +168,7 @@ public final class VsrReplica implements ReplicaCore {
       case Event.Loaded loaded -> onLoaded(loaded, now, out);
       case Event.Damaged damaged -> {
         if (!repair.haltsAlone(damaged.slots(), out)) {
-          repair.wake(damaged.slots(), now, out);
+          repair.start(damaged.slots(), now, out);
         }
       }
       case Event.Applied done -> onApplied(done.slot());
@@ -179,7 +180,7 @@ public final class VsrReplica implements ReplicaCore {
         }
       }
       case Event.SnapshotReceived received ->
-          following.onSnapshotReceived(received, applied, now, out);
+          primaryMessages.onSnapshotReceived(received, applied, now, out);
       case Event.ObjectDone done ->
           throw new InvariantViolation("unexpected object store response in VSR: " + done);
       case Event.Room room -> {
@@ -203,8 +204,8 @@ public final class VsrReplica implements ReplicaCore {
 
   /** Runs after every input: applies pending role changes and requests missing or damaged ops. */
   private void settle(Now now, Effects out) {
-    noticeView();
-    noticeMembers(now, out);
+    checkViewChanged();
+    checkMembersChanged(now, out);
     Primary leading = primary;
     if (leading != null) {
       String why =
@@ -215,7 +216,7 @@ public final class VsrReplica implements ReplicaCore {
       if (why != null) {
         out.trace(new Trace.Noted("vsr §4.1 resigns", why));
         stepDown(out);
-        viewChange.abdicate(why, now, out);
+        viewChange.stepDown(why, now, out);
       } else if (leading.wantedView() > log.view() && !viewChange.campaigns()) {
         viewChange.propose(leading.wantedView(), now, out);
         stepDownIfMoved(out);
@@ -226,39 +227,39 @@ public final class VsrReplica implements ReplicaCore {
     if (viewChange.mayLead()) {
       lead(now, out);
     }
-    noticeView();
+    checkViewChanged();
     repair.tick(now, out);
     if (viewChange.completing()) {
-      missing.askIfIdle(now);
+      fetcher.requestIfIdle(now);
       NodeId holder = viewChange.holderOf(log.last() + 1, askedLast);
-      if (now.monotonicNanos() >= missing.deadlineNanos()) {
+      if (now.monotonicNanos() >= fetcher.deadlineNanos()) {
         askedLast = holder;
       }
-      missing.ask(holder, now, out);
-    } else if (following.mayAsk()) {
-      missing.askIfIdle(now);
-      missing.ask(state.primary(), now, out);
+      fetcher.request(holder, now, out);
+    } else if (primaryMessages.canFetch()) {
+      fetcher.requestIfIdle(now);
+      fetcher.request(state.primary(), now, out);
     }
   }
 
-  private void noticeMembers(Now now, Effects out) {
-    long first = reconfiguration.takeUp(primary, now, out);
+  private void checkMembersChanged(Now now, Effects out) {
+    long first = reconfiguration.adoptCommitted(primary, now, out);
     if (first > log.view() && group.has(self)) {
       enterView(first, "the new configuration starts in view " + first, now, out);
     } else if (primary != null && !group.has(self)) {
       // The new voters do not wait for its lease. Rule: Step down when removed.
       stepDown(out);
-      viewChange.abdicate("removed from the group", now, out);
+      viewChange.stepDown("removed from the group", now, out);
     }
   }
 
   /** Discards pending state from the previous view if the view has changed. */
-  private void noticeView() {
+  private void checkViewChanged() {
     if (viewSeen != log.view()) {
       viewSeen = log.view();
-      missing.reset();
-      supplier.reset();
-      following.forget();
+      fetcher.reset();
+      sender.reset();
+      primaryMessages.reset();
       askedLast = null;
     }
   }
@@ -275,7 +276,7 @@ public final class VsrReplica implements ReplicaCore {
     if (leading != null && nowNanos >= leading.deadlineNanos()) {
       leading.tick(diskStalled(now), state.diskFull(), now, out);
     }
-    askIfDiskLost(now, out);
+    tickDiskLossRecovery(now, out);
     router.tick(now, out);
     if (nowNanos >= viewChange.deadlineNanos()) {
       viewChange.onTick(now, out);
@@ -292,13 +293,13 @@ public final class VsrReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a VSR message"));
       return;
     }
-    if (from.equals(self) || reconfiguration.differ(from, message, primary, out)) {
+    if (from.equals(self) || reconfiguration.handleMismatch(from, message, primary, out)) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
     if (message.view() < log.view()) {
-      if (message instanceof Recovery question) {
-        onRecovery(from, question, now, out);
+      if (message instanceof Recovery request) {
+        onRecovery(from, request, now, out);
       } else {
         onEarlierView(from, message, now, out);
       }
@@ -323,7 +324,7 @@ public final class VsrReplica implements ReplicaCore {
 
   private void enterView(long view, String why, Now now, Effects out) {
     viewChange.enter(view, why, now, out);
-    noticeView();
+    checkViewChanged();
     stepDownIfMoved(out);
   }
 
@@ -333,14 +334,14 @@ public final class VsrReplica implements ReplicaCore {
    */
   private void onEarlierView(NodeId from, VsrMessage message, Now now, Effects out) {
     Primary leading = primary;
-    boolean news =
+    boolean needsStartView =
         message instanceof Prepare
             || message instanceof Commit
             || message instanceof StartView
             || message instanceof StartViewChange
             || message instanceof DoViewChange
             || message instanceof RequestStartView;
-    if (leading != null && news) {
+    if (leading != null && needsStartView) {
       leading.onLateViewChange(from, out);
     } else if (message instanceof Commit || message instanceof Prepare) {
       recovery.onEarlierPrimary(from, now, out);
@@ -363,44 +364,44 @@ public final class VsrReplica implements ReplicaCore {
           viewChange.onDoViewChange(from, change, now, out);
         }
       }
-      case OfPrimary told -> following.onMessage(from, told, applied, now, out);
+      case FromPrimary routed -> primaryMessages.onMessage(from, routed, applied, now, out);
       case ReadIndexReply reply ->
           router.onReadReply(from, reply.name(), reply.requestId(), reply.op(), now, out);
-      case Prepares prepares -> following.onPrepares(from, prepares, now, out);
-      case GetPrepares question -> onGetPrepares(from, question, now, out);
-      case Recovery question -> onRecovery(from, question, now, out);
-      case RecoveryResponse answer -> onRecoveryResponse(from, answer, now, out);
-      case ToPrimary told -> toPrimary(from, told, now, out);
-      case Members told -> throw new AssertionError("must be handled before the view check");
-      case GetMembers question -> throw new AssertionError("must be handled before the view check");
+      case NewState prepares -> primaryMessages.onNewState(from, prepares, now, out);
+      case GetState request -> onGetState(from, request, now, out);
+      case Recovery request -> onRecovery(from, request, now, out);
+      case RecoveryResponse response -> onRecoveryResponse(from, response, now, out);
+      case ToPrimary routed -> toPrimary(from, routed, now, out);
+      case Members routed -> throw new AssertionError("must be handled before the view check");
+      case GetMembers request -> throw new AssertionError("must be handled before the view check");
     }
   }
 
-  private void onRecovery(NodeId from, Recovery question, Now now, Effects out) {
+  private void onRecovery(NodeId from, Recovery request, Now now, Effects out) {
     Primary leading = primary;
-    boolean asPrimary = leading != null && leading.admitsRecovery(from, question.nonce());
-    if (amnesia.onRecovery(from, question, asPrimary, out) && leading != null) {
+    boolean asPrimary = leading != null && leading.admitsRecovery(from, request.nonce());
+    if (diskLossRecovery.onRecovery(from, request, asPrimary, out) && leading != null) {
       leading.onRecovery(from, now);
     }
   }
 
-  private void onRecoveryResponse(NodeId from, RecoveryResponse answer, Now now, Effects out) {
-    if (amnesia.onResponse(from, answer, out)) {
+  private void onRecoveryResponse(NodeId from, RecoveryResponse response, Now now, Effects out) {
+    if (diskLossRecovery.onResponse(from, response, out)) {
       viewChange.explain("the disk was lost; fetching the primary's log", out);
       recovery.onPrimary(group.primaryOf(log.view()), now, out);
     } else {
-      explainLoss(out);
+      reportDiskLoss(out);
     }
   }
 
-  private void askIfDiskLost(Now now, Effects out) {
-    amnesia.tick(now, out);
-    explainLoss(out);
+  private void tickDiskLossRecovery(Now now, Effects out) {
+    diskLossRecovery.tick(now, out);
+    reportDiskLoss(out);
   }
 
-  private void explainLoss(Effects out) {
+  private void reportDiskLoss(Effects out) {
     if (log.incarnations().diskLost()) {
-      viewChange.explain(amnesia.reason(), out);
+      viewChange.explain(diskLossRecovery.reason(), out);
     }
   }
 
@@ -413,17 +414,17 @@ public final class VsrReplica implements ReplicaCore {
     leading.onMessage(from, message, now, out);
   }
 
-  private void onGetPrepares(NodeId from, GetPrepares question, Now now, Effects out) {
+  private void onGetState(NodeId from, GetState request, Now now, Effects out) {
     Primary leading = primary;
     if (leading != null) {
-      leading.onGetPrepares(from, question, now, out);
+      leading.onGetState(from, request, now, out);
     } else if (log.muted() && group.leads(log.view())) {
       // Backups do not verify ops from their primary, and these may be ops that it had truncated.
       // Rule: Trust no description of a log that lost its tail.
       out.trace(
-          new Trace.Ignored(from, question.name(), "the local log may differ from the view's log"));
+          new Trace.Ignored(from, request.name(), "the local log may differ from the view's log"));
     } else {
-      supplier.give(from, question.fromOp(), question.throughOp(), out);
+      sender.sendOps(from, request.fromOp(), request.throughOp(), out);
     }
   }
 
@@ -434,7 +435,7 @@ public final class VsrReplica implements ReplicaCore {
       leading.advanceCommit(now, out);
       return;
     }
-    following.completeRecovery(now, out);
+    primaryMessages.completeRecovery(now, out);
     viewChange.onDurable(now, out);
   }
 
@@ -442,7 +443,7 @@ public final class VsrReplica implements ReplicaCore {
     boolean awaitedHere =
         checkpoints.onLoaded(loaded.loadId(), loaded.entries())
             || viewChange.onLoaded(loaded.loadId(), loaded.entries(), now, out)
-            || supplier.onLoaded(loaded.loadId(), loaded.entries(), out);
+            || sender.onLoaded(loaded.loadId(), loaded.entries(), out);
     if (!awaitedHere) {
       out.trace(new Trace.Noted("vsr load", "ignoring obsolete log read " + loaded.loadId()));
     }
@@ -465,9 +466,9 @@ public final class VsrReplica implements ReplicaCore {
 
   private void lead(Now now, Effects out) {
     viewChange.lead(now, out);
-    missing.reset();
-    following.forget();
-    primary = new Primary(config, log, group, supplier, checkpoints, timeout, now);
+    fetcher.reset();
+    primaryMessages.reset();
+    primary = new Primary(config, log, group, sender, checkpoints, timeout, now);
     router.lead(primary.duties(), out);
     primary.start(viewChange.commit(), now, out);
   }
@@ -482,13 +483,13 @@ public final class VsrReplica implements ReplicaCore {
     Primary leading = primary;
     long due =
         Math.min(
-            Math.min(repair.deadlineNanos(), amnesia.deadlineNanos()),
+            Math.min(repair.deadlineNanos(), diskLossRecovery.deadlineNanos()),
             Math.min(viewChange.deadlineNanos(), router.deadlineNanos()));
     if (leading != null) {
       return Math.min(due, leading.deadlineNanos());
     }
-    return viewChange.completing() || following.mayAsk()
-        ? Math.min(due, missing.deadlineNanos())
+    return viewChange.completing() || primaryMessages.canFetch()
+        ? Math.min(due, fetcher.deadlineNanos())
         : due;
   }
 
@@ -499,7 +500,7 @@ public final class VsrReplica implements ReplicaCore {
 
   @Override
   public String withoutRoom() {
-    return router.withoutRoom();
+    return router.diskFullReason();
   }
 
   @Override
@@ -520,8 +521,8 @@ public final class VsrReplica implements ReplicaCore {
       boolean agree = primary.clocksAgree(lastNow);
       details.put("clocks", agree ? "agree" : "disagree: consensus time follows the middle one");
     }
-    boolean transfers = state.status() == Status.VIEW_CHANGE && following.awaitsSnapshot();
-    String phase = transfers ? "state-transfer" : state.status().word();
+    boolean transfers = state.status() == Status.VIEW_CHANGE && primaryMessages.awaitsSnapshot();
+    String phase = transfers ? "state-transfer" : state.status().label();
     return router.status(phase, state.reason(), details, timeout, lastNow);
   }
 }

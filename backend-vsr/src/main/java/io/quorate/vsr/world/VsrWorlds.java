@@ -18,13 +18,13 @@ public final class VsrWorlds {
     return new SimBackend(
         "vsr",
         new ConfigurableBackend<>(
-            VsrVariations::draw,
+            VsrConfigGenerator::generate,
             VsrConfig.defaults(),
             true,
             (config, quorum, clocks) -> forRun(config, quorum)),
         () -> new VsrBackend(VsrConfig.defaults()),
         Traits.REPAIRED_DISKS,
-        () -> List.of(new ViewRules()));
+        () -> List.of(new ViewInvariant()));
   }
 
   /** Returns a backend with the given quorum sizes and otherwise random settings. */
@@ -33,9 +33,10 @@ public final class VsrWorlds {
         "vsr",
         random ->
             new VsrBackend(
-                withQuorums(VsrVariations.draw(random), replicationQuorum, viewChangeQuorum)),
+                withQuorums(
+                    VsrConfigGenerator.generate(random), replicationQuorum, viewChangeQuorum)),
         Traits.REPAIRED_DISKS.withQuorum(replicationQuorum),
-        () -> List.of(new ViewRules()));
+        () -> List.of(new ViewInvariant()));
   }
 
   private static SimBackend forRun(VsrConfig config, int quorum) {
@@ -43,7 +44,7 @@ public final class VsrWorlds {
         "vsr",
         random -> new VsrBackend(withQuorums(config, quorum, 0)),
         Traits.REPAIRED_DISKS.withQuorum(quorum),
-        () -> List.of(new ViewRules()));
+        () -> List.of(new ViewInvariant()));
   }
 
   private static VsrConfig withQuorums(VsrConfig config, int replication, int viewChange) {
@@ -63,6 +64,6 @@ public final class VsrWorlds {
         "vsr",
         random -> new VsrBackend(config),
         Traits.REPAIRED_DISKS,
-        () -> List.of(new ViewRules(), new CheckpointRules()));
+        () -> List.of(new ViewInvariant(), new CheckpointInvariant()));
   }
 }

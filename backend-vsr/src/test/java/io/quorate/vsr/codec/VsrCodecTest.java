@@ -14,17 +14,17 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.sim.contract.CodecContract;
 import io.quorate.vsr.message.Incarnation;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.GetMembers;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Members;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.ReadIndex;
 import io.quorate.vsr.message.VsrMessage.ReadIndexReply;
 import io.quorate.vsr.message.VsrMessage.Recovery;
@@ -51,8 +51,9 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     return VsrMessage.class;
   }
 
-  private static LogShape shape() {
-    return new LogShape(3, 1, List.of(new LogShape.Run(4, 1), new LogShape.Run(6, 3)), 8, hash(8));
+  private static LogSummary shape() {
+    return new LogSummary(
+        3, 1, List.of(new LogSummary.Run(4, 1), new LogSummary.Run(6, 3)), 8, hash(8));
   }
 
   @Override
@@ -61,9 +62,9 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
         new StartViewChange(3, 4, true),
         new StartViewChange(3, 6, false),
         new DoViewChange(4, 3, 5, shape(), 7, List.of(5L, 7L)),
-        new DoViewChange(1, 0, 0, new LogShape(0, 0, List.of(), 0, null), 0, List.of()),
+        new DoViewChange(1, 0, 0, new LogSummary(0, 0, List.of(), 0, null), 0, List.of()),
         new StartView(4, 5, shape(), -1),
-        new StartView(4, 5, shape().cutAfter(7), 0),
+        new StartView(4, 5, shape().truncateAfter(7), 0),
         new RequestStartView(4, -1),
         new Prepare(4, 5, entries().get(1)),
         new PrepareOk(4, 9, hash(9), 7),
@@ -72,10 +73,10 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
         new Commit(4, 0, 0, 0, 1, Long.MAX_VALUE, 0, 5),
         new CommitOk(4, 9, hash(9), 7, 17, -5, 1_700_000_000_000_000_000L),
         new CommitOk(4, 9, null, 7, 17, 5, -1),
-        new GetPrepares(4, 6, Long.MAX_VALUE),
-        new GetPrepares(4, 6, 8),
-        new Prepares(4, entries()),
-        new Prepares(4, List.of()),
+        new GetState(4, 6, Long.MAX_VALUE),
+        new GetState(4, 6, 8),
+        new NewState(4, entries()),
+        new NewState(4, List.of()),
         new StateChunk(4, snapshot(), 8, bytes(16)),
         new StateAck(4, "00000007-3-abc", 24),
         new ReadIndex(4, 4_611_686_018_427_387_903L),
@@ -104,11 +105,11 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
   void entriesAreChecked() {
     byte[] damaged = entries().get(1).frame().clone();
     damaged[damaged.length - 1] ^= 1;
-    WireMessage whole = codec.encode(new Prepares(4, entries()));
+    WireMessage whole = codec.encode(new NewState(4, entries()));
     assertRefused(whole.head(), List.of(whole.attachments().get(0), damaged), "damaged");
     byte[] again = whole.attachments().get(1);
     assertRefused(whole.head(), List.of(again, again), "does not follow");
-    assertRefused(new Prepares(2, entries()), "");
+    assertRefused(new NewState(2, entries()), "");
   }
 
   /** Decoding rejects unexpected attachments and chunks past the end of the snapshot. */

@@ -65,7 +65,7 @@ class VsrPluginTest {
   }
 
   @Test
-  void timeoutsMustAgreeOnlyWhereLeasesRestOnThem() {
+  void timeoutsMustMatchOnlyWithLeaseReads() {
     assertThat(agreement("view-change-timeout = 600 ms")).isEqualTo(agreement(""));
     String leases = agreement("lease-reads = true");
     assertThat(leases).isNotEqualTo(agreement(""));

@@ -9,7 +9,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fixture.RefinementSuite;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.vsr.backend.VsrBackend;
-import io.quorate.vsr.world.VsrVariations;
+import io.quorate.vsr.world.VsrConfigGenerator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Checks that the VSR specification allows every step of the simulated replicas. */
 final class RefinementTest extends RefinementSuite {
-  private static final String CHOICE = "io.quorate.vsr.protocol.viewchange.LogChoice";
+  private static final String CHOICE = "io.quorate.vsr.protocol.viewchange.LogSelector";
 
   RefinementTest() {
     super("Vsr.tla", 2_000);
@@ -27,28 +27,29 @@ final class RefinementTest extends RefinementSuite {
 
   @Override
   protected Simulation simulation() {
-    VsrExplainer explainer = new VsrExplainer();
+    VsrRefinementMapping explainer = new VsrRefinementMapping();
     SimBackend backend =
         SimBackend.of(
-            "vsr", random -> explained(new VsrBackend(VsrVariations.draw(random)), explainer));
+            "vsr",
+            random -> withChecker(new VsrBackend(VsrConfigGenerator.generate(random)), explainer));
     return Simulation.of(backend).faults(FAULTS);
   }
 
   @Test
-  void theSpecificationExplainsEveryStep() {
-    explain(2, 3);
+  void specificationAllowsEveryStep() {
+    assertRefines(2, 3);
   }
 
   @Test
   @Tag("slow")
-  void theSpecificationExplainsEveryStepOfManyWorlds() {
-    explain(1_000, 150);
+  void specificationAllowsEveryStepForManySeeds() {
+    assertRefines(1_000, 150);
   }
 
   @Test
   @Tag("full")
-  void aLogChosenByLengthIsNotExplained() {
-    assertNotExplained(
+  void detectsLogSelectedByLength() {
+    assertViolatesSpecification(
         SourceMutant.named("choose the log by length")
             .replace(
                 CHOICE,
@@ -64,11 +65,11 @@ final class RefinementTest extends RefinementSuite {
   @Tag("slow")
   @ParameterizedTest
   @MethodSource
-  void aBrokenRuleIsNotExplained(SourceMutant broken, String action) {
-    assertNotExplained(broken, action);
+  void detectsBrokenRule(SourceMutant broken, String action) {
+    assertViolatesSpecification(broken, action);
   }
 
-  static Stream<Arguments> aBrokenRuleIsNotExplained() {
+  static Stream<Arguments> detectsBrokenRule() {
     return Stream.of(
         arguments(
             SourceMutant.named("acknowledge before sync")
@@ -88,11 +89,11 @@ final class RefinementTest extends RefinementSuite {
             SourceMutant.named("resume as primary after a restart")
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.ViewChange",
-                    "abdicate(\"restarted as the primary of view \" + log.view(), now, out);",
-                    "gathering.chosen = true; state.become(Status.VIEW_CHANGE, null, \"\");"
+                    "stepDown(\"restarted as the primary of view \" + log.view(), now, out);",
+                    "collector.chosen = true; state.become(Status.VIEW_CHANGE, null, \"\");"
                         + " announce(out);")
                 .replace(
-                    "io.quorate.vsr.protocol.viewchange.LogGathering",
+                    "io.quorate.vsr.protocol.viewchange.DoViewChangeCollector",
                     "private boolean chosen;",
                     "boolean chosen;"),
             "to OnPrepare")); // the model has no primary in view 0

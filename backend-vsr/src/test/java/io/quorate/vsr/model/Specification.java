@@ -4,7 +4,7 @@ package io.quorate.vsr.model;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.sim.refinement.Chain;
+import io.quorate.sim.refinement.LogChain;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import java.util.Collection;
 import java.util.Collections;
@@ -28,15 +28,15 @@ final class Specification {
     boolean completes;
 
     /** The log of the last normal view. The replica may store only a prefix of it. */
-    Chain log;
+    LogChain log;
 
-    Chain here;
-    Chain durable;
+    LogChain here;
+    LogChain durable;
     long commit;
     final Map<NodeId, DoViewChange> offers = new TreeMap<>();
     final Map<NodeId, Long> acked = new HashMap<>();
 
-    Replica(Chain log) {
+    Replica(LogChain log) {
       this.log = log;
       this.here = log;
       this.durable = log;
@@ -48,14 +48,14 @@ final class Specification {
           .thenComparingLong(offer -> offer.log().op());
 
   private final Map<NodeId, Replica> replicas = new TreeMap<>();
-  private final Map<Long, Chain> ledger = new HashMap<>();
+  private final Map<Long, LogChain> ledger = new HashMap<>();
   private final Map<Long, NodeId> primaries = new HashMap<>();
-  private final TreeMap<Long, Long> told = new TreeMap<>();
-  private final Chain empty;
+  private final TreeMap<Long, Long> announcedCommits = new TreeMap<>();
+  private final LogChain empty;
   private final int quorum;
-  private Chain decided;
+  private LogChain decided;
 
-  Specification(Chain empty, int members) {
+  Specification(LogChain empty, int members) {
     this.empty = empty;
     this.quorum = members / 2 + 1;
     this.decided = empty;
@@ -66,7 +66,7 @@ final class Specification {
   }
 
   /** Returns the log of a view, or null if its primary has not started the view. */
-  @Nullable Chain ledger(long view) {
+  @Nullable LogChain ledger(long view) {
     return ledger.get(view);
   }
 
@@ -90,7 +90,7 @@ final class Specification {
   }
 
   /** Checks that an outgoing DoViewChange describes the sender's durable log. */
-  void offer(NodeId node, DoViewChange offer, Chain onDisk) {
+  void offer(NodeId node, DoViewChange offer, LogChain onDisk) {
     Replica self = replica(node);
     boolean asItIs =
         offer.lastNormalView() == self.lastNormal
@@ -102,7 +102,7 @@ final class Specification {
   }
 
   /** Records a DoViewChange that the new primary has received. */
-  void hearOffer(NodeId node, NodeId from, DoViewChange offer) {
+  void receiveDoViewChange(NodeId node, NodeId from, DoViewChange offer) {
     if (offer.view() == replica(node).view) {
       replica(node).offers.put(from, offer);
     }
@@ -113,7 +113,7 @@ final class Specification {
    *
    * @param own what it would have offered itself
    */
-  void choose(NodeId node, Chain chosen, DoViewChange own) {
+  void choose(NodeId node, LogChain chosen, DoViewChange own) {
     Replica self = replica(node);
     allow(
         self.lastNormal < self.view,
@@ -143,16 +143,16 @@ final class Specification {
     return given.stream().anyMatch(offer -> op <= offer.log().base() || offer.holds(op, view));
   }
 
-  private static void install(Replica self, Chain log) {
+  private static void install(Replica self, LogChain log) {
     self.lastNormal = self.view;
     self.log = log;
-    self.here = self.here.common(log);
+    self.here = self.here.commonPrefix(log);
   }
 
   /** Appends ops of the selected log, fetched from any replica. */
-  void fetch(NodeId node, Chain longer) {
+  void fetch(NodeId node, LogChain longer) {
     Replica self = replica(node);
-    allow(self.completes && longer.begins(self.log), node, "Fetch", longer);
+    allow(self.completes && longer.isPrefixOf(self.log), node, "Fetch", longer);
     self.here = longer;
   }
 
@@ -168,7 +168,7 @@ final class Specification {
     self.completes = false;
     self.leads = true;
     ledger.put(self.view, self.log);
-    told.put(self.view, self.commit);
+    announcedCommits.put(self.view, self.commit);
   }
 
   void stepDown(NodeId node) {
@@ -178,10 +178,10 @@ final class Specification {
   /**
    * Installs the view's log, or an earlier prefix of it, on a backup that may still lack its ops.
    */
-  void onStartView(NodeId node, Chain named) {
+  void onStartView(NodeId node, LogChain named) {
     Replica self = replica(node);
-    Chain known = ledger.get(self.view);
-    allow(known != null && named.begins(known), node, "OnStartView", named);
+    LogChain known = ledger.get(self.view);
+    allow(known != null && named.isPrefixOf(known), node, "OnStartView", named);
     allow(
         !node.equals(primaries.get(self.view)),
         node,
@@ -192,42 +192,42 @@ final class Specification {
 
   // ---- normal operation
 
-  void onSubmitted(NodeId node, Chain longer) {
+  void onSubmitted(NodeId node, LogChain longer) {
     Replica self = replica(node);
-    allow(self.leads && self.log.begins(longer), node, "OnSubmitted", longer);
+    allow(self.leads && self.log.isPrefixOf(longer), node, "OnSubmitted", longer);
     allow(longer.upTo(self.log.slot() + 1).epoch() == self.view, node, "OnSubmitted", longer);
     self.log = longer;
     self.here = longer;
     ledger.put(self.view, longer);
   }
 
-  void onPrepare(NodeId node, Chain longer) {
+  void onPrepare(NodeId node, LogChain longer) {
     Replica self = replica(node);
-    Chain known = ledger.get(self.view);
-    boolean next = known != null && longer.begins(known) && self.here.begins(longer);
+    LogChain known = ledger.get(self.view);
+    boolean next = known != null && longer.isPrefixOf(known) && self.here.isPrefixOf(longer);
     allow(next && self.lastNormal == self.view, node, "OnPrepare", longer + " in " + self.view);
     self.here = longer;
-    self.log = longer.begins(self.log) ? self.log : longer;
+    self.log = longer.isPrefixOf(self.log) ? self.log : longer;
   }
 
-  void onPersisted(NodeId node, Chain log) {
+  void onPersisted(NodeId node, LogChain log) {
     replica(node).durable = log;
   }
 
   /** Checks that an outgoing PrepareOk or CommitOk covers only durable ops of the view's log. */
-  void acknowledge(NodeId node, long op, Chain onDisk) {
+  void acknowledge(NodeId node, long op, LogChain onDisk) {
     Replica self = replica(node);
-    Chain known = ledger.get(self.view);
+    LogChain known = ledger.get(self.view);
     boolean agrees =
         self.lastNormal == self.view
             && known != null
             && op <= onDisk.slot()
-            && onDisk.upTo(op).begins(known);
+            && onDisk.upTo(op).isPrefixOf(known);
     allow(agrees, node, "acknowledge op " + op, "only this is durable: " + onDisk);
   }
 
   /** Records a PrepareOk or CommitOk that the primary has received. */
-  void hearMatch(NodeId node, NodeId from, long view, long op) {
+  void receiveAck(NodeId node, NodeId from, long view, long op) {
     if (view == replica(node).view) {
       replica(node).acked.merge(from, op, Math::max);
     }
@@ -244,10 +244,10 @@ final class Specification {
     boolean known = self.offers.values().stream().anyMatch(offer -> offer.commit() >= op);
     allow(counted || known, node, "AdvanceCommit", "op " + op + ", acknowledged " + self.acked);
     self.commit = op;
-    told.put(self.view, op);
+    announcedCommits.put(self.view, op);
     if (op > decided.slot()) {
-      Chain reached = self.here.upTo(op);
-      allow(decided.begins(reached), node, "AdvanceCommit", "conflicts with the committed log");
+      LogChain reached = self.here.upTo(op);
+      allow(decided.isPrefixOf(reached), node, "AdvanceCommit", "conflicts with the committed log");
       decided = reached;
     }
   }
@@ -255,33 +255,34 @@ final class Specification {
   /** Advances a backup's commit-number. Commits announced in earlier views remain valid. */
   void onCommit(NodeId node, long op) {
     Replica self = replica(node);
-    Chain known = ledger.get(self.view);
+    LogChain known = ledger.get(self.view);
     boolean proven =
         known != null
             && self.lastNormal == self.view
             && op <= self.here.slot()
-            && told.headMap(self.view, true).values().stream().anyMatch(commit -> commit >= op);
+            && announcedCommits.headMap(self.view, true).values().stream()
+                .anyMatch(commit -> commit >= op);
     allow(
         proven,
         node,
         "OnCommit",
-        "op " + op + " in view " + self.view + ", announced commits " + told);
+        "op " + op + " in view " + self.view + ", announced commits " + announcedCommits);
     self.commit = op;
   }
 
   // ---- snapshots and restarts
 
   /** Installs a snapshot, which must cover a prefix of the committed log. */
-  void beginBehind(NodeId node, Chain snapshot) {
+  void installSnapshot(NodeId node, LogChain snapshot) {
     Replica self = replica(node);
-    allow(snapshot.begins(decided), node, "install a snapshot", snapshot + " is not decided");
-    self.here = snapshot.begins(self.here) ? self.here : snapshot;
-    self.log = self.here.begins(self.log) ? self.log : self.here;
+    allow(snapshot.isPrefixOf(decided), node, "install a snapshot", snapshot + " is not decided");
+    self.here = snapshot.isPrefixOf(self.here) ? self.here : snapshot;
+    self.log = self.here.isPrefixOf(self.log) ? self.log : self.here;
     self.commit = Math.max(self.commit, snapshot.slot());
   }
 
   /** Resets a replica to its durable state. A primary loses its role. */
-  void restart(NodeId node, long view, long lastNormal, Chain named, Chain durable) {
+  void restart(NodeId node, long view, long lastNormal, LogChain named, LogChain durable) {
     Replica self = replica(node);
     enterAgain(self, view);
     self.lastNormal = lastNormal;

@@ -5,7 +5,7 @@
  * replica.
  *
  * <p>{@link io.quorate.vsr.model.Specification} implements the model's variables and actions, and
- * {@link io.quorate.vsr.model.VsrExplainer} maps replica steps to those actions.
+ * {@link io.quorate.vsr.model.VsrRefinementMapping} maps replica steps to those actions.
  *
  * <p>Starting point: {@link io.quorate.vsr.model.RefinementTest}.
  */

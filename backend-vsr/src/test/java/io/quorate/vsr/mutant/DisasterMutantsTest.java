@@ -2,12 +2,12 @@
 
 package io.quorate.vsr.mutant;
 
-import io.quorate.sim.contract.Disasters;
+import io.quorate.sim.contract.DisasterSimulation;
 import io.quorate.sim.mutant.DisasterMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.world.VsrWorlds;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,21 +19,21 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 final class DisasterMutantsTest implements MutantSuite {
 
-  static final class Histories implements LongFunction<@Nullable String> {
+  static final class DisasterSeeds implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
-      return Disasters.run(VsrWorlds.swarm(), null, seed).failure();
+      return DisasterSimulation.run(VsrWorlds.swarm(), null, seed).failure();
     }
   }
 
   @Override
   public List<MutantCase> mutants() {
-    List<MutantCase> all = new ArrayList<>(DisasterMutants.foundBy(Histories.class));
+    List<MutantCase> all = new ArrayList<>(DisasterMutants.foundBy(DisasterSeeds.class));
     all.add(
         new MutantCase(
             SourceMutant.named("keep a restored group in the first configuration term")
-                .replace(Group.class, "if (view < VIEWS ||", "if (true ||"),
-            new MutantCase.Worlds(Histories.class, 1, 10),
+                .replace(ReplicaGroup.class, "if (view < VIEWS ||", "if (true ||"),
+            new MutantCase.Worlds(DisasterSeeds.class, 1, 10),
             "timed out after"));
     return all;
   }

@@ -14,13 +14,13 @@ final class VsrMutants {
   private static final String PROTOCOL = "io.quorate.vsr.protocol.";
   private static final String REPLICA = PROTOCOL + "VsrReplica";
   private static final String PRIMARY = PROTOCOL + "Primary";
-  private static final String CHOICE = PROTOCOL + "viewchange.LogChoice";
+  private static final String CHOICE = PROTOCOL + "viewchange.LogSelector";
   private static final String VIEW_CHANGE = PROTOCOL + "viewchange.ViewChange";
-  private static final String GATHERING = PROTOCOL + "viewchange.LogGathering";
+  private static final String COLLECTOR = PROTOCOL + "viewchange.DoViewChangeCollector";
   private static final String INSTALLER = PROTOCOL + "viewchange.LogInstaller";
   private static final String LOG = PROTOCOL + "log.VsrLog";
   private static final String MESSAGE = "io.quorate.vsr.message.VsrMessage";
-  private static final String ROUNDS = "io.quorate.core.quorum.ReadRounds";
+  private static final String ROUNDS = "io.quorate.core.quorum.ReadIndexTracker";
   private static final String SESSIONS = "io.quorate.core.session.SessionTable";
 
   private VsrMutants() {}
@@ -29,7 +29,7 @@ final class VsrMutants {
   static SourceMutant fullPrimaryStays() {
     return SourceMutant.named("keep leading with a full disk")
         .replace(
-            "io.quorate.core.quorum.FullDisks",
+            "io.quorate.core.quorum.FullDiskTracker",
             "return enough && full.contains(self);",
             "return false;");
   }
@@ -44,15 +44,15 @@ final class VsrMutants {
   }
 
   /** Consensus time jumps with the wall clocks of a majority. */
-  static SourceMutant wallClockBelieved() {
+  static SourceMutant wallClockTrusted() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
             "io.quorate.core.runtime.loop.ReplicaLoop",
             "Now steady = time.at(read, ",
-            "Now steady = new GroupTime(read).at(read, ")
+            "Now steady = new ConsensusClock(read).at(read, ")
         .replace(
             "io.quorate.vsr.protocol.clock.GroupClock",
-            "begun.follow(shownNanos, now.monotonicNanos())",
+            "begun.slewTowards(shownNanos, now.monotonicNanos())",
             "shownNanos");
   }
 
@@ -99,7 +99,7 @@ final class VsrMutants {
   /** A retried command is executed twice. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
-        .replace(SESSIONS, "if (kept != Kept.NOTHING) {", "if (false) {");
+        .replace(SESSIONS, "if (kept != EntryState.NOTHING) {", "if (false) {");
   }
 
   /** VRR §4.2 step 3: the longest log is selected, regardless of its last normal view. */
@@ -113,12 +113,12 @@ final class VsrMutants {
             "ignore logs with commit-number 0 (rule: Choose the log by view before length)")
         .replace(
             CHOICE,
-            "LogShape log = longest(canon);",
+            "LogSummary log = longest(candidates);",
             """
-            if (canon.stream().anyMatch(each -> each.commit() > 0)) {
-                  canon.removeIf(each -> each.commit() == 0);
+            if (candidates.stream().anyMatch(each -> each.commit() > 0)) {
+                  candidates.removeIf(each -> each.commit() == 0);
                 }
-                LogShape log = longest(canon);\
+                LogSummary log = longest(candidates);\
             """);
   }
 
@@ -152,7 +152,7 @@ final class VsrMutants {
             """
                 NodeId next = group.primaryOf(view);
                 if (!log.muted() && !next.equals(group.self())) {
-                  out.send(new Outgoing(next, gathering.ownLog()));
+                  out.send(new Outgoing(next, collector.ownLog()));
                 }
               }
             """);
@@ -183,12 +183,12 @@ final class VsrMutants {
             "confirm a read with a round already in flight (rule: Serve a read by a later round)")
         .replace(
             ROUNDS,
-            "queued.add(new Waiting(null, readId));",
-            "(flying.isEmpty() ? queued : flying).add(new Waiting(null, readId));");
+            "queued.add(new PendingRead(null, readId));",
+            "(inFlight.isEmpty() ? queued : inFlight).add(new PendingRead(null, readId));");
   }
 
   /** A replica that times out enters the next view without a quorum of votes. */
-  static SourceMutant voteMoves() {
+  static SourceMutant viewEnteredWithoutQuorum() {
     return SourceMutant.named(
             "enter a view without a quorum (rule: Vote without changing the view)")
         .replace(
@@ -225,12 +225,12 @@ final class VsrMutants {
   }
 
   /** A snapshot ends recovery before the primary has reported its last op. */
-  static SourceMutant sureBySnapshot() {
+  static SourceMutant snapshotEndsRecovery() {
     return SourceMutant.named(
             "end recovery with a snapshot (rule: Take no part with an uncertain log)")
         .replace(
-            PROTOCOL + "Following",
-            "log.lastNormalView() == log.view() && (!log.muted() || recovery.follows());\n"
+            PROTOCOL + "PrimaryMessageHandler",
+            "log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());\n"
                 + "    SnapshotRef",
             "log.lastNormalView() == log.view();\n    SnapshotRef");
   }
@@ -243,16 +243,16 @@ final class VsrMutants {
     return SourceMutant.named(
             "recover after a single response (rule: Recover a lost disk from a quorum)")
         .replace(
-            PROTOCOL + "recovery.Amnesia",
-            "answers.size() >= group.quorums().viewChange()",
-            "!answers.isEmpty()");
+            PROTOCOL + "recovery.DiskLossRecovery",
+            "responses.size() >= group.quorums().viewChange()",
+            "!responses.isEmpty()");
   }
 
   /** A DoViewChange sent before a disk loss still counts. VRR §4.3 alone does not prevent this. */
   static SourceMutant incarnationsForgotten() {
     return SourceMutant.named(
             "count a DoViewChange from an earlier incarnation (rule: Number each recovery)")
-        .replace(GATHERING, "    dropOutdated(out);\n", "");
+        .replace(COLLECTOR, "    dropOutdated(out);\n", "");
   }
 
   /** A corrupt op is nacked as if it had never been received. */
@@ -293,12 +293,13 @@ final class VsrMutants {
   }
 
   /** A member that has lost its data rejoins without being detected. */
-  static SourceMutant greetingUnheard() {
+  static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
         .replace(
-            "io.quorate.core.group.peers.Recollection",
-            "if (met == null || who.starts().isEmpty() || comesAnew(who, met.last())) {",
-            "if (who != null) {");
+            "io.quorate.core.group.peers.DataLossDetector",
+            "if (met == null || handshake.starts().isEmpty() || needsNewGeneration(handshake,"
+                + " met.last())) {",
+            "if (handshake != null) {");
   }
 
   /** VRR §7: a reconfiguration commits without a quorum of the old voters. */
@@ -341,7 +342,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "start a view with a stale configuration (rule: Know the members before the view"
                 + " begins)")
-        .replace(GATHERING, "!log.membersUnread()", "true");
+        .replace(COLLECTOR, "!log.membersUnread()", "true");
   }
 
   /** The superblock's list of missing ops is trusted after the log has lost writes. */
@@ -390,8 +391,8 @@ final class VsrMutants {
     return SourceMutant.named(
             "keep answers of earlier voters (rule: Count only answers of the present voters)")
         .replace(
-            PROTOCOL + "recovery.Amnesia",
-            "number = firstView + 1;\n      answers.clear();",
+            PROTOCOL + "recovery.DiskLossRecovery",
+            "number = firstView + 1;\n      responses.clear();",
             "number = firstView + 1;");
   }
 
@@ -399,14 +400,14 @@ final class VsrMutants {
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
             "reuse an incarnation (rule: Count only answers of the present voters)")
-        .replace(PROTOCOL + "recovery.Amnesia", "number = firstView + 1;", "");
+        .replace(PROTOCOL + "recovery.DiskLossRecovery", "number = firstView + 1;", "");
   }
 
   /** A restart during recovery resets the incarnation number below one that a peer may know. */
   static SourceMutant incarnationRestartsAtOne() {
     return SourceMutant.named("forget the requested incarnation (rule: Number each recovery)")
         .replace(
-            PROTOCOL + "recovery.Amnesia",
+            PROTOCOL + "recovery.DiskLossRecovery",
             "number = incarnations.numberOf(group.self()) + 1;",
             "number = 1;");
   }

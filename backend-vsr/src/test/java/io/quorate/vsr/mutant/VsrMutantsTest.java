@@ -11,18 +11,18 @@ import io.quorate.sim.mutant.MutantCase.Worlds;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.OutboxMutants;
 import io.quorate.sim.mutant.SourceMutant;
-import io.quorate.vsr.protocol.AmnesiaTest;
-import io.quorate.vsr.protocol.DamageTest;
+import io.quorate.vsr.protocol.DiskLossRecoveryTest;
 import io.quorate.vsr.protocol.LostTruncationTest;
 import io.quorate.vsr.protocol.MemberChangeTest;
+import io.quorate.vsr.protocol.OpRepairTest;
 import io.quorate.vsr.protocol.ReadTest;
 import io.quorate.vsr.protocol.RestartTest;
 import io.quorate.vsr.protocol.StateTransferTest;
-import io.quorate.vsr.story.DamagedLogStoriesTest;
-import io.quorate.vsr.story.LostDiskAndMembersTest;
-import io.quorate.vsr.story.RecoveryStoriesTest;
+import io.quorate.vsr.story.DamagedLogScenariosTest;
+import io.quorate.vsr.story.DiskLossDuringReconfigurationTest;
+import io.quorate.vsr.story.RecoveryScenariosTest;
 import io.quorate.vsr.story.RemovedPrimaryTest;
-import io.quorate.vsr.story.ViewChangeStoriesTest;
+import io.quorate.vsr.story.ViewChangeScenariosTest;
 import io.quorate.vsr.story.VsrScenariosTest;
 import io.quorate.vsr.world.VsrWorlds;
 import java.time.Duration;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Tag;
 final class VsrMutantsTest implements MutantSuite {
 
   /** Runs a random configuration under random faults. */
-  static final class Swarm implements LongFunction<@Nullable String> {
+  static final class RandomFaults implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(6));
 
@@ -47,7 +47,7 @@ final class VsrMutantsTest implements MutantSuite {
   }
 
   /** Forces repeated view changes in a randomly configured group. */
-  static final class Takeovers implements LongFunction<@Nullable String> {
+  static final class LeaderChurn implements LongFunction<@Nullable String> {
     private final Simulation simulation =
         Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(60)).faults("takeover");
 
@@ -67,7 +67,7 @@ final class VsrMutantsTest implements MutantSuite {
             "conflicts with the stored log"),
         story(
             VsrMutants.commitMarkerBelieved(),
-            DamagedLogStoriesTest.class,
+            DamagedLogScenariosTest.class,
             "aLostTruncationIsRepairedFromPeers",
             "is excluded from the quorum"),
         story(
@@ -76,30 +76,30 @@ final class VsrMutantsTest implements MutantSuite {
             "aFormerPrimarySuppliesNoOpsInItsView",
             "previously truncated ops"),
         story(
-            MemberMutants.cutBehindSentSnapshot(),
+            MemberMutants.compactPastSentSnapshot(),
             StateTransferTest.class,
-            "theLogBehindASentSnapshotIsKept",
+            "retainsLogAfterSentSnapshot",
             "first retained slot"),
         member(
-            MemberMutants.allVotersGoAtOnce(),
+            MemberMutants.allVotersRemovedAtOnce(),
             "theOnlyVoterIsReplaced",
             "the original voter is removed"),
         story(
-            MemberMutants.snapshotNamesNobody(),
-            DamageTest.class,
-            "aSnapshotNamesTheMembersOfADamagedEntry",
+            MemberMutants.snapshotMembersIgnored(),
+            OpRepairTest.class,
+            "snapshotRestoresCorruptConfiguration",
             "members after the snapshot"),
         story(
             VsrMutants.membersUnread(),
-            DamageTest.class,
-            "whoCannotReadTheMembersBeginsNoView",
+            OpRepairTest.class,
+            "doesNotStartViewWithCorruptConfiguration",
             "StartView"),
         member(
             MemberMutants.learnersVote(),
             "learnersHaveNoVote",
             "only one of three voters has the entry"),
         member(
-            MemberMutants.removedGoesOn(),
+            MemberMutants.removedReplicaKeepsRunning(),
             "whoWasRemovedDisturbsNobody",
             "the removed replica stops"),
         member(
@@ -117,7 +117,7 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.changedBeforeInherited(),
             MemberChangeTest.class,
-            "nothingChangesBeforeWhatWasInheritedIsCommitted",
+            "reconfigurationWaitsForInheritedOps",
             "OVERLOADED"),
         story(
             OutboxMutants.beforeBarrier(),
@@ -130,17 +130,17 @@ final class VsrMutantsTest implements MutantSuite {
         story(
             VsrMutants.clockBeforeQueues(),
             VsrScenariosTest.class,
-            "aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead",
+            "leaderPausedMidTurnServesNoStaleLeaseRead",
             "stale read"),
         story(
             VsrMutants.promiseForgotten(),
             ReadTest.class,
-            "aBackupKeepsItsPromisesWhoeverIsInALaterView",
+            "leaseDelaysEnteringLaterView",
             "expected: 1L"),
         story(
-            VsrMutants.wallClockBelieved(),
+            VsrMutants.wallClockTrusted(),
             VsrScenariosTest.class,
-            "clocksThatAreSetAheadAndBackEndNoLivingSession",
+            "forwardClockStepExpiresNoLiveSession",
             "did not succeed"),
         story(
             VsrMutants.fullPrimaryStays(),
@@ -156,50 +156,58 @@ final class VsrMutantsTest implements MutantSuite {
         takeover(VsrMutants.joinedRound(), 6, "stale read"),
         story(
             VsrMutants.longestLog(),
-            ViewChangeStoriesTest.class,
+            ViewChangeScenariosTest.class,
             "aShorterLogOfALaterViewWinsOverALongerOne",
             "was committed, but leader"),
         story(
             VsrMutants.noCommitNoLog(),
-            RecoveryStoriesTest.class,
-            "aRestartedBackupThatKnowsOfNoCommitStillGivesItsLog",
+            RecoveryScenariosTest.class,
+            "selectsLogOfBackupWithCommitNumberZero",
             "without the committed"),
         story(
             VsrMutants.acknowledgedInAnyView(),
-            ViewChangeStoriesTest.class,
+            ViewChangeScenariosTest.class,
             "anAcknowledgementOfAnEarlierViewCountsForNothing",
             "that is not durable on a quorum of n1, n2, n3"),
         story(
             VsrMutants.offerBeforePersist(),
-            ViewChangeStoriesTest.class,
-            "aReplicaThatOfferedItsLogIsTrueToTheNewViewAfterACrash",
+            ViewChangeScenariosTest.class,
+            "staysInNewViewAfterDoViewChangeAndCrash",
             "before persisting it"),
         story(
-            VsrMutants.voteMoves(),
-            ViewChangeStoriesTest.class,
-            "aReplicaThatWasCutOffForLongDeposesNobody",
+            VsrMutants.viewEnteredWithoutQuorum(),
+            ViewChangeScenariosTest.class,
+            "isolatedReplicaDoesNotDeposePrimary",
             "expected: 1L"),
         story(
             VsrMutants.recoveringVotes(),
-            RecoveryStoriesTest.class,
-            "aReplicaThatMayHaveLostOpsHelpsNobodyBeforeItHasThemAgain",
+            RecoveryScenariosTest.class,
+            "excludesReplicaUntilLostOpsAreRecovered",
             "without the committed"),
-        story(VsrMutants.lostDiskVotes(), AmnesiaTest.class, "itAsksAndIsMute", "Recovery"),
+        story(
+            VsrMutants.lostDiskVotes(),
+            DiskLossRecoveryTest.class,
+            "sendsOnlyRecoveryRequests",
+            "Recovery"),
         story(
             VsrMutants.releaseBeforeSync(),
-            RecoveryStoriesTest.class,
+            RecoveryScenariosTest.class,
             "aBackupThatDiesInItsSyncHasAcknowledgedNothing",
             "before persisting it"),
-        story(VsrMutants.sureBySnapshot(), RestartTest.class, "aSnapshotIsNoAnswer", "RECOVERING"),
+        story(
+            VsrMutants.snapshotEndsRecovery(),
+            RestartTest.class,
+            "staleSnapshotDoesNotCompleteRecovery",
+            "RECOVERING"),
         story(
             VsrMutants.anyAnswerSuffices(),
-            AmnesiaTest.class,
+            DiskLossRecoveryTest.class,
             "oneAnswerIsNotEnough",
             "RequestStartView"),
         story(
             VsrMutants.incarnationsForgotten(),
-            AmnesiaTest.class,
-            "anOfferFromBeforeTheLossDoesNotCount",
+            DiskLossRecoveryTest.class,
+            "ignoresDoViewChangeFromBeforeDiskLoss",
             "only one valid log"),
         story(
             VsrMutants.removedPrimaryStays(),
@@ -208,55 +216,55 @@ final class VsrMutantsTest implements MutantSuite {
             "stale read"),
         story(
             VsrMutants.recoveredAmongOldVoters(),
-            LostDiskAndMembersTest.class,
+            DiskLossDuringReconfigurationTest.class,
             "oldVotersThatMissedTheCommitDoNotRecoverALostDisk",
             "went back to view"),
         story(
             VsrMutants.removedVotersAnswerCounted(),
-            LostDiskAndMembersTest.class,
+            DiskLossDuringReconfigurationTest.class,
             "anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters",
             "went back to view"),
         story(
             VsrMutants.incarnationReusedByNewVoters(),
-            AmnesiaTest.class,
+            DiskLossRecoveryTest.class,
             "newVotersAreAskedWithANumberThatNoEarlierVotersGranted",
             "greater than"),
         story(
             VsrMutants.incarnationRestartsAtOne(),
-            AmnesiaTest.class,
+            DiskLossRecoveryTest.class,
             "aLaterStartTakesAHigherNumber",
             "greater than"),
         story(
             VsrMutants.corruptNacks(),
-            DamagedLogStoriesTest.class,
-            "twoCorruptCopiesOfACommittedOpWaitAndNeverLie",
+            DamagedLogScenariosTest.class,
+            "twoCorruptCopiesBlockViewChange",
             "without the committed"),
         story(
             VsrMutants.readWithoutRound(),
-            ViewChangeStoriesTest.class,
+            ViewChangeScenariosTest.class,
             "aPrimaryThatDoesNotKnowOfItsSuccessorServesNothingStale",
             "stale read"),
         story(
-            VsrMutants.greetingUnheard(),
-            RecoveryStoriesTest.class,
-            "aReplicaThatReturnsWithoutItsMemoryTakesNoPartUntilItIsRecovered",
+            VsrMutants.handshakeUnchecked(),
+            RecoveryScenariosTest.class,
+            "excludesReplicaWithStaleDiskUntilRecovered",
             ""),
         story(
             VsrMutants.servableAtOnce(),
-            ViewChangeStoriesTest.class,
+            ViewChangeScenariosTest.class,
             "aNewPrimaryServesReadsOnceItHasCommittedWhatItInherited",
             "stale read"));
   }
 
-  private static MutantCase member(SourceMutant mutant, String story, String found) {
-    return story(mutant, VsrScenariosTest.class, story, found);
+  private static MutantCase member(SourceMutant mutant, String test, String found) {
+    return story(mutant, VsrScenariosTest.class, test, found);
   }
 
   private static MutantCase takeover(SourceMutant mutant, long seed, String found) {
-    return new MutantCase(mutant, new Worlds(Takeovers.class, seed, 20), found);
+    return new MutantCase(mutant, new Worlds(LeaderChurn.class, seed, 20), found);
   }
 
   private static MutantCase swarm(SourceMutant mutant, long seed) {
-    return new MutantCase(mutant, new Worlds(Swarm.class, seed, 30), "");
+    return new MutantCase(mutant, new Worlds(RandomFaults.class, seed, 30), "");
   }
 }

@@ -2,20 +2,20 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
-import static io.quorate.vsr.protocol.Fixture.entries;
-import static io.quorate.vsr.protocol.Fixture.shape;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.entries;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.quorate.api.Role;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.port.LogStore;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.Commit;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
-import io.quorate.vsr.message.VsrMessage.Prepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.protocol.log.Superblock;
@@ -27,9 +27,9 @@ public final class LostTruncationTest {
   private static final long[] LOG_OF_VIEW_4 = {1, 2, 2, 2};
 
   /** Returns a replica that had committed the log of view 4, and has three ops of view 1 again. */
-  private static Fixture revived() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1, 1);
-    LogShape target = shape(LOG_OF_VIEW_4).from(1);
+  private static VsrFixture revived() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
+    LogSummary target = summary(LOG_OF_VIEW_4).from(1);
     byte[] superblock = new Superblock(4, 4, false, target).encode();
     LogStore store = n1.disk().open();
     store.recover(null, 1);
@@ -39,7 +39,7 @@ public final class LostTruncationTest {
 
   @Test
   public void aTargetThatDoesNotFitTheLogIsDropped() {
-    Fixture n1 = revived();
+    VsrFixture n1 = revived();
     assertThatCode(n1::start).doesNotThrowAnyException();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     recover(n1.persist());
@@ -51,12 +51,12 @@ public final class LostTruncationTest {
     recover(revived().start().persist().crashAndStart());
   }
 
-  private static void recover(Fixture n1) {
+  private static void recover(VsrFixture n1) {
     n1.receive(N2, new Commit(4, 4, 4, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
     assertThat(n1.out().commits).isEmpty();
     long nonce = n1.lastTo(N2, RequestStartView.class).nonce();
-    n1.receive(N2, new StartView(4, 4, shape(LOG_OF_VIEW_4), nonce)).persist();
-    n1.receive(N2, new Prepares(4, entries(LOG_OF_VIEW_4).subList(1, 4))).persist();
+    n1.receive(N2, new StartView(4, 4, summary(LOG_OF_VIEW_4), nonce)).persist();
+    n1.receive(N2, new NewState(4, entries(LOG_OF_VIEW_4).subList(1, 4))).persist();
     assertThat(n1.epochs()).as("the primary's log").containsExactly(1L, 2L, 2L, 2L);
     assertThat(n1.status().commitSlot()).isEqualTo(4);
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
@@ -65,16 +65,16 @@ public final class LostTruncationTest {
   /** The backups still consider it their primary, and would commit any ops it sent. */
   @Test
   public void aFormerPrimarySuppliesNoOpsInItsView() {
-    Fixture n1 = new Fixture().left(3, 3, 1, 1, 1).uncertainHead().start().persist();
-    n1.receive(N2, new GetPrepares(3, 2, Long.MAX_VALUE)).persist();
-    assertThat(n1.sentTo(N2, Prepares.class)).as("previously truncated ops").isEmpty();
+    VsrFixture n1 = new VsrFixture().stored(3, 3, 1, 1, 1).uncertainHead().start().persist();
+    n1.receive(N2, new GetState(3, 2, Long.MAX_VALUE)).persist();
+    assertThat(n1.sentTo(N2, NewState.class)).as("previously truncated ops").isEmpty();
   }
 
   /** In a later view the receiver verifies each op, and this may be the last intact copy. */
   @Test
   void aFormerPrimarySuppliesOpsInALaterView() {
-    Fixture n1 = new Fixture().left(3, 3, 1, 1, 1).uncertainHead().start().persist();
-    n1.receive(N3, new GetPrepares(4, 2, 2)).persist();
-    assertThat(n1.lastTo(N3, Prepares.class).entries()).hasSize(1);
+    VsrFixture n1 = new VsrFixture().stored(3, 3, 1, 1, 1).uncertainHead().start().persist();
+    n1.receive(N3, new GetState(4, 2, 2)).persist();
+    assertThat(n1.lastTo(N3, NewState.class).entries()).hasSize(1);
   }
 }

@@ -2,9 +2,9 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N1;
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.N1;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -12,7 +12,7 @@ import io.quorate.core.group.MemberChange;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.vsr.VsrConfig;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
 import io.quorate.vsr.message.VsrMessage.Members;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
@@ -25,8 +25,9 @@ public final class MemberChangeTest {
 
   /** A new primary does not yet know whether the previous change is committed. */
   @Test
-  public void nothingChangesBeforeWhatWasInheritedIsCommitted() {
-    Fixture primary = Fixture.leading(VsrConfig.defaults(), 0, 1, 2).answer(N2, 0).persist();
+  public void reconfigurationWaitsForInheritedOps() {
+    VsrFixture primary =
+        VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2).answerHeartbeat(N2, 0).persist();
     long early = primary.change(LEARNER);
     assertThat(primary.out().admins).containsEntry(early, "OVERLOADED");
 
@@ -39,8 +40,8 @@ public final class MemberChangeTest {
 
   /** A new set of voters starts in a new view, and no op is prepared during the transition. */
   @Test
-  void otherVotersBeginWithAViewOfTheirOwn() {
-    Fixture primary = Fixture.serving(1, 2);
+  void newVotersStartInNewView() {
+    VsrFixture primary = VsrFixture.serving(1, 2);
     primary.change(new MemberChange.Remove(N3));
     primary.persist().acknowledge(N2, 4).run(60).persist();
     assertThat(primary.status().lastSlot()).as("the removal takes two ops").isEqualTo(5);
@@ -59,7 +60,7 @@ public final class MemberChangeTest {
   /** A learner receives ops once its addition is committed, but does not count towards a quorum. */
   @Test
   void aLearnerGetsOpsAndIsNotCounted() {
-    Fixture primary = Fixture.serving(1, 2);
+    VsrFixture primary = VsrFixture.serving(1, 2);
     primary.change(LEARNER);
     primary.persist().acknowledge(N2, 4).propose("x").persist();
     assertThat(primary.sentTo(N4, Prepare.class)).hasSize(1);
@@ -72,12 +73,12 @@ public final class MemberChangeTest {
   /** A removed replica is no longer tracked, so its snapshot transfer would never finish. */
   @Test
   void nothingIsSentToALearnerThatWasRemoved() {
-    Fixture primary =
-        Fixture.serving(VsrConfig.defaults().with(new VsrConfig.Snapshots(4, 0)), 1, 2);
-    SnapshotRef snapshot = Fixture.snapshotOf(8, 1, 2);
+    VsrFixture primary =
+        VsrFixture.serving(VsrConfig.defaults().with(new VsrConfig.Snapshots(4, 0)), 1, 2);
+    SnapshotRef snapshot = VsrFixture.snapshotOf(8, 1, 2);
     primary.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshot)).change(LEARNER);
     primary.persist().acknowledge(N2, 4, 2).run(50).persist();
-    primary.receive(N4, new GetPrepares(3, 1, Long.MAX_VALUE));
+    primary.receive(N4, new GetState(3, 1, Long.MAX_VALUE));
     assertThat(primary.out().chunkReads).hasSize(1);
     primary.change(new MemberChange.Remove(N4));
     primary.persist().acknowledge(N2, 5, 2);
@@ -85,14 +86,14 @@ public final class MemberChangeTest {
     assertThat(primary.sentTo(N4, StateChunk.class)).isEmpty();
 
     primary.step(new Event.Applied(5));
-    primary.step(new Event.SnapshotSaved(Fixture.snapshotOf(8, 1, 2, 3, 3)));
+    primary.step(new Event.SnapshotSaved(VsrFixture.snapshotOf(8, 1, 2, 3, 3)));
     primary.acknowledge(N2, 5, 4).run(50);
     assertThat(primary.status().firstSlot()).as("no ops are retained for the learner").isEqualTo(5);
   }
 
   @Test
   void aVoterThatIsLeavingCannotBeNamedAsSuccessor() {
-    Fixture primary = Fixture.serving(1, 2);
+    VsrFixture primary = VsrFixture.serving(1, 2);
     primary.change(new MemberChange.Remove(N3));
     long request = primary.persist().acknowledge(N2, 4).transfer(N3);
     assertThat(primary.out().admins).containsEntry(request, "UNSUPPORTED");

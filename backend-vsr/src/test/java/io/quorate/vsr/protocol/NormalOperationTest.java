@@ -2,11 +2,11 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N1;
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
-import static io.quorate.vsr.protocol.Fixture.entries;
-import static io.quorate.vsr.protocol.Fixture.shape;
+import static io.quorate.vsr.protocol.VsrFixture.N1;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.entries;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
@@ -22,10 +22,10 @@ import io.quorate.vsr.VsrConfig.Pipeline;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
@@ -38,9 +38,9 @@ final class NormalOperationTest {
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
-  private static Fixture backup(long... viewsOfOrigin) {
-    Fixture n1 = new Fixture().left(1, 1, viewsOfOrigin).start();
-    return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().forget();
+  private static VsrFixture backup(long... viewsOfOrigin) {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, viewsOfOrigin).start();
+    return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().clearOutputs();
   }
 
   private static Prepare prepare(long commit, long op) {
@@ -51,7 +51,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 3: the primary sends ops in order, in parallel with its own write.
   void opsAreSentInOrderBeforeTheyAreDurable() {
-    Fixture n1 = Fixture.serving(1).propose("a").propose("b");
+    VsrFixture n1 = VsrFixture.serving(1).propose("a").propose("b");
     assertThat(n1.sentTo(N3, Prepare.class))
         .extracting(prepare -> prepare.entry().slot())
         .containsExactly(3L, 4L);
@@ -64,26 +64,26 @@ final class NormalOperationTest {
   }
 
   @Test // §4.1 step 6: large ops must not delay heartbeats.
-  void signsOfLifeOvertakeManyBytes() {
-    Fixture n1 = Fixture.serving().propose("x".repeat(100_000)).forget().tick();
+  void heartbeatsOvertakeLargeEntries() {
+    VsrFixture n1 = VsrFixture.serving().propose("x".repeat(100_000)).clearOutputs().tick();
     assertThat(n1.sentTo(N2, Commit.class))
         .extracting(Commit::op, Commit::mayOvertake)
         .as("an overtaking heartbeat has no op-number, so ops in flight are not requested")
         .containsExactly(tuple(0L, true), tuple(2L, false));
-    n1.acknowledge(N2, 2).forget().tick();
+    n1.acknowledge(N2, 2).clearOutputs().tick();
     assertThat(n1.sentTo(N2, Commit.class)).extracting(Commit::op).containsExactly(2L);
   }
 
   @Test
-  void aSignOfLifeThatNamesNoOpIsAnsweredAndAsksForNothing() {
-    Fixture n1 = backup(1, 1).receive(N2, commit(1, 0, 0));
+  void heartbeatWithoutOpNumberTriggersNoFetch() {
+    VsrFixture n1 = backup(1, 1).receive(N2, commit(1, 0, 0));
     assertThat(n1.sentTo(N2, CommitOk.class)).extracting(CommitOk::op).containsExactly(2L);
-    assertThat(n1.run(40).sentTo(N2, GetPrepares.class)).isEmpty();
+    assertThat(n1.run(40).sentTo(N2, GetState.class)).isEmpty();
   }
 
   @Test // §4.1 step 5: an op must be durable on a quorum, which need not include the primary.
   void anOpIsCommittedByAQuorumOfDisks() {
-    Fixture n1 = Fixture.serving().propose("a");
+    VsrFixture n1 = VsrFixture.serving().propose("a");
     n1.acknowledge(N2, 2);
     assertThat(n1.status().commitSlot()).as("durable on one of three").isEqualTo(1);
     n1.acknowledge(N2, 2);
@@ -98,7 +98,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 5: an acknowledgement also covers all earlier ops.
   void acknowledgementsAreCumulative() {
-    Fixture n1 = Fixture.serving().propose("a").propose("b").propose("c").persist();
+    VsrFixture n1 = VsrFixture.serving().propose("a").propose("b").propose("c").persist();
     n1.acknowledge(N3, 4);
     assertThat(n1.out().commits).containsExactly(4L);
     n1.acknowledge(N3, 3);
@@ -110,7 +110,7 @@ final class NormalOperationTest {
     VsrConfig all =
         VsrConfig.defaults()
             .with(new VsrConfig.Safeguards(false, 0.01, java.time.Duration.ofMillis(500), 3, 0));
-    Fixture n1 = Fixture.leading(all, 0).answer(N2, 0).persist().acknowledge(N2, 1);
+    VsrFixture n1 = VsrFixture.leading(all, 0).answerHeartbeat(N2, 0).persist().acknowledge(N2, 1);
     assertThat(n1.status().commitSlot()).isZero();
     n1.acknowledge(N3, 1);
     assertThat(n1.status().commitSlot()).isEqualTo(1);
@@ -118,7 +118,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 5: acknowledgements count only in their own view.
   void anAcknowledgementOfAnEarlierViewDoesNotCount() {
-    Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1, 2);
+    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2);
     n1.receive(N3, new PrepareOk(2, 2, n1.hashOf(2), 0));
     assertThat(n1.ignored(N3, PrepareOk.class)).isTrue();
     assertThat(n1.status().commitSlot()).isZero();
@@ -128,7 +128,7 @@ final class NormalOperationTest {
 
   @Test // An acknowledgement includes the hash of the op.
   void anAcknowledgementOfAnotherLogStopsThePrimary() {
-    Fixture n1 = Fixture.serving().propose("a");
+    VsrFixture n1 = VsrFixture.serving().propose("a");
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, ChainHash.ROOT, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n2 acknowledged op 2 with a hash that differs from the primary's");
@@ -136,7 +136,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 5: a backup cannot have an op that the primary has not prepared.
   void anAcknowledgementBeyondTheLogStopsThePrimary() {
-    Fixture n1 = Fixture.serving();
+    VsrFixture n1 = VsrFixture.serving();
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, null, 0)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("acknowledged op 2 exceeds last op");
@@ -144,27 +144,27 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 5: only the primary counts acknowledgements.
   void aBackupCountsNoAcknowledgement() {
-    Fixture n1 = backup(1);
+    VsrFixture n1 = backup(1);
     n1.receive(N3, new PrepareOk(1, 1, n1.hashOf(1), 0));
     assertThat(n1.ignored(N3, PrepareOk.class)).isTrue();
     assertThat(n1.status().commitSlot()).isZero();
   }
 
   @Test // §4.1 step 6: backups learn of a commit from the next Prepare or heartbeat.
-  void commitIsToldByTheNextMessage() {
-    Fixture n1 = Fixture.serving().propose("a").persist().forget().acknowledge(N2, 2);
+  void commitIsPiggybackedOnNextMessage() {
+    VsrFixture n1 = VsrFixture.serving().propose("a").persist().clearOutputs().acknowledge(N2, 2);
     assertThat(n1.out().sent).as("no separate commit message").isEmpty();
     n1.propose("b");
     assertThat(n1.lastTo(N3, Prepare.class).commit()).isEqualTo(2);
     n1.persist().acknowledge(N2, 3).run(50);
-    Commit sign = n1.lastTo(N3, Commit.class);
-    assertThat(sign.op()).isEqualTo(3);
-    assertThat(sign.commit()).isEqualTo(3);
+    Commit heartbeat = n1.lastTo(N3, Commit.class);
+    assertThat(heartbeat.op()).isEqualTo(3);
+    assertThat(heartbeat.commit()).isEqualTo(3);
   }
 
   @Test // §4.1 step 4: PrepareOk is sent only after the op is durable.
   void aBackupAcknowledgesWhatIsDurable() {
-    Fixture n1 = backup(1).receive(N2, prepare(0, 2));
+    VsrFixture n1 = backup(1).receive(N2, prepare(0, 2));
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
     n1.persist();
     assertThat(n1.sentTo(N2, PrepareOk.class))
@@ -173,7 +173,7 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 4: ops are appended in order, and out-of-order ops are buffered.
   void aBackupTakesOpsInOrder() {
-    Fixture n1 = backup().receive(N2, prepare(0, 3)).receive(N2, prepare(0, 2));
+    VsrFixture n1 = backup().receive(N2, prepare(0, 3)).receive(N2, prepare(0, 2));
     assertThat(n1.status().lastSlot()).isZero();
     n1.persist();
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
@@ -183,19 +183,18 @@ final class NormalOperationTest {
   }
 
   @Test // Missing ops may still be in flight, so the backup waits briefly before requesting them.
-  void aGapIsAskedForAfterAWhile() {
-    Fixture n1 = backup(1).receive(N2, prepare(0, 3));
-    assertThat(n1.sentTo(N2, GetPrepares.class)).isEmpty();
+  void requestsMissingOpsAfterDelay() {
+    VsrFixture n1 = backup(1).receive(N2, prepare(0, 3));
+    assertThat(n1.sentTo(N2, GetState.class)).isEmpty();
     n1.run(5);
-    assertThat(n1.sentTo(N2, GetPrepares.class))
-        .containsExactly(new GetPrepares(1, 2, Long.MAX_VALUE));
-    n1.receive(N2, new Prepares(1, List.of(prepare(0, 2).entry()))).persist().run(100);
+    assertThat(n1.sentTo(N2, GetState.class)).containsExactly(new GetState(1, 2, Long.MAX_VALUE));
+    n1.receive(N2, new NewState(1, List.of(prepare(0, 2).entry()))).persist().run(100);
     assertThat(n1.status().lastSlot()).isEqualTo(3);
-    assertThat(n1.sentTo(N2, GetPrepares.class)).as("requested only once").hasSize(1);
+    assertThat(n1.sentTo(N2, GetState.class)).as("requested only once").hasSize(1);
   }
 
   @Test
-  void whatIsEarlyIsKeptWithinABound() {
+  void outOfOrderBufferIsBounded() {
     Pipeline p = Pipeline.defaults();
     VsrConfig none =
         VsrConfig.defaults()
@@ -206,16 +205,17 @@ final class NormalOperationTest {
                     p.batchesInFlightMax(),
                     p.uncommittedBytesMax(),
                     p.logWindowBytes()));
-    Fixture n1 = new Fixture().config(none).left(1, 1, 1).start().receive(N2, commit(1, 1, 0));
+    VsrFixture n1 =
+        new VsrFixture().config(none).stored(1, 1, 1).start().receive(N2, commit(1, 1, 0));
     n1.receive(N2, prepare(0, 3)).receive(N2, prepare(0, 2));
     assertThat(n1.status().lastSlot()).isEqualTo(2);
-    n1.forget().run(60);
-    assertThat(n1.sentTo(N2, GetPrepares.class)).contains(new GetPrepares(1, 3, Long.MAX_VALUE));
+    n1.clearOutputs().run(60);
+    assertThat(n1.sentTo(N2, GetState.class)).contains(new GetState(1, 3, Long.MAX_VALUE));
   }
 
   @Test // §4.1: messages may be duplicated.
   void aRepeatedPrepareChangesNothing() {
-    Fixture n1 = backup(1).receive(N2, prepare(0, 2)).persist().forget();
+    VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).persist().clearOutputs();
     n1.receive(N2, prepare(0, 2));
     assertThat(n1.out().writes).isEmpty();
     assertThat(n1.out().sent).isEmpty();
@@ -223,35 +223,34 @@ final class NormalOperationTest {
 
   @Test // §4.1 step 7: a backup commits its stored ops up to the primary's commit-number.
   void aBackupCommitsWhatItHas() {
-    Fixture n1 = backup(1).receive(N2, prepare(1, 2));
+    VsrFixture n1 = backup(1).receive(N2, prepare(1, 2));
     assertThat(n1.out().commits).containsExactly(1L);
     n1.receive(N2, commit(1, 4, 4));
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     n1.receive(N2, prepare(2, 3));
-    n1.receive(N2, new Prepares(1, List.of(prepare(0, 4).entry())));
+    n1.receive(N2, new NewState(1, List.of(prepare(0, 4).entry())));
     assertThat(n1.status().commitSlot()).as("the highest commit-number is kept").isEqualTo(4);
   }
 
   @Test // §4.1 step 6: the op-number in a heartbeat reveals lost Prepare messages.
-  void theSignOfLifeTellsOfLostOps() {
-    Fixture n1 = backup(1).receive(N2, commit(1, 3, 1)).run(5);
-    assertThat(n1.sentTo(N2, GetPrepares.class))
-        .containsExactly(new GetPrepares(1, 2, Long.MAX_VALUE));
+  void heartbeatRevealsLostOps() {
+    VsrFixture n1 = backup(1).receive(N2, commit(1, 3, 1)).run(5);
+    assertThat(n1.sentTo(N2, GetState.class)).containsExactly(new GetState(1, 2, Long.MAX_VALUE));
   }
 
   @Test // §4.1 step 6: a heartbeat is answered immediately with the last durable op.
-  void theSignOfLifeDoesNotWaitForTheDisk() {
-    Fixture n1 = backup(1).receive(N2, prepare(0, 2)).receive(N2, commit(1, 2, 0));
-    CommitOk answer = n1.lastTo(N2, CommitOk.class);
-    assertThat(answer.op()).isEqualTo(1);
-    assertThat(answer.hash()).isEqualTo(n1.hashOf(1));
-    assertThat(answer.sentNanos()).isEqualTo(77);
-    assertThat(answer.wallNanos()).isEqualTo(n1.now().wallNanos());
+  void heartbeatReplyDoesNotWaitForDisk() {
+    VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).receive(N2, commit(1, 2, 0));
+    CommitOk response = n1.lastTo(N2, CommitOk.class);
+    assertThat(response.op()).isEqualTo(1);
+    assertThat(response.hash()).isEqualTo(n1.hashOf(1));
+    assertThat(response.sentNanos()).isEqualTo(77);
+    assertThat(response.wallNanos()).isEqualTo(n1.now().wallNanos());
   }
 
   @Test // VRR §4: a message from an earlier view is dropped, and its sender gets StartView.
-  void whoSpeaksInAnEarlierViewIsToldOfTheLaterOne() {
-    Fixture n1 = Fixture.serving(1);
+  void answersStaleViewWithStartView() {
+    VsrFixture n1 = VsrFixture.serving(1);
     n1.receive(N2, new Prepare(1, 0, entries(1, 1).get(1)));
     assertThat(n1.sentTo(N2, StartView.class)).extracting(StartView::view).containsExactly(3L);
     n1.receive(N3, new StartViewChange(2, 3, false)).receive(N3, commit(2, 5, 5));
@@ -261,8 +260,8 @@ final class NormalOperationTest {
   }
 
   @Test // VRR §4: a replica enters a later view, but accepts no ops until it has the view's log.
-  void whoHearsALaterViewAsksForItsLog() {
-    Fixture n1 = backup(1, 1);
+  void requestsLogOfLaterView() {
+    VsrFixture n1 = backup(1, 1);
     n1.receive(N3, new Prepare(2, 2, entries(1, 1, 2).get(2))).receive(N3, commit(2, 3, 2));
     assertThat(n1.out().sent).as("before the view is durable").isEmpty();
     n1.persist();
@@ -273,15 +272,15 @@ final class NormalOperationTest {
     assertThat(n1.sentTo(N3, DoViewChange.class))
         .as("prompts the primary to send StartView")
         .hasSize(1);
-    n1.receive(N3, new StartView(2, 2, shape(1, 1, 2), 0)).persist();
+    n1.receive(N3, new StartView(2, 2, summary(1, 1, 2), 0)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(2);
   }
 
   @Test // §4.2 step 4: the primary answers a late DoViewChange with StartView.
-  void aLateLogIsAnsweredByTheLogOfTheView() {
-    Fixture n1 = Fixture.serving(1, 1);
-    n1.receive(N3, new DoViewChange(3, 1, 0, shape(1), 1, List.of()));
+  void answersLateDoViewChangeWithStartView() {
+    VsrFixture n1 = VsrFixture.serving(1, 1);
+    n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of()));
     StartView start = n1.lastTo(N3, StartView.class);
     assertThat(start.commit()).isEqualTo(3);
     assertThat(start.log().op()).isEqualTo(3);
@@ -289,8 +288,8 @@ final class NormalOperationTest {
   }
 
   @Test // Each view has exactly one primary.
-  void nobodyElseSpeaksAsThePrimary() {
-    Fixture n1 = backup(1);
+  void commitFromNonPrimaryIsViolation() {
+    VsrFixture n1 = backup(1);
     assertThatThrownBy(() -> n1.receive(N3, commit(1, 1, 1)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("n3 is not the primary of this view");
@@ -298,22 +297,22 @@ final class NormalOperationTest {
 
   @Test // Each op contains the hash of its predecessor.
   void anOpThatDoesNotContinueTheLogStopsTheBackup() {
-    Fixture n1 = backup(1);
-    Entry stranger = entries(0, 1).get(1);
-    assertThatThrownBy(() -> n1.receive(N2, new Prepare(1, 0, stranger)))
+    VsrFixture n1 = backup(1);
+    Entry unlinked = entries(0, 1).get(1);
+    assertThatThrownBy(() -> n1.receive(N2, new Prepare(1, 0, unlinked)))
         .isInstanceOf(InvariantViolation.class)
         .hasMessageContaining("does not link to the last entry of the log");
   }
 
   @Test // §4.1 step 2: only the primary accepts requests.
-  void aBackupNamesThePrimary() {
-    Fixture n1 = backup(1).propose("a");
+  void backupRedirectsToPrimary() {
+    VsrFixture n1 = backup(1).propose("a");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
     assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
   }
 
   @Test
-  void whatIsUncommittedHasABound() {
+  void uncommittedBatchesAreBounded() {
     Pipeline p = Pipeline.defaults();
     VsrConfig two =
         VsrConfig.defaults()
@@ -324,7 +323,7 @@ final class NormalOperationTest {
                     2,
                     p.uncommittedBytesMax(),
                     p.logWindowBytes()));
-    Fixture n1 = Fixture.serving(two).propose("a");
+    VsrFixture n1 = VsrFixture.serving(two).propose("a");
     assertThat(n1.saturated()).isFalse();
     n1.propose("b");
     assertThat(n1.saturated()).isTrue();
@@ -338,34 +337,34 @@ final class NormalOperationTest {
 
   @Test // The primary waits for clock samples from a majority, or until a timeout.
   void theFirstOpWaitsForAMajoritysClocks() {
-    Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1).propose("early");
+    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1).propose("early");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.OVERLOADED);
     assertThat(n1.status().lastSlot()).isEqualTo(1);
-    n1.answer(N3, 0);
+    n1.answerHeartbeat(N3, 0);
     assertThat(n1.lastTo(N2, Prepare.class).entry().kind()).isEqualTo(EntryKind.TAKEOVER);
-    Fixture patient = Fixture.leading(VsrConfig.defaults(), 0, 1);
+    VsrFixture withoutSamples = VsrFixture.leading(VsrConfig.defaults(), 0, 1);
     for (int i = 0; i < 7; i++) {
-      patient.acknowledge(N2, 1).run(50); // PrepareOk carries no clock sample
+      withoutSamples.acknowledge(N2, 1).run(50); // PrepareOk carries no clock sample
     }
-    assertThat(patient.status().lastSlot()).isEqualTo(2);
-    assertThat(patient.status().details().get("clocks")).startsWith("disagree");
+    assertThat(withoutSamples.status().lastSlot()).isEqualTo(2);
+    assertThat(withoutSamples.status().details().get("clocks")).startsWith("disagree");
   }
 
   @Test
-  void aPrimaryThatHearsNobodyYields() {
-    Fixture n1 = Fixture.serving(1).run(50).answer(N2, 2).run(610);
+  void primaryWithoutQuorumStepsDown() {
+    VsrFixture n1 = VsrFixture.serving(1).run(50).answerHeartbeat(N2, 2).run(610);
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     assertThat(n1.status().roleReason()).contains("no quorum responded");
     assertThat(n1.sentTo(N2, StartViewChange.class)).contains(new StartViewChange(3, 4, true));
-    n1.forget().receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
+    n1.clearOutputs().receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
     assertThat(n1.ignored(N2, PrepareOk.class)).isTrue();
     n1.run(100);
     assertThat(n1.sentTo(N2, Commit.class)).as("heartbeats have stopped").isEmpty();
   }
 
   @Test // The primary steps down even though the backups can commit without its disk.
-  void aPrimaryWhoseDiskHangsYields() {
-    Fixture n1 = Fixture.serving(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
+  void primaryWithStalledDiskStepsDown() {
+    VsrFixture n1 = VsrFixture.serving(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(3L);
     for (int i = 0; i < 41; i++) {
       n1.run(50);

@@ -2,8 +2,8 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.ReadConsistency;
@@ -29,64 +29,64 @@ public final class ReadTest {
   }
 
   /** Returns a backup in view 1 that has received a heartbeat from its primary, n2. */
-  private static Fixture backup() {
-    Fixture n1 = new Fixture().left(1, 1, 1).start();
-    return n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist().forget();
+  private static VsrFixture backup() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
+    return n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist().clearOutputs();
   }
 
   @Test // The primary records the commit-number, then waits for a new heartbeat round.
   void aReadWaitsForARound() {
-    Fixture n1 = Fixture.serving(1);
+    VsrFixture n1 = VsrFixture.serving(1);
     long read = n1.read();
     assertThat(n1.out().answers).isEmpty();
     assertThat(n1.sentTo(N3, Commit.class)).hasSize(1);
     n1.propose("later").persist().acknowledge(N3, 3);
     assertThat(n1.status().commitSlot()).isEqualTo(3);
-    n1.answer(N2, 3);
+    n1.answerHeartbeat(N2, 3);
     assertThat(n1.out().answers).containsEntry(read, 2L);
   }
 
   @Test // A heartbeat round that started before a read cannot confirm it.
-  void anEarlierRoundProvesNothing() {
-    Fixture n1 = Fixture.serving(1).run(50);
+  void earlierRoundDoesNotConfirmRead() {
+    VsrFixture n1 = VsrFixture.serving(1).run(50);
     Commit before = n1.lastTo(N2, Commit.class);
     long read = n1.read();
-    n1.answer(N2, before, 2).answer(N3, before, 2);
+    n1.answerHeartbeat(N2, before, 2).answerHeartbeat(N3, before, 2);
     assertThat(n1.out().answers).isEmpty();
-    n1.answer(N2, 2);
+    n1.answerHeartbeat(N2, 2);
     assertThat(n1.out().answers).containsEntry(read, 2L);
   }
 
   @Test // Only one heartbeat round is in flight, and later reads share the next one.
   void roundsAreShared() {
-    Fixture n1 = Fixture.serving(1);
+    VsrFixture n1 = VsrFixture.serving(1);
     long first = n1.read();
     Commit round = n1.lastTo(N2, Commit.class);
     long second = n1.read();
     long third = n1.read();
     assertThat(n1.sentTo(N2, Commit.class)).hasSize(1);
-    n1.answer(N2, round, 2);
+    n1.answerHeartbeat(N2, round, 2);
     assertThat(n1.out().answers).containsOnlyKeys(first);
-    n1.answer(N2, 2);
+    n1.answerHeartbeat(N2, 2);
     assertThat(n1.out().answers).containsOnlyKeys(first, second, third);
   }
 
   @Test // A new primary may not know which ops its predecessor committed.
   void aNewPrimaryWaitsForWhatItInherited() {
-    Fixture n1 = Fixture.leading(VsrConfig.defaults(), 0, 1, 2);
+    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2);
     long read = n1.read();
-    n1.answer(N2, 0).persist().answer(N3, 0).answer(N3, 1);
+    n1.answerHeartbeat(N2, 0).persist().answerHeartbeat(N3, 0).answerHeartbeat(N3, 1);
     assertThat(n1.status().commitSlot()).isEqualTo(1);
     assertThat(n1.out().answers).isEmpty();
-    n1.forget().acknowledge(N2, 2);
+    n1.clearOutputs().acknowledge(N2, 2);
     assertThat(n1.out().answers).as("needs a new heartbeat round").isEmpty();
-    n1.answer(N3, 1);
+    n1.answerHeartbeat(N3, 1);
     assertThat(n1.out().answers).as("does not wait for op 3").containsEntry(read, 2L);
   }
 
   @Test
-  void theEndOfTheViewRefusesWhatWaits() {
-    Fixture n1 = Fixture.serving(1);
+  void viewChangeRejectsPendingReads() {
+    VsrFixture n1 = VsrFixture.serving(1);
     long read = n1.read();
     n1.receive(N2, new Commit(4, 2, 2, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -95,14 +95,14 @@ public final class ReadTest {
 
   @Test // A backup has one ReadIndex request in flight, and ignores stale replies.
   void aBackupAsksThePrimary() {
-    Fixture n1 = backup();
+    VsrFixture n1 = backup();
     long first = n1.read();
     long second = n1.read();
-    ReadIndex question = n1.lastTo(N2, ReadIndex.class);
+    ReadIndex request = n1.lastTo(N2, ReadIndex.class);
     assertThat(n1.sentTo(N2, ReadIndex.class)).hasSize(1);
-    n1.receive(N2, new ReadIndexReply(1, question.requestId(), 7));
+    n1.receive(N2, new ReadIndexReply(1, request.requestId(), 7));
     assertThat(n1.out().answers).containsOnlyKeys(first).containsValue(7L);
-    n1.receive(N2, new ReadIndexReply(1, question.requestId(), 9));
+    n1.receive(N2, new ReadIndexReply(1, request.requestId(), 9));
     assertThat(n1.ignored(N2, ReadIndexReply.class)).isTrue();
     n1.receive(N2, new ReadIndexReply(1, n1.lastTo(N2, ReadIndex.class).requestId(), 8));
     assertThat(n1.out().answers).containsEntry(second, 8L);
@@ -110,16 +110,16 @@ public final class ReadTest {
 
   @Test // The primary answers a ReadIndex request after a heartbeat round.
   void thePrimaryAnswersABackup() {
-    Fixture n1 = Fixture.serving(1).receive(N3, new ReadIndex(3, 77));
+    VsrFixture n1 = VsrFixture.serving(1).receive(N3, new ReadIndex(3, 77));
     assertThat(n1.sentTo(N3, ReadIndexReply.class)).isEmpty();
-    n1.answer(N2, 2);
+    n1.answerHeartbeat(N2, 2);
     assertThat(n1.sentTo(N3, ReadIndexReply.class))
         .isEqualTo(List.of(new ReadIndexReply(3, 77, 2)));
   }
 
   @Test // Only the primary can confirm a linearizable read.
   void withoutAPrimaryReadsAreRefused() {
-    Fixture n1 = new Fixture().left(1, 1, 1).start();
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     long read = n1.read();
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
     n1.receive(N2, new ReadIndex(1, 1));
@@ -128,28 +128,28 @@ public final class ReadTest {
 
   @Test
   void leaseReadsAreOffByDefault() {
-    Fixture n1 = Fixture.serving(1);
+    VsrFixture n1 = VsrFixture.serving(1);
     long read = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
   @Test // A lease starts when the heartbeat is sent, and serves reads locally.
   void aLeaseServesAtOnceUntilItEnds() {
-    Fixture n1 = Fixture.serving(LEASES, 1).run(50);
-    n1.pass(20).answer(N2, 2);
+    VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50);
+    n1.pass(20).answerHeartbeat(N2, 2);
     n1.pass(114); // 134 ms; the lease lasts half the timeout minus 10%, or 135 ms
     long within = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().answers).containsEntry(within, 2L);
     n1.pass(1);
     long after = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().answers).doesNotContainKey(after);
-    n1.answer(N2, 2);
+    n1.answerHeartbeat(N2, 2);
     assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
   @Test // During a transfer, backups vote without waiting for the lease to expire.
   void aHandoverForfeitsTheLease() {
-    Fixture n1 = Fixture.serving(LEASES, 1).run(50).answer(N2, 2);
+    VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50).answerHeartbeat(N2, 2);
     n1.transfer(N2);
     assertThat(n1.sentTo(N3, StartViewChange.class)).hasSize(1);
     long read = n1.read(ReadConsistency.LEASE);
@@ -157,26 +157,26 @@ public final class ReadTest {
   }
 
   @Test // Lease grants are not persisted, so a restarted backup assumes that it just granted one.
-  void aRestartedBackupKeepsItsPromises() {
-    Fixture with = new Fixture().config(LEASES).left(1, 1, 1).start().persist();
+  void restartedBackupWaitsForLeaseExpiry() {
+    VsrFixture with = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist();
     with.receive(N3, new StartViewChange(1, 2, false));
     assertThat(with.status().epoch()).isEqualTo(1);
     with.pass(149).receive(N3, new StartViewChange(1, 2, false));
     assertThat(with.status().epoch()).isEqualTo(1);
     with.pass(1).receive(N3, new StartViewChange(1, 2, false));
     assertThat(with.status().epoch()).isEqualTo(2);
-    Fixture without = new Fixture().left(1, 1, 1).start().persist();
+    VsrFixture without = new VsrFixture().stored(1, 1, 1).start().persist();
     without.receive(N3, new StartViewChange(1, 2, false));
     assertThat(without.status().epoch()).isEqualTo(2);
   }
 
   @Test // A backup does not enter a peer's later view until the lease has expired.
-  public void aBackupKeepsItsPromisesWhoeverIsInALaterView() {
-    Fixture n1 = new Fixture().config(LEASES).left(1, 1, 1).start().persist().pass(200);
+  public void leaseDelaysEnteringLaterView() {
+    VsrFixture n1 = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist().pass(200);
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
     n1.pass(100).receive(N3, new StartViewChange(2, 3, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
-    n1.forget().receive(N2, commit(2, Long.MAX_VALUE, 0)).persist();
+    n1.clearOutputs().receive(N2, commit(2, Long.MAX_VALUE, 0)).persist();
     assertThat(n1.sentTo(N2, CommitOk.class)).as("the lease is not renewed").isEmpty();
     n1.run(49);
     assertThat(n1.status().epoch()).isEqualTo(1);
@@ -185,8 +185,8 @@ public final class ReadTest {
   }
 
   @Test // If a later view has started, a quorum has already waited for the lease to expire.
-  void noPromiseKeepsABackupFromAViewThatHasBegun() {
-    Fixture n1 = new Fixture().config(LEASES).left(1, 1, 1).start().persist();
+  void leaseDoesNotDelayStartedView() {
+    VsrFixture n1 = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist();
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
     n1.receive(N3, new Commit(2, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0));
     assertThat(n1.status().epoch()).isEqualTo(2);
@@ -194,7 +194,7 @@ public final class ReadTest {
 
   @Test // A backup bounds a heartbeat's age by the time of its own previous reply.
   void aBoundedReadIsAsFreshAsTheLastEcho() {
-    Fixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);
+    VsrFixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);
     n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).pass(5);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(45)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(44)));
@@ -204,11 +204,11 @@ public final class ReadTest {
 
   @Test // The primary measures staleness from the last round that a quorum confirmed.
   void aBoundedReadAtThePrimaryNeedsARecentRound() {
-    Fixture n1 = Fixture.serving(1).run(50).answer(N3, 2).pass(40);
+    VsrFixture n1 = VsrFixture.serving(1).run(50).answerHeartbeat(N3, 2).pass(40);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(40)));
     long stale = n1.read(ReadConsistency.bounded(Duration.ofMillis(39)));
     assertThat(n1.out().answers).containsOnlyKeys(fresh);
-    n1.answer(N3, 2);
+    n1.answerHeartbeat(N3, 2);
     assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(stale);
   }
 }

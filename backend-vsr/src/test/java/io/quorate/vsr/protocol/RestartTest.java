@@ -2,11 +2,11 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
-import static io.quorate.vsr.protocol.Fixture.entries;
-import static io.quorate.vsr.protocol.Fixture.shape;
-import static io.quorate.vsr.protocol.Fixture.snapshotOf;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.entries;
+import static io.quorate.vsr.protocol.VsrFixture.snapshotOf;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -14,14 +14,14 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
@@ -38,18 +38,18 @@ public final class RestartTest {
   /**
    * Returns a replica that may have lost ops and has received one heartbeat from its primary, n2.
    */
-  private static Fixture uncertain() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start().persist();
+  private static VsrFixture uncertain() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).uncertainHead().start().persist();
     return n1.receive(N2, commit(1, 3, 0)).persist();
   }
 
-  private static long nonce(Fixture n1) {
+  private static long nonce(VsrFixture n1) {
     return n1.lastTo(N2, RequestStartView.class).nonce();
   }
 
   @Test // A backup with an intact log of the current view resumes normal operation.
-  void aBackupGoesOn() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).start();
+  void backupResumesAfterRestart() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.status().leader()).isNull();
     assertThat(n1.status().commitSlot()).as("the commit-number is not restored").isZero();
@@ -59,29 +59,29 @@ public final class RestartTest {
   }
 
   @Test // A replica that restarts during a view change resends DoViewChange.
-  void aViewChangeGoesOn() {
-    Fixture n1 = new Fixture().left(2, 1, 1, 1).start();
+  void viewChangeResumesAfterRestart() {
+    VsrFixture n1 = new VsrFixture().stored(2, 1, 1, 1).start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
     n1.persist();
     assertThat(n1.sentTo(N3, DoViewChange.class))
-        .containsExactly(new DoViewChange(2, 1, 0, shape(1, 1), 2, List.of()));
+        .containsExactly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of()));
   }
 
   @Test // A restarted primary gives up its view, but reports it as the last normal view.
   void aPrimaryOffersTheLogOfItsViewToTheNext() {
-    Fixture n1 = new Fixture().left(3, 3, 3, 3).start();
+    VsrFixture n1 = new VsrFixture().stored(3, 3, 3, 3).start();
     n1.receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
     assertThat(n1.ignored(N2, PrepareOk.class)).isTrue();
-    n1.receive(N2, new DoViewChange(3, 2, 0, shape(3), 1, List.of()));
+    n1.receive(N2, new DoViewChange(3, 2, 0, summary(3), 1, List.of()));
     assertThat(n1.ignored(N2, DoViewChange.class)).isTrue();
     n1.receive(N3, new StartViewChange(3, 4, false)).persist();
     assertThat(n1.sentTo(N2, DoViewChange.class))
-        .containsExactly(new DoViewChange(4, 3, 0, shape(3, 3), 2, List.of()));
+        .containsExactly(new DoViewChange(4, 3, 0, summary(3, 3), 2, List.of()));
   }
 
   @Test
-  void uncertaintySurvivesARestart() {
-    Fixture n1 = uncertain().crashAndStart();
+  void recoveryStateSurvivesRestart() {
+    VsrFixture n1 = uncertain().crashAndStart();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     n1.run(1_000);
     assertThat(n1.out().sent).isEmpty();
@@ -89,22 +89,22 @@ public final class RestartTest {
 
   @Test // Each start uses a new nonce, so responses from before a restart are ignored.
   void anAnswerToAnEarlierStartDoesNotCount() {
-    Fixture n1 = uncertain();
-    n1.receive(N2, new StartView(1, 2, shape(1, 1, 1), 0)).persist();
-    n1.receive(N2, new StartView(1, 2, shape(1, 1, 1), nonce(n1) + 2)).persist();
+    VsrFixture n1 = uncertain();
+    n1.receive(N2, new StartView(1, 2, summary(1, 1, 1), 0)).persist();
+    n1.receive(N2, new StartView(1, 2, summary(1, 1, 1), nonce(n1) + 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
-    n1.receive(N2, new Prepares(1, entries(1, 1, 1).subList(2, 3))).persist();
+    n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(2, 3))).persist();
     assertThat(n1.status().lastSlot()).as("no ops are appended").isEqualTo(2);
-    n1.receive(N2, new StartView(1, 2, shape(1, 1), nonce(n1))).persist();
+    n1.receive(N2, new StartView(1, 2, summary(1, 1), nonce(n1))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
   @Test // A recovering replica appends ops, but does not acknowledge them.
-  void whoIsBeingMendedAcknowledgesNothing() {
-    Fixture n1 = uncertain();
-    n1.receive(N2, new StartView(1, 0, shape(1, 1, 1, 1), nonce(n1))).persist().forget();
-    n1.receive(N2, new Prepares(1, entries(1, 1, 1).subList(2, 3))).persist();
+  void recoveringReplicaDoesNotAcknowledge() {
+    VsrFixture n1 = uncertain();
+    n1.receive(N2, new StartView(1, 0, summary(1, 1, 1, 1), nonce(n1))).persist().clearOutputs();
+    n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(2, 3))).persist();
     n1.receive(N2, commit(1, 4, 3)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(3);
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
@@ -115,20 +115,20 @@ public final class RestartTest {
   }
 
   @Test // A recovery target from an earlier primary is invalid in the next view.
-  void aLaterViewStartsTheMendingAnew() {
-    Fixture n1 = uncertain();
+  void recoveryRestartsInLaterView() {
+    VsrFixture n1 = uncertain();
     long nonce = nonce(n1);
-    n1.receive(N2, new StartView(1, 0, shape(1, 1, 1), nonce)).persist();
+    n1.receive(N2, new StartView(1, 0, summary(1, 1, 1), nonce)).persist();
     n1.receive(N3, commit(2, 4, 0)).run(60).receive(N3, commit(2, 4, 0)).persist();
     assertThat(n1.lastTo(N3, RequestStartView.class)).isEqualTo(new RequestStartView(2, nonce));
     assertThat(n1.sentTo(N3, DoViewChange.class)).isEmpty();
-    n1.receive(N2, new Prepares(1, entries(1, 1, 1).subList(2, 3))).persist();
+    n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(2, 3))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
   }
 
   @Test // If only the recovering replica knows of a view, it must notify the previous primary.
-  void aViewThatOthersDoNotKnowIsTold() {
-    Fixture n1 = new Fixture().left(2, 1, 1).uncertainHead().start().persist();
+  void recoveringReplicaNotifiesStalePrimary() {
+    VsrFixture n1 = new VsrFixture().stored(2, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, commit(1, 1, 0)).receive(N2, commit(1, 1, 0)).persist();
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
     assertThat(n1.lastTo(N2, RequestStartView.class).view()).isEqualTo(2);
@@ -137,54 +137,54 @@ public final class RestartTest {
   }
 
   @Test // A recovering backup's earlier acknowledgements no longer count.
-  void thePrimaryForgetsWhatWasAcknowledged() {
-    Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
+  void primaryDiscardsAcksOfRecoveringBackup() {
+    VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 77)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(1);
-    StartView told = n1.lastTo(N2, StartView.class);
-    assertThat(told.nonce()).isEqualTo(77);
-    assertThat(told.log().op()).isEqualTo(2);
+    StartView startView = n1.lastTo(N2, StartView.class);
+    assertThat(startView.nonce()).isEqualTo(77);
+    assertThat(startView.log().op()).isEqualTo(2);
     n1.acknowledge(N2, 2);
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
   @Test // A RequestStartView without a nonce does not indicate data loss.
-  void whoIsCertainKeepsWhatItAcknowledged() {
-    Fixture n1 = Fixture.serving().propose("x").acknowledge(N2, 2);
+  void primaryKeepsAcksOfHealthyBackup() {
+    VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 0)).persist();
     assertThat(n1.status().commitSlot()).isEqualTo(2);
     assertThat(n1.lastTo(N2, StartView.class).nonce()).isZero();
   }
 
   @Test
-  void whoIsUncertainServesNoReads() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start().persist();
+  void recoveringReplicaRejectsReads() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).uncertainHead().start().persist();
     long read = n1.read();
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
   }
 
   @Test // A snapshot may end before the last op that the primary reported.
-  void aSnapshotAloneDoesNotMend() {
+  void snapshotAloneDoesNotCompleteRecovery() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Entry fourth = entries(1, 1, 1, 1).get(3);
-    LogShape behind = new LogShape(3, 1, List.of(new LogShape.Run(4, 1)), 4, fourth.hash());
-    Fixture n1 = uncertain();
+    LogSummary behind = new LogSummary(3, 1, List.of(new LogSummary.Run(4, 1)), 4, fourth.hash());
+    VsrFixture n1 = uncertain();
     n1.receive(N2, new StartView(1, 3, behind, nonce(n1))).persist();
-    assertThat(n1.lastTo(N2, GetPrepares.class).fromOp()).isEqualTo(1);
+    assertThat(n1.lastTo(N2, GetState.class).fromOp()).isEqualTo(1);
     n1.receive(N2, new StateChunk(1, ref, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.status().firstSlot()).isEqualTo(4);
     assertThat(n1.status().role()).as("it may have acknowledged op 4").isEqualTo(Role.RECOVERING);
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
-    n1.receive(N2, new Prepares(1, List.of(fourth))).persist();
+    n1.receive(N2, new NewState(1, List.of(fourth))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(4);
   }
 
   @Test // A snapshot sent before the restart is not a response to the recovery request.
-  public void aSnapshotIsNoAnswer() {
+  public void staleSnapshotDoesNotCompleteRecovery() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture n1 = uncertain().receive(N2, new StateChunk(1, ref, 0, new byte[4]));
+    VsrFixture n1 = uncertain().receive(N2, new StateChunk(1, ref, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();

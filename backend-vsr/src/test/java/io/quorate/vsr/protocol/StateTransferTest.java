@@ -2,11 +2,11 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
-import static io.quorate.vsr.protocol.Fixture.entries;
-import static io.quorate.vsr.protocol.Fixture.shape;
-import static io.quorate.vsr.protocol.Fixture.snapshotOf;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.entries;
+import static io.quorate.vsr.protocol.VsrFixture.snapshotOf;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
@@ -17,13 +17,13 @@ import io.quorate.sim.contract.RecordingEffects.ChunkRead;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.VsrConfig.Pipeline;
 import io.quorate.vsr.VsrConfig.Snapshots;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateAck;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
@@ -36,8 +36,8 @@ public final class StateTransferTest {
   private static final Entry FOURTH = entries(1, 1, 1, 2).get(3);
 
   /** A log with ops of views 1, 1, 1 and 2, whose first three ops are compacted. */
-  private static final LogShape BEHIND =
-      new LogShape(3, 1, List.of(new LogShape.Run(4, 2)), 4, FOURTH.hash());
+  private static final LogSummary BEHIND =
+      new LogSummary(3, 1, List.of(new LogSummary.Run(4, 2)), 4, FOURTH.hash());
 
   private static VsrConfig pipeline(int prepareBytesMax, long logWindowBytes) {
     Pipeline p = Pipeline.defaults();
@@ -56,66 +56,65 @@ public final class StateTransferTest {
   }
 
   /** Returns the primary of view 3, whose log starts after op 3. */
-  private static Fixture primaryBehind(SnapshotRef ref) {
-    Fixture n1 = new Fixture().config(SMALL).leftBehind(ref, 3, 2, FOURTH).start();
+  private static VsrFixture primaryBehind(SnapshotRef ref) {
+    VsrFixture n1 = new VsrFixture().config(SMALL).storedAfterSnapshot(ref, 3, 2, FOURTH).start();
     return n1.receive(N2, new DoViewChange(3, 2, 3, BEHIND, 4, List.of())).persist();
   }
 
   /** Returns a backup that has received StartView for view 2, but lacks its compacted ops. */
-  private static Fixture backupWithoutTheBeginning() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).start();
-    n1.receive(N2, commit(1, 2, 1, 0)).persist().forget();
+  private static VsrFixture backupWithoutTheBeginning() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start();
+    n1.receive(N2, commit(1, 2, 1, 0)).persist().clearOutputs();
     return n1.receive(N3, new StartView(2, 3, BEHIND, 0)).persist();
   }
 
   @Test // A reply is limited by the message size and the requested range.
-  void opsAreGivenFromMemory() {
-    Fixture n1 = Fixture.serving(1, 1, 1);
-    n1.receive(N3, new GetPrepares(3, 2, Long.MAX_VALUE)).receive(N3, new GetPrepares(3, 1, 2));
-    assertThat(n1.sentTo(N3, Prepares.class))
+  void servesOpsFromMemory() {
+    VsrFixture n1 = VsrFixture.serving(1, 1, 1);
+    n1.receive(N3, new GetState(3, 2, Long.MAX_VALUE)).receive(N3, new GetState(3, 1, 2));
+    assertThat(n1.sentTo(N3, NewState.class))
         .extracting(answer -> answer.entries().size())
         .containsExactly(3, 2);
-    Fixture small = Fixture.serving(pipeline(1, 1 << 20), 1, 1, 1);
-    small.receive(N3, new GetPrepares(3, 2, Long.MAX_VALUE));
-    assertThat(small.lastTo(N3, Prepares.class).entries())
+    VsrFixture small = VsrFixture.serving(pipeline(1, 1 << 20), 1, 1, 1);
+    small.receive(N3, new GetState(3, 2, Long.MAX_VALUE));
+    assertThat(small.lastTo(N3, NewState.class).entries())
         .extracting(Entry::hash)
         .containsExactly(entries(1, 1).get(1).hash());
-    small.forget().receive(N3, new GetPrepares(3, 5, Long.MAX_VALUE));
+    small.clearOutputs().receive(N3, new GetState(3, 5, Long.MAX_VALUE));
     assertThat(small.out().sent).as("the range is past the last op").isEmpty();
   }
 
   @Test // At most one disk read per peer is in progress.
-  void opsAreGivenFromTheDisk() {
-    Fixture n1 = Fixture.serving(pipeline(1 << 20, 1), 1, 1, 1);
-    GetPrepares question = new GetPrepares(3, 1, 2);
-    n1.receive(N3, question).receive(N3, question);
+  void servesOpsFromDisk() {
+    VsrFixture n1 = VsrFixture.serving(pipeline(1 << 20, 1), 1, 1, 1);
+    GetState request = new GetState(3, 1, 2);
+    n1.receive(N3, request).receive(N3, request);
     assertThat(n1.out().loads).hasSize(1);
     assertThat(n1.out().loads.getFirst().from()).isEqualTo(1);
     assertThat(n1.out().loads.getFirst().through()).isEqualTo(2);
     n1.step(new Event.Loaded(n1.out().loads.getFirst().loadId(), entries(1, 1)));
-    assertThat(n1.lastTo(N3, Prepares.class).entries()).hasSize(2);
-    n1.receive(N3, question);
+    assertThat(n1.lastTo(N3, NewState.class).entries()).hasSize(2);
+    n1.receive(N3, request);
     assertThat(n1.out().loads).hasSize(2);
   }
 
   @Test
-  void aBackupAsksOnUntilItHasAll() {
-    Fixture n1 = new Fixture().left(1, 1, 1).start();
+  void backupFetchesUntilCaughtUp() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     n1.receive(N2, commit(1, 4, 0, 0)).run(5);
-    n1.receive(N2, new Prepares(1, entries(1, 1, 1).subList(1, 3)));
-    assertThat(n1.sentTo(N2, GetPrepares.class))
-        .containsExactly(
-            new GetPrepares(1, 2, Long.MAX_VALUE), new GetPrepares(1, 4, Long.MAX_VALUE));
+    n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(1, 3)));
+    assertThat(n1.sentTo(N2, GetState.class))
+        .containsExactly(new GetState(1, 2, Long.MAX_VALUE), new GetState(1, 4, Long.MAX_VALUE));
     n1.persist();
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(3);
     n1.run(60);
-    assertThat(n1.sentTo(N2, GetPrepares.class)).as("the unanswered request is retried").hasSize(3);
+    assertThat(n1.sentTo(N2, GetState.class)).as("the unanswered request is retried").hasSize(3);
   }
 
   @Test // A slow backup fetches ops at its own pace, so the primary does not queue them.
   void aBackupThatIsFarBehindIsSentOnlyWhatItAsksFor() {
     Pipeline narrow = new Pipeline(1 << 20, 1 << 20, 32, 100, 1 << 20);
-    Fixture n1 = Fixture.serving(VsrConfig.defaults().with(narrow)).acknowledge(N3, 1);
+    VsrFixture n1 = VsrFixture.serving(VsrConfig.defaults().with(narrow)).acknowledge(N3, 1);
     for (long op = 2; op <= 9; op++) {
       n1.propose("x").acknowledge(N2, op).persist();
     }
@@ -125,32 +124,31 @@ public final class StateTransferTest {
     assertThat(n1.status().commitSlot()).isEqualTo(9);
 
     long next = unasked + 2;
-    n1.acknowledge(N3, next - 1).receive(N3, new GetPrepares(3, next, Long.MAX_VALUE));
-    assertThat(n1.lastTo(N3, Prepares.class).entries()).hasSize(8 - unasked);
+    n1.acknowledge(N3, next - 1).receive(N3, new GetState(3, next, Long.MAX_VALUE));
+    assertThat(n1.lastTo(N3, NewState.class).entries()).hasSize(8 - unasked);
     n1.propose("y");
     assertThat(n1.lastTo(N3, Prepare.class).entry().slot()).as("n3 has caught up").isEqualTo(10);
   }
 
   @Test // Without backoff, duplicate replies would saturate a slow link.
-  void aQuestionIsRepeatedNoSoonerThanAnswersTake() {
-    Fixture n1 = new Fixture().left(1, 1, 1).start();
+  void fetchRetriesBackOff() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     for (int beat = 0; beat < 10; beat++) {
       n1.receive(N2, commit(1, 4, 0, 0)).run(50);
     }
-    assertThat(n1.sentTo(N2, GetPrepares.class)).as("requests in 500 ms").hasSizeBetween(2, 5);
-    n1.forget().receive(N2, new Prepares(1, entries(1, 1).subList(1, 2)));
+    assertThat(n1.sentTo(N2, GetState.class)).as("requests in 500 ms").hasSizeBetween(2, 5);
+    n1.clearOutputs().receive(N2, new NewState(1, entries(1, 1).subList(1, 2)));
     for (int beat = 0; beat < 10; beat++) {
       n1.receive(N2, commit(1, 4, 0, 0)).run(50);
     }
-    assertThat(n1.sentTo(N2, GetPrepares.class))
-        .containsExactly(new GetPrepares(1, 3, Long.MAX_VALUE));
+    assertThat(n1.sentTo(N2, GetState.class)).containsExactly(new GetState(1, 3, Long.MAX_VALUE));
   }
 
   @Test // A request for compacted ops is answered with a snapshot, one chunk at a time.
   void aSnapshotIsSentInChunks() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
-    n1.receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
+    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
+    n1.receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     assertThat(n1.out().chunkReads).containsExactly(new ChunkRead(N3, ref, 0, 4));
     n1.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     assertThat(n1.lastTo(N3, StateChunk.class).offset()).isZero();
@@ -161,34 +159,33 @@ public final class StateTransferTest {
   }
 
   @Test // An unacknowledged chunk is resent until the backup reports the snapshot.
-  void aTransferIsRepeatedUntilItHasHelped() {
+  void resendsChunkUntilSnapshotIsInstalled() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
+    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     n1.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     for (int i = 0; i < 7; i++) {
       n1.run(50).acknowledge(N2, 4);
     }
     assertThat(n1.out().chunkReads).hasSize(2);
     n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 3));
-    n1.forget().step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
+    n1.clearOutputs().step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     assertThat(n1.sentTo(N3, StateChunk.class)).isEmpty();
   }
 
   @Test // A backup that requests a corrupt op may already have acknowledged later ops.
-  void aTransferGoesOnUntilTheCheckpointCoversWhatWasLacking() {
+  void transferContinuesUntilCheckpointCoversMissingOp() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
-    Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, 1));
+    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, 1));
     n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 0));
     n1.step(new Event.SnapshotChunk(N3, ref, 0, new byte[4]));
     assertThat(n1.sentTo(N3, StateChunk.class)).hasSize(1);
   }
 
   @Test // Until the snapshot arrives, the backup keeps its old log and acknowledges nothing.
-  void whoAwaitsAStateKeepsItsLogAndIsSilent() {
-    Fixture n1 = backupWithoutTheBeginning();
+  void keepsOldLogWhileAwaitingSnapshot() {
+    VsrFixture n1 = backupWithoutTheBeginning();
     assertThat(n1.status().phase()).isEqualTo("state-transfer");
-    assertThat(n1.sentTo(N3, GetPrepares.class))
-        .containsExactly(new GetPrepares(2, 2, Long.MAX_VALUE));
+    assertThat(n1.sentTo(N3, GetState.class)).containsExactly(new GetState(2, 2, Long.MAX_VALUE));
     n1.receive(N3, commit(2, 4, 4, 3)).persist();
     assertThat(n1.out().sent).noneMatch(each -> each.message() instanceof PrepareOk);
     assertThat(n1.epochs()).containsExactly(1L, 1L);
@@ -196,16 +193,16 @@ public final class StateTransferTest {
   }
 
   @Test
-  void whoAwaitsAStateOffersItsOldLog() {
-    Fixture n1 = backupWithoutTheBeginning().receive(N2, commit(4, 4, 4, 3)).persist();
+  void reportsOldLogWhileAwaitingSnapshot() {
+    VsrFixture n1 = backupWithoutTheBeginning().receive(N2, commit(4, 4, 4, 3)).persist();
     assertThat(n1.lastTo(N2, DoViewChange.class))
-        .isEqualTo(new DoViewChange(4, 1, 1, shape(1, 1), 2, List.of()));
+        .isEqualTo(new DoViewChange(4, 1, 1, summary(1, 1), 2, List.of()));
   }
 
   @Test // Chunks are written in order, and each reply carries the next offset.
   void chunksAreTakenInOrder() {
     SnapshotRef ref = snapshotOf(8, 1, 1, 1);
-    Fixture n1 = backupWithoutTheBeginning();
+    VsrFixture n1 = backupWithoutTheBeginning();
     n1.receive(N3, new StateChunk(2, ref, 4, new byte[4]));
     assertThat(n1.lastTo(N3, StateAck.class).nextOffset()).isZero();
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4]));
@@ -217,10 +214,10 @@ public final class StateTransferTest {
   }
 
   @Test // One write updates both the log base and the last normal view.
-  void theStateTakesThePlaceOfTheLog() {
+  void snapshotReplacesLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture n1 = backupWithoutTheBeginning();
-    n1.receive(N3, new StateChunk(2, ref, 0, new byte[4])).forget();
+    VsrFixture n1 = backupWithoutTheBeginning();
+    n1.receive(N3, new StateChunk(2, ref, 0, new byte[4])).clearOutputs();
     n1.step(new Event.SnapshotReceived(ref, 4, true));
     assertThat(n1.out().installs).containsExactly(ref);
     assertThat(n1.out().writes.getFirst().base()).isEqualTo(ref.base());
@@ -230,15 +227,15 @@ public final class StateTransferTest {
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
     assertThat(n1.lastTo(N3, PrepareOk.class)).isEqualTo(new PrepareOk(2, 3, ref.hash(), 3));
     n1.run(5);
-    assertThat(n1.sentTo(N3, GetPrepares.class)).contains(new GetPrepares(2, 4, Long.MAX_VALUE));
-    n1.receive(N3, new Prepares(2, List.of(FOURTH))).persist();
+    assertThat(n1.sentTo(N3, GetState.class)).contains(new GetState(2, 4, Long.MAX_VALUE));
+    n1.receive(N3, new NewState(2, List.of(FOURTH))).persist();
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(4);
   }
 
   @Test // Ops after a matching snapshot are kept.
-  void aStateWithinTheLogOnlyCutsIt() {
+  void matchingSnapshotOnlyCompactsLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
-    Fixture n1 = new Fixture().left(1, 1, 1, 1, 1).start().receive(N2, commit(1, 3, 0, 0));
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1).start().receive(N2, commit(1, 3, 0, 0));
     n1.receive(N2, new StateChunk(1, ref, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.out().installs).containsExactly(ref);
@@ -248,18 +245,18 @@ public final class StateTransferTest {
   }
 
   @Test // A snapshot of already committed ops is acknowledged without being stored.
-  void aStateThatIsNoNewsEndsTheTransfer() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).start().receive(N2, commit(1, 2, 2, 0));
-    n1.forget().receive(N2, new StateChunk(1, snapshotOf(4, 1, 1), 0, new byte[4])).persist();
+  void redundantSnapshotEndsTransfer() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start().receive(N2, commit(1, 2, 2, 0));
+    n1.clearOutputs().receive(N2, new StateChunk(1, snapshotOf(4, 1, 1), 0, new byte[4])).persist();
     assertThat(n1.ignored(N2, StateChunk.class)).isTrue();
     assertThat(n1.out().chunkWrites).isEmpty();
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(2);
   }
 
   @Test // §5.1: a snapshot that completes after its view has ended is not installed.
-  void aStateThatComesTooLateIsNotTaken() {
+  void ignoresSnapshotFromEarlierView() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture n1 = backupWithoutTheBeginning();
+    VsrFixture n1 = backupWithoutTheBeginning();
     n1.receive(N3, new StateChunk(2, ref, 0, new byte[4]));
     n1.receive(N2, commit(4, 4, 4, 3)).step(new Event.SnapshotReceived(ref, 4, true)).persist();
     assertThat(n1.out().installs).isEmpty();
@@ -267,8 +264,8 @@ public final class StateTransferTest {
   }
 
   @Test // §5.1: compaction requires both a local snapshot and snapshots on a quorum.
-  void aPrimaryCutsBehindTheCheckpointOfAQuorum() {
-    Fixture n1 = Fixture.serving(SMALL, 1, 1);
+  void primaryCompactsUpToQuorumCheckpoint() {
+    VsrFixture n1 = VsrFixture.serving(SMALL, 1, 1);
     n1.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshotOf(4, 1, 1)));
     n1.run(50).acknowledge(N3, 3);
     assertThat(n1.status().firstSlot()).as("only one of three has a snapshot").isEqualTo(1);
@@ -280,16 +277,16 @@ public final class StateTransferTest {
   }
 
   @Test // §5.1: snapshots on peers alone do not allow compaction.
-  void withoutASnapshotNothingIsCut() {
-    Fixture n1 = Fixture.serving(SMALL, 1, 1).acknowledge(N2, 3, 2).acknowledge(N3, 3, 2);
+  void doesNotCompactWithoutLocalSnapshot() {
+    VsrFixture n1 = VsrFixture.serving(SMALL, 1, 1).acknowledge(N2, 3, 2).acknowledge(N3, 3, 2);
     n1.run(100);
     assertThat(n1.status().firstSlot()).isEqualTo(1);
     assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
   @Test // §5.1: a backup learns the quorum's checkpoint from the primary.
-  void aBackupCutsByThePrimarysWord() {
-    Fixture n1 = new Fixture().config(SMALL).left(1, 1, 1, 1, 1).start();
+  void backupCompactsUpToAnnouncedCheckpoint() {
+    VsrFixture n1 = new VsrFixture().config(SMALL).stored(1, 1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 3, 3, 0)).step(new Event.Applied(3));
     n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1)));
     assertThat(n1.status().firstSlot()).isEqualTo(1);
@@ -299,18 +296,18 @@ public final class StateTransferTest {
   }
 
   @Test // Extra ops are retained for backups that lag slightly.
-  void aLittleMoreIsKept() {
+  void retainsConfiguredSlots() {
     VsrConfig keepsOne = VsrConfig.defaults().with(new Snapshots(4, 1));
-    Fixture n1 = new Fixture().config(keepsOne).left(1, 1, 1, 1, 1).start();
+    VsrFixture n1 = new VsrFixture().config(keepsOne).stored(1, 1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 3, 3, 0)).step(new Event.Applied(3));
     n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1))).receive(N2, commit(1, 3, 3, 3));
     assertThat(n1.status().firstSlot()).isEqualTo(3);
   }
 
   @Test // Without these ops, a backup with a slow transfer would need one snapshot after another.
-  public void theLogBehindASentSnapshotIsKept() {
+  public void retainsLogAfterSentSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
-    Fixture n1 = primaryBehind(ref).receive(N3, new GetPrepares(3, 1, Long.MAX_VALUE));
+    VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
     n1.acknowledge(N2, 4, 4).step(new Event.Applied(4));
     n1.step(new Event.SnapshotSaved(snapshotOf(4, 1, 1, 1, 2)));
     n1.receive(N3, new PrepareOk(3, 3, ref.hash(), 3)).run(50);

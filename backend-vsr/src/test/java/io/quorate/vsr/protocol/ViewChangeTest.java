@@ -2,21 +2,21 @@
 
 package io.quorate.vsr.protocol;
 
-import static io.quorate.vsr.protocol.Fixture.N1;
-import static io.quorate.vsr.protocol.Fixture.N2;
-import static io.quorate.vsr.protocol.Fixture.N3;
-import static io.quorate.vsr.protocol.Fixture.entries;
-import static io.quorate.vsr.protocol.Fixture.shape;
+import static io.quorate.vsr.protocol.VsrFixture.N1;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.entries;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.Role;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
@@ -28,22 +28,22 @@ final class ViewChangeTest {
     return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
   }
 
-  private static DoViewChange change(long view, long normal, long commit, LogShape log) {
+  private static DoViewChange change(long view, long normal, long commit, LogSummary log) {
     return new DoViewChange(view, normal, commit, log, log.op(), List.of());
   }
 
   /** Returns a backup in view 1, whose primary is n2. */
-  private static Fixture backup(long... viewsOfOrigin) {
-    Fixture n1 = new Fixture().left(1, 1, viewsOfOrigin).start();
+  private static VsrFixture backup(long... viewsOfOrigin) {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, viewsOfOrigin).start();
     return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist();
   }
 
   @Test // Step 1: a vote is resent, but does not change the voter's view or disk.
-  void aVoteInflatesNothing() {
-    Fixture n1 = backup(1, 1);
-    n1.taken(StartViewChange.class);
+  void votingDoesNotAdvanceView() {
+    VsrFixture n1 = backup(1, 1);
+    n1.drainSent(StartViewChange.class);
     n1.run(600);
-    assertThat(n1.taken(StartViewChange.class))
+    assertThat(n1.drainSent(StartViewChange.class))
         .hasSizeGreaterThan(4)
         .containsOnly(new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
@@ -52,17 +52,17 @@ final class ViewChangeTest {
 
   @Test // Step 1: a backup withdraws its vote when heartbeats resume.
   void aVoteIsWithdrawnWhenThePrimaryIsHeard() {
-    Fixture n1 = backup(1);
+    VsrFixture n1 = backup(1);
     n1.run(310).receive(N2, commit(1, 1, 0));
-    n1.taken(StartViewChange.class);
+    n1.drainSent(StartViewChange.class);
     n1.receive(N3, new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
-    assertThat(n1.taken(StartViewChange.class)).isEmpty();
+    assertThat(n1.drainSent(StartViewChange.class)).isEmpty();
   }
 
   @Test // Step 1: a backup with an active primary votes only if that primary is stepping down.
-  void votesOnlyForWhoeverMissesThePrimaryOrIsIt() {
-    Fixture n1 = backup(1);
+  void votesOnlyIfPrimaryIsSilentOrSteppingDown() {
+    VsrFixture n1 = backup(1);
     n1.receive(N3, new StartViewChange(1, 2, false)).persist();
     assertThat(n1.status().epoch()).isEqualTo(1);
     n1.receive(N2, new StartViewChange(1, 2, false)).persist();
@@ -73,17 +73,17 @@ final class ViewChangeTest {
 
   @Test // Step 2: DoViewChange is sent only after the view is durable.
   void theViewIsDurableBeforeTheLogIsOffered() {
-    Fixture n1 = backup(1, 1);
+    VsrFixture n1 = backup(1, 1);
     n1.run(310).receive(N3, new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(2);
-    assertThat(n1.taken(DoViewChange.class)).isEmpty();
+    assertThat(n1.drainSent(DoViewChange.class)).isEmpty();
     n1.persist();
-    assertThat(n1.taken(DoViewChange.class)).containsExactly(change(2, 1, 0, shape(1, 1)));
+    assertThat(n1.drainSent(DoViewChange.class)).containsExactly(change(2, 1, 0, summary(1, 1)));
   }
 
   @Test // If two backups time out at different times, the first one's resent vote forms a quorum.
-  void twoTimeoutsApartMeet() {
-    Fixture n1 = backup(1);
+  void staggeredTimeoutsFormQuorum() {
+    VsrFixture n1 = backup(1);
     n1.pass(140).receive(N3, new StartViewChange(1, 2, false));
     assertThat(n1.status().epoch()).isEqualTo(1);
     n1.pass(20).receive(N3, new StartViewChange(1, 2, false));
@@ -92,90 +92,90 @@ final class ViewChangeTest {
 
   @Test // Step 3: the primary selects the log by view, and fetches all its ops before StartView.
   void aNewPrimaryCompletesTheChosenLogFirst() {
-    Fixture n1 = new Fixture().left(3, 1, 1, 1, 1).start();
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1, 1).start();
     n1.persist();
-    n1.receive(N2, change(3, 2, 1, shape(1, 2))).persist();
+    n1.receive(N2, change(3, 2, 1, summary(1, 2))).persist();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(n1.taken(StartView.class)).isEmpty();
+    assertThat(n1.drainSent(StartView.class)).isEmpty();
     n1.step(io.quorate.core.protocol.Event.Tick.INSTANCE);
-    n1.receive(N2, new Prepares(3, entries(1, 2).subList(1, 2)));
-    assertThat(n1.taken(StartView.class)).as("the log is not durable yet").isEmpty();
+    n1.receive(N2, new NewState(3, entries(1, 2).subList(1, 2)));
+    assertThat(n1.drainSent(StartView.class)).as("the log is not durable yet").isEmpty();
     n1.persist();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.taken(StartView.class))
-        .containsOnly(new StartView(3, 0, shape(1, 2), 0))
+    assertThat(n1.drainSent(StartView.class))
+        .containsOnly(new StartView(3, 0, summary(1, 2), 0))
         .hasSize(2);
   }
 
   @Test // Step 3: the new primary requests the ops that it lacks.
-  void whatIsMissingIsAskedOfWhoHasIt() {
-    Fixture n1 = new Fixture().left(3, 1, 1).start();
+  void newPrimaryFetchesMissingOps() {
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
     n1.persist();
-    n1.receive(N3, change(3, 2, 1, shape(1, 2, 2))).persist();
+    n1.receive(N3, change(3, 2, 1, summary(1, 2, 2))).persist();
     assertThat(n1.out().sent)
-        .filteredOn(each -> each.message() instanceof GetPrepares)
+        .filteredOn(each -> each.message() instanceof GetState)
         .allSatisfy(each -> assertThat(each.to()).isEqualTo(N3))
         .isNotEmpty();
   }
 
   @Test // Step 5: a backup installs the log in one write and acknowledges the matching prefix.
   void aBackupInstallsTheLogAndKeepsWhatMatches() {
-    Fixture n1 = backup(1, 1, 1, 1);
-    n1.receive(N3, new StartView(2, 1, shape(1, 1, 2, 2), 0));
+    VsrFixture n1 = backup(1, 1, 1, 1);
+    n1.receive(N3, new StartView(2, 1, summary(1, 1, 2, 2), 0));
     assertThat(n1.out().writes)
         .anySatisfy(write -> {
           assertThat(write.truncateFrom()).isEqualTo(3);
           assertThat(write.hardState()).isNotNull();
         });
     n1.persist();
-    assertThat(n1.taken(PrepareOk.class))
+    assertThat(n1.drainSent(PrepareOk.class))
         .containsExactly(new PrepareOk(2, 2, entries(1, 1).get(1).hash(), 0));
     assertThat(n1.status().commitSlot()).isEqualTo(1);
-    n1.receive(N3, new Prepares(2, entries(1, 1, 2, 2).subList(2, 4))).persist();
-    assertThat(n1.taken(PrepareOk.class))
+    n1.receive(N3, new NewState(2, entries(1, 1, 2, 2).subList(2, 4))).persist();
+    assertThat(n1.drainSent(PrepareOk.class))
         .containsExactly(new PrepareOk(2, 4, entries(1, 1, 2, 2).get(3).hash(), 0));
   }
 
   @Test // After a crash, the replica still knows which ops of the view's log it lacks.
   void theTargetSurvivesACrash() {
-    Fixture n1 = backup(1, 1, 1, 1);
-    n1.receive(N3, new StartView(2, 1, shape(1, 1, 2, 2), 0)).persist();
+    VsrFixture n1 = backup(1, 1, 1, 1);
+    n1.receive(N3, new StartView(2, 1, summary(1, 1, 2, 2), 0)).persist();
     n1.crashAndStart().persist();
     n1.receive(N3, new StartViewChange(3, 4, false)).persist();
     n1.receive(N2, new StartViewChange(4, 5, false)).persist();
-    DoViewChange offered = n1.taken(DoViewChange.class).getLast();
+    DoViewChange offered = n1.drainSent(DoViewChange.class).getLast();
     assertThat(offered.lastNormalView()).isEqualTo(2);
     assertThat(offered.bodies()).isEqualTo(2);
-    assertThat(offered.log()).isEqualTo(shape(1, 1, 2, 2));
+    assertThat(offered.log()).isEqualTo(summary(1, 1, 2, 2));
   }
 
   @Test
   void anEarlierViewIsNotAcknowledged() {
-    Fixture n1 = backup(1);
+    VsrFixture n1 = backup(1);
     n1.receive(N3, commit(2, 1, 0)).persist();
-    n1.taken(PrepareOk.class);
+    n1.drainSent(PrepareOk.class);
     n1.receive(N2, new Prepare(1, 0, entries(1, 1).get(1))).persist();
-    assertThat(n1.taken(PrepareOk.class)).isEmpty();
+    assertThat(n1.drainSent(PrepareOk.class)).isEmpty();
     assertThat(n1.status().lastSlot()).isEqualTo(1);
   }
 
   @Test
   void aRestartedPrimaryYields() {
-    Fixture n1 = new Fixture().left(3, 3, 3, 3).start();
+    VsrFixture n1 = new VsrFixture().stored(3, 3, 3, 3).start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(n1.taken(StartViewChange.class)).contains(new StartViewChange(3, 4, true));
+    assertThat(n1.drainSent(StartViewChange.class)).contains(new StartViewChange(3, 4, true));
   }
 
   @Test // An empty disk does not prove that the replica has never been primary.
-  void nobodyLeadsViewZero() {
-    Fixture n1 = new Fixture().start();
+  void viewZeroHasNoPrimary() {
+    VsrFixture n1 = new VsrFixture().start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
-    assertThat(n1.taken(StartViewChange.class)).contains(new StartViewChange(0, 1, true));
+    assertThat(n1.drainSent(StartViewChange.class)).contains(new StartViewChange(0, 1, true));
   }
 
   @Test // A replica that may have lost ops does not vote, report its log or acknowledge ops.
-  void anUncertainHeadIsMute() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start();
+  void recoveringReplicaOnlyRequestsStartView() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).uncertainHead().start();
     n1.persist().run(1_000);
     n1.receive(N3, new StartViewChange(1, 2, true)).persist();
     n1.receive(N2, commit(1, 3, 0)).persist();
@@ -187,33 +187,33 @@ final class ViewChangeTest {
   }
 
   @Test // Recovery ends once the log is durable up to the last op that the primary reported.
-  void anUncertainHeadIsMendedByThePrimary() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1).uncertainHead().start();
+  void recoversLostTailFromPrimary() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).uncertainHead().start();
     n1.persist().receive(N2, commit(1, 3, 0)).persist();
     long nonce =
-        n1.taken(io.quorate.vsr.message.VsrMessage.RequestStartView.class).getLast().nonce();
-    n1.receive(N2, new StartView(1, 0, shape(1, 1, 1), nonce + 2)).persist();
+        n1.drainSent(io.quorate.vsr.message.VsrMessage.RequestStartView.class).getLast().nonce();
+    n1.receive(N2, new StartView(1, 0, summary(1, 1, 1), nonce + 2)).persist();
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
-    n1.receive(N2, new StartView(1, 0, shape(1, 1, 1), nonce)).persist();
-    assertThat(n1.taken(PrepareOk.class)).isEmpty();
-    n1.receive(N2, new Prepares(1, entries(1, 1, 1).subList(2, 3)));
+    n1.receive(N2, new StartView(1, 0, summary(1, 1, 1), nonce)).persist();
+    assertThat(n1.drainSent(PrepareOk.class)).isEmpty();
+    n1.receive(N2, new NewState(1, entries(1, 1, 1).subList(2, 3)));
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
     n1.persist();
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
-    assertThat(n1.taken(PrepareOk.class)).extracting(PrepareOk::op).contains(3L);
+    assertThat(n1.drainSent(PrepareOk.class)).extracting(PrepareOk::op).contains(3L);
   }
 
   @Test // A corrupt op is reported as faulty instead of nacked, and is repaired from any peer.
-  void aDamagedOpIsNamedAndMended() {
-    Fixture n1 = new Fixture().left(1, 1, 1, 1, 1);
+  void reportsAndRepairsCorruptOp() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
     n1.disk().corrupt(2, 110);
     n1.start().persist();
     n1.receive(N2, commit(1, 3, 0)).persist();
     assertThat(n1.status().details()).containsEntry("faulty_slots", "1");
     n1.receive(N3, new StartViewChange(1, 2, false)).run(310);
     n1.receive(N3, new StartViewChange(1, 2, false)).persist();
-    assertThat(n1.taken(DoViewChange.class).getLast().faulty()).containsExactly(2L);
-    n1.receive(N3, new Prepares(2, entries(1, 1).subList(1, 2))).persist();
+    assertThat(n1.drainSent(DoViewChange.class).getLast().faulty()).containsExactly(2L);
+    n1.receive(N3, new NewState(2, entries(1, 1).subList(1, 2))).persist();
     assertThat(n1.status().details())
         .containsEntry("faulty_slots", "0")
         .containsEntry("repaired_slots", "1");

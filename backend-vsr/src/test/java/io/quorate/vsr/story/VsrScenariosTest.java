@@ -64,15 +64,15 @@ public final class VsrScenariosTest implements QuorumContract {
     Pending write = s.client(1).put(1, 11);
     s.run(Duration.ofMillis(20));
     s.cluster().network().heal();
-    long view = Turns.viewOf(old);
-    s.until(() -> Turns.viewOf(old) > view, SOON, "the new voters take over");
+    long view = VsrTestCluster.viewOf(old);
+    s.until(() -> VsrTestCluster.viewOf(old) > view, SOON, "the new voters take over");
     s.crash(old);
     s.await(write);
     s.check();
   }
 
   @Test // VRR §7.1: a reconfiguration ends when the new voters start their first view.
-  void whoNeverHeardOfTheCommitWaitsForAQuorumOfTheOldVoters() {
+  void unannouncedReconfigurationNeedsOldQuorum() {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode old = s.leader();
@@ -80,8 +80,8 @@ public final class VsrScenariosTest implements QuorumContract {
     SimNode stays = s.follower(2);
     SimNode joins = proposeInPlaceOf(gone, s);
     List.of(gone, stays, joins).forEach(node -> s.cutOneWay(old, node));
-    long view = Turns.viewOf(old);
-    s.until(() -> Turns.viewOf(old) > view, SOON, "only the primary knows of the commit");
+    long view = VsrTestCluster.viewOf(old);
+    s.until(() -> VsrTestCluster.viewOf(old) > view, SOON, "only the primary knows of the commit");
     s.crash(old);
     s.crash(gone);
     s.run(SOON);
@@ -108,7 +108,7 @@ public final class VsrScenariosTest implements QuorumContract {
    * to wait. A second timer with an earlier deadline must still fire on time.
    */
   @Test
-  void aTimerWaitsForNoOtherThatWasProposedTooEarly() {
+  void prematureTimerDoesNotBlockOthers() {
     Scenario s = Scenario.of(VsrWorlds.swarm().ordinarily()).effects(EffectOptions.DEFAULT).start();
     SimNode ahead = s.follower(1);
     s.crash(ahead);

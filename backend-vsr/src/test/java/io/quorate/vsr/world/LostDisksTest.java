@@ -33,16 +33,19 @@ final class LostDisksTest {
 
   @Test
   @Tag("slow")
-  void noAcknowledgedOpIsLostInManyWorlds() {
+  void noAcknowledgedOpIsLostForManySeeds() {
     assertThat(losses(300)).isGreaterThan(500);
   }
 
   private static long losses(int seeds) {
-    return LongStream.rangeClosed(1, seeds).parallel().map(seed -> new Group(seed).run()).sum();
+    return LongStream.rangeClosed(1, seeds)
+        .parallel()
+        .map(seed -> new DiskLossSimulation(seed).run())
+        .sum();
   }
 
   /** One simulation run with a given seed. */
-  private static final class Group {
+  private static final class DiskLossSimulation {
     private final Random random;
     private final Scenario s;
     private final int nodes;
@@ -50,7 +53,7 @@ final class LostDisksTest {
     private final List<Pending> writes = new ArrayList<>();
     private long losses;
 
-    Group(long seed) {
+    DiskLossSimulation(long seed) {
       random = new Random(seed);
       nodes = seed % 3 == 0 ? 5 : 3;
       s = Scenario.of(VsrWorlds.swarm()).nodes(nodes).seed(seed).start();
@@ -61,7 +64,7 @@ final class LostDisksTest {
         if (round % 2 == 0) {
           writes.add(s.client(1 + round % 4).add(7, 1));
         }
-        disturb();
+        injectFault();
         s.run(Duration.ofMillis(random.nextInt(400)));
         lost.removeIf(number -> recovered(s.node(number)));
       }
@@ -84,7 +87,7 @@ final class LostDisksTest {
       return status != null && status.role() != Role.RECOVERING;
     }
 
-    private void disturb() {
+    private void injectFault() {
       int number = 1 + random.nextInt(nodes);
       SimNode node = s.node(number);
       switch (random.nextInt(8)) {

@@ -62,7 +62,7 @@ final class VsrSeedsTest implements FlexibleQuorumContract {
 
   /** Combines membership changes with crashes, partitions and leader changes. */
   @Test
-  void groupsThatChangeMeetTheRareEventsAndStayRight() {
+  void membershipChangesCoverRareEvents() {
     Simulation changing = SWARM.faults("members,crash,partition,takeover");
     assertThat(SwarmContract.staysRight(changing, 1, 20))
         .containsKeys(
@@ -97,7 +97,7 @@ final class VsrSeedsTest implements FlexibleQuorumContract {
    * Regression: a backup waited for an op that was corrupt on the primary and compacted elsewhere.
    */
   @Test
-  void aPrimaryThatCannotFeedABackupLetsAnotherOneLead() {
+  void primaryStepsDownIfBackupNeedsUnrepairableOp() {
     PinnedSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(50410));
   }
 }

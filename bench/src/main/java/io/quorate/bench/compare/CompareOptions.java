@@ -2,7 +2,7 @@
 
 package io.quorate.bench.compare;
 
-import io.quorate.s3.endpoint.Latency;
+import io.quorate.s3.endpoint.LatencyModel;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,11 +72,11 @@ public record CompareOptions(
    * @param prices the request prices
    */
   public record ObjectStoreOptions(
-      @Nullable URI url, String bucket, Latency latency, Prices prices) {
+      @Nullable URI url, String bucket, LatencyModel latency, Prices prices) {
 
     /** Returns options for the embedded endpoint, with no added latency and S3 Standard prices. */
     public static ObjectStoreOptions embedded() {
-      return new ObjectStoreOptions(null, "compare", Latency.NONE, Prices.shipped("standard"));
+      return new ObjectStoreOptions(null, "compare", LatencyModel.NONE, Prices.shipped("standard"));
     }
   }
 

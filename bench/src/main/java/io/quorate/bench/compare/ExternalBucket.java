@@ -10,8 +10,8 @@ import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.aws.BucketAccess;
-import io.quorate.s3.storage.StorePlace;
+import io.quorate.s3.aws.BucketConfig;
+import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,7 +34,7 @@ final class ExternalBucket implements AutoCloseable {
   /** The time to wait for PUTs that were in flight when the replicas stopped. */
   private static final Duration DRAIN_TIME = Duration.ofMillis(500);
 
-  private final BucketAccess access;
+  private final BucketConfig access;
   private final String prefix;
 
   ExternalBucket(CompareOptions options) {
@@ -42,7 +42,7 @@ final class ExternalBucket implements AutoCloseable {
     settings.put(SECTION + ".endpoint", String.valueOf(options.store().url()));
     settings.putAll(options.qualifiedSettings());
     ConfigSection section = new ConfigDocument(ConfigFactory.parseMap(settings)).section(SECTION);
-    access = StorePlace.access(section, section.text("bucket", options.store().bucket()));
+    access = StoreLocation.access(section, section.text("bucket", options.store().bucket()));
     String parent = section.text("prefix", "");
     prefix =
         parent
@@ -88,7 +88,7 @@ final class ExternalBucket implements AutoCloseable {
     if (cause != null) {
       throw new ContenderFailure(
           "cannot use bucket %s: %s. Check --s3, --s3-bucket and your credentials"
-              .formatted(access.place(), cause));
+              .formatted(access.location(), cause));
     }
   }
 
@@ -102,7 +102,7 @@ final class ExternalBucket implements AutoCloseable {
     } catch (IOException e) {
       throw new ContenderFailure(
           "cannot delete the objects under %s/ in bucket %s: %s. Delete them manually"
-              .formatted(prefix, access.place(), e.getMessage()),
+              .formatted(prefix, access.location(), e.getMessage()),
           e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -110,14 +110,14 @@ final class ExternalBucket implements AutoCloseable {
   }
 
   private void deleteAll(BlockingStore bucket) throws IOException {
-    Deque<BlockingStore.Pending> deletes = new ArrayDeque<>();
+    Deque<BlockingStore.PendingRequest> deletes = new ArrayDeque<>();
     for (ObjectResult.Item item : bucket.list(prefix + "/")) {
       deletes.add(bucket.begin(new ObjectRequest.Delete(item.key())));
       if (deletes.size() == PARALLEL_DELETES) {
         bucket.finish(deletes.remove());
       }
     }
-    for (BlockingStore.Pending delete : deletes) {
+    for (BlockingStore.PendingRequest delete : deletes) {
       bucket.finish(delete);
     }
   }

@@ -3,7 +3,7 @@
 package io.quorate.bench.compare;
 
 import io.quorate.bench.TempDirectories;
-import io.quorate.s3.endpoint.Faults;
+import io.quorate.s3.endpoint.FaultConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import java.net.URI;
@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The temporary directory, ports, proxies and object store of one group. */
 final class GroupResources implements AutoCloseable {
-  private static final Faults ALL_THROTTLED = new Faults(1, 1, 0, 0, 0, 0, 1, 0);
+  private static final FaultConfig ALL_THROTTLED = new FaultConfig(1, 1, 0, 0, 0, 0, 1, 0);
 
   private final CompareOptions options;
   private final Path directory;
@@ -118,7 +118,7 @@ final class GroupResources implements AutoCloseable {
   /** Ends a partition or throttling. */
   void heal() {
     if (endpoint != null) {
-      endpoint.setFaults(Faults.NONE);
+      endpoint.setFaults(FaultConfig.NONE);
     }
     links.restore();
   }

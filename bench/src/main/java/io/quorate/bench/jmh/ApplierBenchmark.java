@@ -48,7 +48,7 @@ public class ApplierBenchmark extends ComponentBenchmark {
   private long[] sequences = {};
   private int turn;
 
-  private static final class Answers implements Applier.Replies {
+  private static final class Answers implements Applier.ReplyHandler {
     private long indexes;
 
     @Override

@@ -17,7 +17,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Seat;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.SystemClock;
 import io.quorate.core.runtime.ThreadHost;
@@ -61,7 +61,7 @@ final class LocalGroup implements RunningGroup {
       replicas.put(
           self,
           Replica.start(
-              new Replica.Parts(
+              new Replica.Components(
                   seat,
                   backend,
                   new CountingMachine(),
@@ -77,7 +77,7 @@ final class LocalGroup implements RunningGroup {
                   limits(backend.needs()),
                   SessionLimits.DEFAULT,
                   counts,
-                  new Observer() {},
+                  new ReplicaObserver() {},
                   EffectHost.NONE,
                   null,
                   ApplyOptions.DEFAULT)));
@@ -126,7 +126,7 @@ final class LocalGroup implements RunningGroup {
   String describe() {
     StringBuilder text = new StringBuilder();
     replicas.forEach((node, replica) -> {
-      ReplicaReport report = replica.door().report();
+      ReplicaReport report = replica.gateway().report();
       text.append("\n  ").append(node).append(": ").append(report.health());
       text.append(", applied ").append(report.appliedSlot());
       text.append(", ").append(report.protocol());
@@ -163,7 +163,7 @@ final class LocalGroup implements RunningGroup {
       if (replica == null) {
         throw new IllegalArgumentException(node + " is not a member");
       }
-      return replica.door();
+      return replica.gateway();
     }
 
     @Override

@@ -11,7 +11,7 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaCore;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,10 +24,10 @@ import org.openjdk.jmh.annotations.Setup;
  * Measures the cost of a batch on the loop thread of a Raft leader and of a follower. Results are
  * per batch.
  *
- * <p>The leader seals the batch, builds one Append for both followers, issues one write and handles
- * two AppendOk messages. It allocates the entry and about 1.5 KB of digests, messages and events.
- * The follower does no hashing, because entries are verified when they are decoded. It allocates
- * about 500 bytes for the message, the write and the acknowledgement.
+ * <p>The leader seals the batch, builds one AppendEntries for both followers, issues one write and
+ * handles two AppendOk messages. It allocates the entry and about 1.5 KB of digests, messages and
+ * events. The follower does no hashing, because entries are verified when they are decoded. It
+ * allocates about 500 bytes for the message, the write and the acknowledgement.
  */
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class RaftStepBenchmark extends ComponentBenchmark {
@@ -67,7 +67,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     ReplicaCore leader = group.leader();
     leader.step(new Event.Submitted(proposal), now, effects);
     long slot = effects.proposed;
-    if (!(effects.lastMessage instanceof Append append)) {
+    if (!(effects.lastMessage instanceof AppendEntries append)) {
       throw new IllegalStateException("the leader sent " + effects.lastMessage);
     }
     leader.step(new Event.Persisted(effects.token), now, effects);
@@ -91,8 +91,9 @@ public class RaftStepBenchmark extends ComponentBenchmark {
     nextEntry++;
     long prev = entry.slot() - 1;
     ChainHash prevHash = entry.parentHash();
-    Append append =
-        new Append(1, prev, prev == 0 ? 0 : 1, prevHash, prev, 1, Long.MAX_VALUE, List.of(entry));
+    AppendEntries append =
+        new AppendEntries(
+            1, prev, prev == 0 ? 0 : 1, prevHash, prev, 1, Long.MAX_VALUE, List.of(entry));
     long messages = effects.messages;
     follower.step(new Event.Received(LEADER, append), now, effects);
     follower.step(new Event.Persisted(effects.token), now, effects);

@@ -9,7 +9,7 @@ import io.quorate.cli.recovery.RestoreCommand;
 import io.quorate.cli.recovery.VerifyCommand;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.CommandGroup;
-import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.ReplicaResponse;
 import io.quorate.cli.support.Subcommand;
@@ -31,13 +31,13 @@ import picocli.CommandLine.Option;
     name = "admin",
     description = "Manages members, leadership, backups and upgrades, and diagnoses problems.",
     subcommands = {
-      MemberCommands.Members.class,
-      MemberCommands.Add.class,
-      MemberCommands.Replace.class,
-      MemberCommands.Remove.class,
-      MemberCommands.Move.class,
-      AdminCommands.Transfer.class,
-      AdminCommands.Snapshot.class,
+      MemberCommands.ListMembers.class,
+      MemberCommands.AddMember.class,
+      MemberCommands.ReplaceMember.class,
+      MemberCommands.RemoveMember.class,
+      MemberCommands.MoveMember.class,
+      AdminCommands.TransferCommand.class,
+      AdminCommands.SnapshotCommand.class,
       UpgradeCommand.class,
       SkipCommand.class,
       RepairCommand.class,
@@ -54,7 +54,7 @@ public final class AdminCommands extends CommandGroup {
   @Command(
       name = "transfer",
       description = "Transfers leadership to another replica without losing commands.")
-  static final class Transfer extends Subcommand {
+  static final class TransferCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(
@@ -66,11 +66,11 @@ public final class AdminCommands extends CommandGroup {
     @Override
     public Integer call() throws Exception {
       try (QuorateClient client = group.connect()) {
-        SortedMap<NodeId, ReplicaResponse> answers =
-            ReplicaResponse.ofAll(client, group.patience());
-        ReplicaReport leader = ReplicaResponse.leader(answers);
+        SortedMap<NodeId, ReplicaResponse> responses =
+            ReplicaResponse.queryAll(client, group.statusTimeout());
+        ReplicaReport leader = ReplicaResponse.leader(responses);
         if (leader == null) {
-          throw CommandFailure.failed(ReplicaResponse.withoutLeader(answers));
+          throw CommandFailure.failed(ReplicaResponse.noLeaderMessage(responses));
         }
         NodeId from = leader.protocol().self();
         Optional<NodeId> target = Optional.ofNullable(to).map(name -> member(client, name));
@@ -89,7 +89,7 @@ public final class AdminCommands extends CommandGroup {
   @Command(
       name = "snapshot",
       description = "Takes a snapshot now, so that the log can be truncated.")
-  static final class Snapshot extends Subcommand {
+  static final class SnapshotCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(
@@ -114,7 +114,7 @@ public final class AdminCommands extends CommandGroup {
                   .takeSnapshot(each)
                   .orTimeout(group.timeout().toMillis(), TimeUnit.MILLISECONDS)
                   .handle((nothing, failure) ->
-                      failure == null ? "" : Failures.sentence(Failures.unwrap(failure)));
+                      failure == null ? "" : ErrorHandler.describe(ErrorHandler.unwrap(failure)));
           String failure = done.join();
           failures += failure.isEmpty() ? 0 : 1;
           out().println(each + (failure.isEmpty() ? " took a snapshot" : " failed: " + failure));
@@ -131,6 +131,7 @@ public final class AdminCommands extends CommandGroup {
       }
     }
     List<String> names = client.members().keySet().stream().map(NodeId::value).toList();
-    throw CommandFailure.wrongUse(name + " is not one of the members " + String.join(", ", names));
+    throw CommandFailure.usageError(
+        name + " is not one of the members " + String.join(", ", names));
   }
 }

@@ -60,24 +60,24 @@ final class BundleCommand extends Subcommand {
   public Integer call() throws IOException {
     String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     Path file = out == null ? Path.of("quorate-" + time.replaceAll("[-:]", "") + ".zip") : out;
-    try (OutputStream made = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
-        ZipOutputStream zip = new ZipOutputStream(made, StandardCharsets.UTF_8)) {
+    try (OutputStream fileStream = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+        ZipOutputStream zip = new ZipOutputStream(fileStream, StandardCharsets.UTF_8)) {
       add(zip, "versions.txt", versions(time));
       Optional<QuorateConfig> settings = group.settings();
       if (settings.isPresent()) {
-        add(zip, "settings.conf", withoutSecrets(settings.get().effective()));
+        add(zip, "settings.conf", redactSecrets(settings.get().effective()));
       }
-      ask(zip, "status.txt", new StatusCommand());
-      ask(zip, "status.json", new StatusCommand(), "--json");
-      ask(zip, "check.txt", new CheckCommand());
-      ask(zip, "members.txt", new MemberCommands.Members());
+      addCommandOutput(zip, "status.txt", new StatusCommand());
+      addCommandOutput(zip, "status.json", new StatusCommand(), "--json");
+      addCommandOutput(zip, "check.txt", new CheckCommand());
+      addCommandOutput(zip, "members.txt", new MemberCommands.ListMembers());
       if (settings.isPresent()) {
         inspect(zip, settings.get());
       }
     } catch (FileAlreadyExistsException e) {
-      throw CommandFailure.wrongUse(file + " already exists. Choose another file with --out");
+      throw CommandFailure.usageError(file + " already exists. Choose another file with --out");
     } catch (NoSuchFileException e) {
-      throw CommandFailure.wrongUse("--out: the parent directory of " + file + " does not exist");
+      throw CommandFailure.usageError("--out: the parent directory of " + file + " does not exist");
     } catch (IOException e) {
       throw CommandFailure.failed("cannot write " + file + ": " + e);
     }
@@ -92,7 +92,7 @@ final class BundleCommand extends Subcommand {
   }
 
   /** Runs another command on the same group, and adds its output to the bundle. */
-  private void ask(ZipOutputStream zip, String name, Object command, String... options)
+  private void addCommandOutput(ZipOutputStream zip, String name, Object command, String... options)
       throws IOException {
     List<String> all = new ArrayList<>(List.of(options));
     all.addAll(group.arguments());
@@ -101,10 +101,10 @@ final class BundleCommand extends Subcommand {
 
   private static String run(Object command, List<String> arguments) {
     StringWriter text = new StringWriter();
-    PrintWriter both = new PrintWriter(text);
+    PrintWriter writer = new PrintWriter(text);
     CommandLines.create(command)
-        .setOut(both)
-        .setErr(both)
+        .setOut(writer)
+        .setErr(writer)
         .execute(arguments.toArray(new String[0]));
     return text.toString();
   }
@@ -131,26 +131,26 @@ final class BundleCommand extends Subcommand {
   }
 
   /** Removes passwords, tokens and other credentials. */
-  static String withoutSecrets(String settings) {
-    String closed = SECRET_KEY.matcher(settings).replaceAll("$1\"(redacted)\"");
-    return SECRET_IN_URL.matcher(closed).replaceAll("://(redacted)@");
+  static String redactSecrets(String settings) {
+    String redacted = SECRET_KEY.matcher(settings).replaceAll("$1\"(redacted)\"");
+    return SECRET_IN_URL.matcher(redacted).replaceAll("://(redacted)@");
   }
 
   private void inspect(ZipOutputStream zip, QuorateConfig settings) throws IOException {
     if (settings.backend().equals("s3")) {
-      ask(zip, "log.txt", new InspectCommand());
+      addCommandOutput(zip, "log.txt", new InspectCommand());
     }
-    Path ofGroup = settings.dataDirectory().getParent();
-    if (ofGroup == null || !Files.isDirectory(ofGroup)) {
+    Path groupDirectory = settings.dataDirectory().getParent();
+    if (groupDirectory == null || !Files.isDirectory(groupDirectory)) {
       return; // the replicas run on other machines
     }
-    List<Path> folders;
-    try (Stream<Path> found = Files.list(ofGroup)) {
-      folders = found.filter(Files::isDirectory).sorted().toList();
+    List<Path> directories;
+    try (Stream<Path> found = Files.list(groupDirectory)) {
+      directories = found.filter(Files::isDirectory).sorted().toList();
     }
-    for (Path folder : folders) {
-      String text = run(new InspectCommand(), List.of(folder.toString()));
-      add(zip, "files-" + folder.getFileName() + ".txt", text);
+    for (Path directory : directories) {
+      String text = run(new InspectCommand(), List.of(directory.toString()));
+      add(zip, "files-" + directory.getFileName() + ".txt", text);
     }
   }
 }

@@ -5,10 +5,10 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
+import io.quorate.cli.admin.GroupCheck.CheckResult;
 import io.quorate.cli.admin.GroupCheck.Finding;
-import io.quorate.cli.admin.GroupCheck.Result;
-import io.quorate.cli.admin.GroupCheck.Sight;
-import io.quorate.cli.support.Failures;
+import io.quorate.cli.admin.GroupCheck.StatusSample;
+import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaResponse;
@@ -50,37 +50,40 @@ final class CheckCommand extends Subcommand {
   public Integer call() {
     List<Finding> findings = new ArrayList<>();
     try (QuorateClient client = group.connect()) {
-      SortedMap<NodeId, ReplicaResponse> answers = ReplicaResponse.ofAll(client, group.patience());
-      ReplicaReport leader = ReplicaResponse.leader(answers);
-      SortedMap<NodeId, Sight> sights = new TreeMap<>();
-      answers.forEach((node, answer) -> {
+      SortedMap<NodeId, ReplicaResponse> responses =
+          ReplicaResponse.queryAll(client, group.statusTimeout());
+      ReplicaReport leader = ReplicaResponse.leader(responses);
+      SortedMap<NodeId, StatusSample> samples = new TreeMap<>();
+      responses.forEach((node, answer) -> {
         try {
           if (answer.report() == null) {
-            findings.add(new Finding(node, "health", Result.BAD, answer.failure()));
+            findings.add(new Finding(node, "health", CheckResult.BAD, answer.failure()));
           } else {
-            sights.put(node, look(client, node, group.patience())); // ask again, now connected
+            samples.put(
+                node, sample(client, node, group.statusTimeout())); // ask again, now connected
           }
         } catch (CompletionException e) {
-          String why = Failures.sentence(Failures.unwrap(e));
-          findings.add(new Finding(node, "health", Result.BAD, why));
+          String why = ErrorHandler.describe(ErrorHandler.unwrap(e));
+          findings.add(new Finding(node, "health", CheckResult.BAD, why));
         }
       });
-      NodeId leads = leader == null ? null : leader.protocol().self();
+      NodeId leaderId = leader == null ? null : leader.protocol().self();
       findings.addAll(
-          GroupCheck.of(sights, leads, group.settings().map(CheckCommand::timeout).orElse(null)));
+          GroupCheck.of(
+              samples, leaderId, group.settings().map(CheckCommand::timeout).orElse(null)));
     }
     PrintWriter out = out();
-    boolean good = findings.stream().noneMatch(each -> each.result() == Result.BAD);
+    boolean passed = findings.stream().noneMatch(each -> each.result() == CheckResult.BAD);
     if (json) {
-      out.println(json(findings, good));
+      out.println(json(findings, passed));
     } else {
       Table table = new Table("NODE", "CHECK", "RESULT", "DETAILS");
       findings.forEach(
-          each -> table.add(each.node().value(), each.part(), word(each.result()), each.why()));
+          each -> table.add(each.node().value(), each.part(), label(each.result()), each.why()));
       table.print(out);
-      out.println(good ? "no problems found" : "some checks failed; see the rows marked bad");
+      out.println(passed ? "no problems found" : "some checks failed; see the rows marked bad");
     }
-    return good ? 0 : 1;
+    return passed ? 0 : 1;
   }
 
   /** Returns the configured minimum election timeout, or view change timeout for VSR. */
@@ -93,25 +96,26 @@ final class CheckCommand extends Subcommand {
         .min();
   }
 
-  private static Sight look(QuorateClient client, NodeId node, Duration patience) {
-    long beganNanos = System.nanoTime();
-    ReplicaReport report = client.report(node, patience).join();
-    long halfMillis = (System.nanoTime() - beganNanos) / 2_000_000 + 1;
-    return new Sight(report, System.currentTimeMillis() - halfMillis, halfMillis);
+  private static StatusSample sample(QuorateClient client, NodeId node, Duration timeout) {
+    long startNanos = System.nanoTime();
+    ReplicaReport report = client.report(node, timeout).join();
+    long halfRoundTripMillis = (System.nanoTime() - startNanos) / 2_000_000 + 1;
+    return new StatusSample(
+        report, System.currentTimeMillis() - halfRoundTripMillis, halfRoundTripMillis);
   }
 
-  private static String word(Result result) {
+  private static String label(CheckResult result) {
     return result.name().toLowerCase(Locale.ROOT);
   }
 
-  private static ObjectNode json(List<Finding> findings, boolean good) {
-    ObjectNode object = Json.object().put("ok", good);
+  private static ObjectNode json(List<Finding> findings, boolean passed) {
+    ObjectNode object = Json.object().put("ok", passed);
     ArrayNode all = object.putArray("findings");
     for (Finding each : findings) {
       all.addObject()
           .put("node", each.node().value())
           .put("part", each.part())
-          .put("result", word(each.result()))
+          .put("result", label(each.result()))
           .put("why", each.why());
     }
     return object;

@@ -36,15 +36,15 @@ import picocli.CommandLine.Parameters;
     name = "effects",
     description = "Lists, retries or drops pending effects and dead letters.",
     subcommands = {
-      EffectCommands.ListAll.class,
-      EffectCommands.Show.class,
-      EffectCommands.Retry.class,
-      EffectCommands.Drop.class
+      EffectCommands.ListEffects.class,
+      EffectCommands.ShowEffect.class,
+      EffectCommands.RetryEffects.class,
+      EffectCommands.DropEffects.class
     })
 final class EffectCommands extends CommandGroup {
 
   @Command(name = "list", description = "Lists pending effects, oldest first.")
-  static final class ListAll extends Subcommand {
+  static final class ListEffects extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--dead", description = "List only dead letters.")
@@ -96,7 +96,7 @@ final class EffectCommands extends CommandGroup {
   }
 
   @Command(name = "show", description = "Shows one effect with its payload.")
-  static final class Show extends Subcommand {
+  static final class ShowEffect extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Parameters(
@@ -139,7 +139,7 @@ final class EffectCommands extends CommandGroup {
   @Command(
       name = "retry",
       description = "Retries effects immediately and resets their attempt count.")
-  static final class Retry extends Change {
+  static final class RetryEffects extends EffectUpdateCommand {
     @Override
     public Integer call() {
       return applyToEach(GroupAdmin::retryEffect, "will be retried");
@@ -149,7 +149,7 @@ final class EffectCommands extends CommandGroup {
   @Command(
       name = "drop",
       description = "Drops effects permanently. Attempts in progress may still complete.")
-  static final class Drop extends Change {
+  static final class DropEffects extends EffectUpdateCommand {
     @Override
     public Integer call() {
       return applyToEach(GroupAdmin::dropEffect, "was dropped");
@@ -157,7 +157,7 @@ final class EffectCommands extends CommandGroup {
   }
 
   /** A command that changes the named effects, or all dead letters. */
-  abstract static class Change extends Subcommand {
+  abstract static class EffectUpdateCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Parameters(
@@ -175,19 +175,19 @@ final class EffectCommands extends CommandGroup {
         description = "With --dead: select only this type.")
     private @Nullable String type;
 
-    interface Action {
+    interface EffectOperation {
       CompletableFuture<Boolean> on(GroupAdmin admin, String effect);
     }
 
-    int applyToEach(Action action, String done) {
+    int applyToEach(EffectOperation action, String done) {
       try (QuorateClient client = group.connect()) {
         return applyToEach(client, action, done);
       }
     }
 
-    private int applyToEach(QuorateClient client, Action action, String done) {
+    private int applyToEach(QuorateClient client, EffectOperation action, String done) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
-        throw CommandFailure.wrongUse(
+        throw CommandFailure.usageError(
             "pass either effect ids, such as 4711.0, or --dead with an optional --type");
       }
       List<String> ids = new ArrayList<>();
@@ -198,10 +198,10 @@ final class EffectCommands extends CommandGroup {
       PrintWriter out = out();
       int missing = 0;
       for (String id : ids) {
-        boolean there = action.on(client.admin(), id).join();
-        missing += there ? 0 : 1;
+        boolean found = action.on(client.admin(), id).join();
+        missing += found ? 0 : 1;
         out.println(
-            id + " " + (there ? done : "was not found; it may have completed or been dropped"));
+            id + " " + (found ? done : "was not found; it may have completed or been dropped"));
       }
       if (ids.isEmpty()) {
         out.println("there are no dead letters");

@@ -20,37 +20,37 @@ import org.jspecify.annotations.Nullable;
  * Evaluates status reports to determine whether the replicas are fast enough for their settings.
  */
 final class GroupCheck {
-  private static final Duration UNSTEADY_FOR = Duration.ofMinutes(10);
+  private static final Duration LEADER_LOSS_WINDOW = Duration.ofMinutes(10);
   private static final int LEADERS_LOST_MAX = 2;
   private static final long CLOCK_MILLIS_MAX = 500;
   private static final long CONSENSUS_TIME_MILLIS_MAX = 1_000;
 
   /** The warm-up period. Heartbeats are often late just after a process starts. */
-  private static final Duration WARM_AFTER = Duration.ofMinutes(1);
+  private static final Duration WARMUP_TIME = Duration.ofMinutes(1);
 
   /** An election timeout must cover the candidate's sync, a round trip and the voters' syncs. */
-  private static final int SYNCS_IN_A_TIMEOUT = 3;
+  private static final int SYNCS_PER_TIMEOUT = 3;
 
   /** Matches the status text of {@code core.quorum.AdaptiveTimeout}, in any release's wording. */
-  private static final Pattern PATIENCE =
+  private static final Pattern TIMEOUT_DETAIL =
       Pattern.compile("\\D*(\\d+) to (\\d+) ms(\\D* up to (\\d+) ms late)?\\D*");
 
-  enum Result {
+  enum CheckResult {
     OK,
     UNKNOWN,
     BAD
   }
 
   /** The result of one check on one replica, with an explanation. */
-  record Finding(NodeId node, String part, Result result, String why) {}
+  record Finding(NodeId node, String part, CheckResult result, String why) {}
 
   /**
    * A timestamped status report.
    *
    * @param wallMillis the estimated local wall-clock time at which the report was created
-   * @param withinMillis the maximum error of that estimate
+   * @param uncertaintyMillis the maximum error of that estimate
    */
-  record Sight(ReplicaReport report, long wallMillis, long withinMillis) {
+  record StatusSample(ReplicaReport report, long wallMillis, long uncertaintyMillis) {
 
     private @Nullable Long counter(String name) {
       return report.counters().get(name);
@@ -63,27 +63,27 @@ final class GroupCheck {
   }
 
   /** A replica's current election timeout range and its observed heartbeat delay. */
-  private record Wait(long minMillis, long maxMillis, long lateMillis) {
+  private record ElectionTimeout(long minMillis, long maxMillis, long lateMillis) {
 
-    static @Nullable Wait of(ReplicaReport report) {
-      String told = report.protocol().details().get("patience");
-      Matcher words = PATIENCE.matcher(told == null ? "" : told);
-      if (!words.matches()) {
+    static @Nullable ElectionTimeout of(ReplicaReport report) {
+      String detail = report.protocol().details().get("patience");
+      Matcher matcher = TIMEOUT_DETAIL.matcher(detail == null ? "" : detail);
+      if (!matcher.matches()) {
         return null;
       }
-      String late = words.group(4);
-      return new Wait(
-          Long.parseLong(words.group(1)),
-          Long.parseLong(words.group(2)),
+      String late = matcher.group(4);
+      return new ElectionTimeout(
+          Long.parseLong(matcher.group(1)),
+          Long.parseLong(matcher.group(2)),
           late == null ? 0 : Long.parseLong(late));
     }
   }
 
-  private final @Nullable Sight leader;
+  private final @Nullable StatusSample leader;
   private final @Nullable Duration timeout;
   private final List<Finding> findings = new ArrayList<>();
 
-  private GroupCheck(@Nullable Sight leader, @Nullable Duration timeout) {
+  private GroupCheck(@Nullable StatusSample leader, @Nullable Duration timeout) {
     this.leader = leader;
     this.timeout = timeout;
   }
@@ -95,38 +95,40 @@ final class GroupCheck {
    *     timeout, which grows when heartbeats are late
    */
   static List<Finding> of(
-      SortedMap<NodeId, Sight> sights, @Nullable NodeId leader, @Nullable Duration timeout) {
-    GroupCheck check = new GroupCheck(leader == null ? null : sights.get(leader), timeout);
-    sights.forEach((node, sight) -> {
-      check.health(node, sight.report());
-      if (sight.report().backend().equals("s3")) {
-        check.store(node, sight.report());
+      SortedMap<NodeId, StatusSample> samples,
+      @Nullable NodeId leader,
+      @Nullable Duration timeout) {
+    GroupCheck check = new GroupCheck(leader == null ? null : samples.get(leader), timeout);
+    samples.forEach((node, sample) -> {
+      check.checkHealth(node, sample.report());
+      if (sample.report().backend().equals("s3")) {
+        check.checkStore(node, sample.report());
       } else {
-        Wait wait = Wait.of(sight.report());
-        check.disk(node, sight, wait);
-        check.network(node, sight, wait);
+        ElectionTimeout electionTimeout = ElectionTimeout.of(sample.report());
+        check.checkDisk(node, sample, electionTimeout);
+        check.checkNetwork(node, sample, electionTimeout);
       }
-      check.clock(node, sight);
-      check.leaders(node, sight);
+      check.checkClock(node, sample);
+      check.checkLeaderStability(node, sample);
     });
     return check.findings;
   }
 
   private void add(NodeId node, String part, boolean good, String why) {
-    findings.add(new Finding(node, part, good ? Result.OK : Result.BAD, why));
+    findings.add(new Finding(node, part, good ? CheckResult.OK : CheckResult.BAD, why));
   }
 
   private void unknown(NodeId node, String part, String why) {
-    findings.add(new Finding(node, part, Result.UNKNOWN, why));
+    findings.add(new Finding(node, part, CheckResult.UNKNOWN, why));
   }
 
-  private void health(NodeId node, ReplicaReport report) {
+  private void checkHealth(NodeId node, ReplicaReport report) {
     if (!report.healthy()) {
       add(node, "health", false, report.health());
     }
   }
 
-  private void store(NodeId node, ReplicaReport report) {
+  private void checkStore(NodeId node, ReplicaReport report) {
     String trouble = report.protocol().details().get("trouble");
     add(
         node,
@@ -135,16 +137,17 @@ final class GroupCheck {
         trouble == null ? "the object store responds normally" : trouble);
   }
 
-  private void disk(NodeId node, Sight sight, @Nullable Wait wait) {
-    Long micros = sight.counter("log_sync_p99_us");
-    if (micros == null || wait == null) {
+  private void checkDisk(
+      NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
+    Long micros = sample.counter("log_sync_p99_us");
+    if (micros == null || electionTimeout == null) {
       unknown(
           node, "disk", "no fsync has been measured yet, or the replica runs an earlier release");
       return;
     }
-    long timeoutMillis = timeout == null ? wait.minMillis() : timeout.toMillis();
-    long enoughMicros = timeoutMillis * 1_000 / SYNCS_IN_A_TIMEOUT;
-    boolean good = micros <= enoughMicros;
+    long timeoutMillis = timeout == null ? electionTimeout.minMillis() : timeout.toMillis();
+    long limitMicros = timeoutMillis * 1_000 / SYNCS_PER_TIMEOUT;
+    boolean good = micros <= limitMicros;
     add(
         node,
         "disk",
@@ -152,19 +155,20 @@ final class GroupCheck {
         "p99 fsync latency is %s ms (limit: %s ms)%s"
             .formatted(
                 BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString(),
-                enoughMicros / 1_000,
-                good ? "" : ". Use a faster or dedicated disk, or increase " + timeoutKey(sight)));
+                limitMicros / 1_000,
+                good ? "" : ". Use a faster or dedicated disk, or increase " + timeoutKey(sample)));
   }
 
-  private void network(NodeId node, Sight sight, @Nullable Wait wait) {
-    Long uptimeMillis = sight.counter("uptime_ms");
-    if (wait == null) {
+  private void checkNetwork(
+      NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
+    Long uptimeMillis = sample.counter("uptime_ms");
+    if (electionTimeout == null) {
       unknown(node, "network", "the replica does not report its election timeout");
       return;
     }
-    for (ReplicaStatus.Peer peer : sight.report().protocol().peers()) {
+    for (ReplicaStatus.Peer peer : sample.report().protocol().peers()) {
       long silentMillis = peer.silentNanos() / 1_000_000;
-      if (silentMillis > wait.maxMillis()) {
+      if (silentMillis > electionTimeout.maxMillis()) {
         Duration silent = Duration.ofMillis(silentMillis);
         add(
             node,
@@ -174,9 +178,9 @@ final class GroupCheck {
         return;
       }
     }
-    if (wait.lateMillis() == 0) {
+    if (electionTimeout.lateMillis() == 0) {
       add(node, "network", true, "heartbeats arrive on time");
-    } else if (uptimeMillis == null || uptimeMillis < WARM_AFTER.toMillis()) {
+    } else if (uptimeMillis == null || uptimeMillis < WARMUP_TIME.toMillis()) {
       unknown(node, "network", "the replica has just started. Check again in a minute");
     } else {
       add(
@@ -184,20 +188,20 @@ final class GroupCheck {
           "network",
           false,
           "heartbeats arrived up to %s ms late, so the election timeout grew to %s ms."
-                  .formatted(wait.lateMillis(), wait.minMillis())
+                  .formatted(electionTimeout.lateMillis(), electionTimeout.minMillis())
               + " The network is slow or a machine is overloaded. Increase "
-              + timeoutKey(sight)
+              + timeoutKey(sample)
               + " if this is expected");
     }
   }
 
-  private static String timeoutKey(Sight sight) {
-    String backend = sight.report().backend();
+  private static String timeoutKey(StatusSample sample) {
+    String backend = sample.report().backend();
     return backend + (backend.equals("vsr") ? ".view-change-timeout" : ".election-timeout");
   }
 
-  private void clock(NodeId node, Sight sight) {
-    Long ahead = sight.aheadMillis();
+  private void checkClock(NodeId node, StatusSample sample) {
+    Long ahead = sample.aheadMillis();
     Long leaderAhead = leader == null ? null : leader.aheadMillis();
     if (leader == null || ahead == null || leaderAhead == null) {
       unknown(
@@ -206,23 +210,23 @@ final class GroupCheck {
           "there is no leader to compare with, or a replica runs an earlier release");
       return;
     }
-    long apart = ahead - leaderAhead;
-    long within = sight.withinMillis() + leader.withinMillis();
-    if (Math.abs(apart) - within > CLOCK_MILLIS_MAX) {
-      String far = Formats.time(Duration.ofMillis(Math.abs(apart)));
-      String side = apart > 0 ? " ahead of" : " behind";
+    long skewMillis = ahead - leaderAhead;
+    long within = sample.uncertaintyMillis() + leader.uncertaintyMillis();
+    if (Math.abs(skewMillis) - within > CLOCK_MILLIS_MAX) {
+      String amount = Formats.time(Duration.ofMillis(Math.abs(skewMillis)));
+      String side = skewMillis > 0 ? " ahead of" : " behind";
       add(
           node,
           "clock",
           false,
-          far + side + " the leader's clock. Synchronize both with chrony or ntpd");
+          amount + side + " the leader's clock. Synchronize both with chrony or ntpd");
       return;
     }
-    Long consensus = sight.counter("consensus_time_ahead_ms");
+    Long consensus = sample.counter("consensus_time_ahead_ms");
     if (consensus != null && Math.abs(consensus) > CONSENSUS_TIME_MILLIS_MAX) {
-      String far = Formats.time(Duration.ofMillis(Math.abs(consensus)));
+      String amount = Formats.time(Duration.ofMillis(Math.abs(consensus)));
       String side = consensus > 0 ? " behind" : " ahead of";
-      add(node, "clock", false, far + side + " consensus time");
+      add(node, "clock", false, amount + side + " consensus time");
       return;
     }
     boolean leads = node.equals(leader.report().protocol().self());
@@ -232,16 +236,16 @@ final class GroupCheck {
         true,
         leads
             ? "reference clock (leader)"
-            : "within %s ms of the leader's clock".formatted(Math.abs(apart) + within));
+            : "within %s ms of the leader's clock".formatted(Math.abs(skewMillis) + within));
   }
 
-  private void leaders(NodeId node, Sight sight) {
-    Long clock = sight.counter("clock_ms");
-    long since = clock == null ? Long.MAX_VALUE : clock - UNSTEADY_FOR.toMillis();
+  private void checkLeaderStability(NodeId node, StatusSample sample) {
+    Long clock = sample.counter("clock_ms");
+    long since = clock == null ? Long.MAX_VALUE : clock - LEADER_LOSS_WINDOW.toMillis();
     int lost = 0;
     String why = "";
     NodeId before = null;
-    for (RoleHistory.Moment moment : sight.report().roles()) {
+    for (RoleHistory.Moment moment : sample.report().roles()) {
       NodeId now = moment.change().leader();
       if (before != null && !before.equals(now) && moment.wallMillis() >= since) {
         lost++;
@@ -255,7 +259,7 @@ final class GroupCheck {
           "leaders",
           false,
           "lost the leader %s times in %s; last reason: %s"
-              .formatted(lost, Formats.time(UNSTEADY_FOR), why));
+              .formatted(lost, Formats.time(LEADER_LOSS_WINDOW), why));
     }
   }
 }

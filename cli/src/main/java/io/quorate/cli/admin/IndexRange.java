@@ -20,7 +20,7 @@ record IndexRange(long from, long to) {
         return new IndexRange(from, to);
       }
     }
-    throw CommandFailure.wrongUse(
+    throw CommandFailure.usageError(
         "--commands must be an index or an ascending range such as 4700..4711, was \""
             + text
             + "\"");

@@ -57,35 +57,35 @@ final class InspectCommand extends Subcommand {
   @Override
   public Integer call() {
     PrintWriter out = out();
-    Path folder = directory;
+    Path dataDirectory = directory;
     Path file = config;
-    if ((folder == null) == (file == null)) {
-      throw CommandFailure.wrongUse("pass either <data-dir> or --config <file>");
+    if ((dataDirectory == null) == (file == null)) {
+      throw CommandFailure.usageError("pass either <data-dir> or --config <file>");
     }
     if (commands != null) {
       return listCommands(IndexRange.parse(commands), out);
     }
-    if (folder != null && json) {
-      throw CommandFailure.wrongUse("--json requires --config");
+    if (dataDirectory != null && json) {
+      throw CommandFailure.usageError("--json requires --config");
     }
-    boolean whole;
+    boolean intact;
     if (file == null) {
-      whole = folder != null && QuorateStorage.inspect(folder, out);
+      intact = dataDirectory != null && QuorateStorage.inspect(dataDirectory, out);
     } else {
       Inspection found = QuorateStorage.inspectLog(file);
-      whole = found.damage().isEmpty();
+      intact = found.damage().isEmpty();
       if (json) {
         out.println(json(found));
       } else {
         print(found, out);
       }
     }
-    return whole ? 0 : 1;
+    return intact ? 0 : 1;
   }
 
   private int listCommands(IndexRange range, PrintWriter out) {
     if (json) {
-      throw CommandFailure.wrongUse("--json cannot be combined with --commands");
+      throw CommandFailure.usageError("--json cannot be combined with --commands");
     }
     CommandListing listing = new CommandListing(out);
     StoredCommands.Summary log =

@@ -4,7 +4,7 @@ package io.quorate.cli.admin;
 
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.ReplicaResponse;
 import io.quorate.core.group.Configuration;
@@ -28,19 +28,20 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
 
   /** Fetches the leader's view, and fails the command if there is no leader. */
   static LeaderView of(QuorateClient client, Duration timeout) {
-    LeaderView picture = look(client, timeout);
-    if (picture == null) {
+    LeaderView leaderView = tryFetch(client, timeout);
+    if (leaderView == null) {
       throw CommandFailure.failed(
-          ReplicaResponse.withoutLeader(
-              ReplicaResponse.ofAll(client, GroupOptions.patience(timeout))));
+          ReplicaResponse.noLeaderMessage(
+              ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout))));
     }
-    return picture;
+    return leaderView;
   }
 
   /** Fetches the leader's view, or returns null if there is no leader. */
-  static @Nullable LeaderView look(QuorateClient client, Duration timeout) {
+  static @Nullable LeaderView tryFetch(QuorateClient client, Duration timeout) {
     ReplicaReport leader =
-        ReplicaResponse.leader(ReplicaResponse.ofAll(client, GroupOptions.patience(timeout)));
+        ReplicaResponse.leader(
+            ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout)));
     if (leader == null) {
       return null;
     }
@@ -48,7 +49,7 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
       GroupView view = client.group(leader.protocol().self()).join();
       return new LeaderView(view, leader, client.members());
     } catch (CompletionException e) {
-      throw CommandFailure.failed(Failures.sentence(Failures.unwrap(e)));
+      throw CommandFailure.failed(ErrorHandler.describe(ErrorHandler.unwrap(e)));
     }
   }
 
@@ -96,12 +97,12 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
   }
 
   /** Returns true if replicas join and leave simply by starting and stopping, as with S3. */
-  boolean isOpen() {
+  boolean hasDynamicMembership() {
     return report.backend().equals("s3");
   }
 
-  String since() {
-    if (isOpen()) {
+  String describeLastChange() {
+    if (hasDynamicMembership()) {
       return "members join when they start and leave when they stop";
     }
     return view.slot() == 0
@@ -110,25 +111,25 @@ record LeaderView(GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoi
   }
 
   /** Returns the live voters whose individual failure the group would currently survive. */
-  List<NodeId> expendable() {
-    List<NodeId> may = new ArrayList<>();
+  List<NodeId> tolerableFailures() {
+    List<NodeId> tolerable = new ArrayList<>();
     for (NodeId node : configuration().voters()) {
       if (!isAlive(node)) {
         continue; // already down
       }
       boolean others =
-          isOpen()
+          hasDynamicMembership()
               ? members().stream().anyMatch(m -> !m.node().equals(node) && isAlive(m.node()))
               : configuration().quorumHolds(voter -> !voter.equals(node) && isAlive(voter));
       if (others) {
-        may.add(node);
+        tolerable.add(node);
       }
     }
-    return may;
+    return tolerable;
   }
 
-  String mayFail() {
-    List<String> names = expendable().stream().map(NodeId::value).toList();
+  String describeFaultTolerance() {
+    List<String> names = tolerableFailures().stream().map(NodeId::value).toList();
     return names.isEmpty()
         ? "the group cannot tolerate a voter failure now"
         : "the group tolerates the failure of any one of: " + String.join(", ", names);

@@ -28,7 +28,7 @@ final class MemberCommands {
   @Command(
       name = "members",
       description = "Lists the members, and which of them can fail without a loss of quorum.")
-  static final class Members extends Subcommand {
+  static final class ListMembers extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--json", description = "Print one JSON object instead of a table.")
@@ -37,49 +37,49 @@ final class MemberCommands {
     @Override
     public Integer call() {
       try (QuorateClient client = group.connect()) {
-        LeaderView picture = LeaderView.of(client, group.timeout());
+        LeaderView view = LeaderView.of(client, group.timeout());
         PrintWriter out = out();
         if (json) {
-          out.println(json(picture));
+          out.println(json(view));
         } else {
           Table table = new Table("NODE", "ADDRESS", "ROLE", "BEHIND", "ALIVE");
-          for (Member member : picture.members()) {
+          for (Member member : view.members()) {
             table.add(
                 member.node().value(),
-                picture.address(member),
+                view.address(member),
                 member.part().word(),
-                picture.behind(member.node()),
-                picture.isAlive(member.node()) ? "yes" : "no");
+                view.behind(member.node()),
+                view.isAlive(member.node()) ? "yes" : "no");
           }
           table.print(out);
-          out.println(picture.since() + "; " + picture.mayFail());
+          out.println(view.describeLastChange() + "; " + view.describeFaultTolerance());
         }
         return 0;
       }
     }
 
-    private static ObjectNode json(LeaderView picture) {
+    private static ObjectNode json(LeaderView view) {
       ObjectNode object = Json.object();
-      object.put("leader", picture.leader().value());
-      object.put("since_slot", picture.view().slot());
+      object.put("leader", view.leader().value());
+      object.put("since_slot", view.view().slot());
       ArrayNode members = object.putArray("members");
-      for (Member member : picture.members()) {
+      for (Member member : view.members()) {
         members
             .addObject()
             .put("node", member.node().value())
-            .put("address", picture.address(member))
+            .put("address", view.address(member))
             .put("part", member.part().word())
-            .put("behind", picture.behind(member.node()))
-            .put("alive", picture.isAlive(member.node()));
+            .put("behind", view.behind(member.node()))
+            .put("alive", view.isAlive(member.node()));
       }
       ArrayNode may = object.putArray("may_fail");
-      picture.expendable().forEach(node -> may.add(node.value()));
+      view.tolerableFailures().forEach(node -> may.add(node.value()));
       return object;
     }
   }
 
   /** The base class of the membership change commands. */
-  abstract static class Change extends Subcommand {
+  abstract static class MembershipChangeCommand extends Subcommand {
     @Mixin private GroupOptions group;
 
     @Option(names = "--force", description = "Proceed even if the group may lose its quorum.")
@@ -97,27 +97,27 @@ final class MemberCommands {
     public Integer call() throws InterruptedException {
       MemberChange change = change();
       try (QuorateClient client = group.connect()) {
-        MemberProgress progress =
-            new MemberProgress(client, change, group.timeout(), spec().commandLine());
-        return dryRun ? progress.wouldDo(force) : progress.run(force, json);
+        MembershipChangeRunner progress =
+            new MembershipChangeRunner(client, change, group.timeout(), spec().commandLine());
+        return dryRun ? progress.dryRun(force) : progress.run(force, json);
       }
     }
   }
 
   /** A node with its address, as in {@code n4=10.0.0.4:7101}. */
-  record Place(NodeId node, String address) {
-    static Place parse(String text) {
+  record NodeAddress(NodeId node, String address) {
+    static NodeAddress parse(String text) {
       int equals = text.indexOf('=');
       try {
         if (equals > 0) {
-          return new Place(
+          return new NodeAddress(
               NodeId.of(text.substring(0, equals)),
               Endpoint.parse(text.substring(equals + 1)).toString());
         }
       } catch (IllegalArgumentException e) {
-        throw CommandFailure.wrongUse("\"" + text + "\": " + e.getMessage());
+        throw CommandFailure.usageError("\"" + text + "\": " + e.getMessage());
       }
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "\"" + text + "\" must have the form node=host:port, such as n4=10.0.0.4:7101");
     }
   }
@@ -134,11 +134,11 @@ final class MemberCommands {
         "The replica first copies the data, and becomes a voter once it has caught up. The change"
             + " continues if this command is interrupted."
       })
-  static final class Add extends Change {
+  static final class AddMember extends MembershipChangeCommand {
     @Parameters(
         paramLabel = "<node=host:port>",
         description = "The name and address of the new replica.")
-    private String place;
+    private String nodeAddress;
 
     @Option(
         names = "--learner",
@@ -147,7 +147,7 @@ final class MemberCommands {
 
     @Override
     MemberChange change() {
-      Place given = Place.parse(place);
+      NodeAddress given = NodeAddress.parse(nodeAddress);
       return new MemberChange.Add(given.node(), given.address(), learner);
     }
   }
@@ -160,38 +160,38 @@ final class MemberCommands {
         "The new replica first copies the data, then atomically replaces the old one as a voter."
             + " Start it with quorate serve --join."
       })
-  static final class Replace extends Change {
+  static final class ReplaceMember extends MembershipChangeCommand {
     @Parameters(index = "0", paramLabel = "<node>", description = "The replica to replace.")
-    private String gone;
+    private String removed;
 
     @Parameters(
         index = "1",
         paramLabel = "<node=host:port>",
         description = "The name and address of the new replica.")
-    private String place;
+    private String nodeAddress;
 
     @Override
     MemberChange change() {
-      Place given = Place.parse(place);
-      return new MemberChange.Replace(node(gone), given.node(), given.address());
+      NodeAddress given = NodeAddress.parse(nodeAddress);
+      return new MemberChange.Replace(node(removed), given.node(), given.address());
     }
   }
 
   @Command(
       name = "remove",
       description = "Removes a replica from the group. Its process then exits.")
-  static final class Remove extends Change {
+  static final class RemoveMember extends MembershipChangeCommand {
     @Parameters(paramLabel = "<node>", description = "The replica to remove.")
-    private String gone;
+    private String removed;
 
     @Override
     MemberChange change() {
-      return new MemberChange.Remove(node(gone));
+      return new MemberChange.Remove(node(removed));
     }
   }
 
   @Command(name = "move", description = "Changes the address of a replica.")
-  static final class Move extends Change {
+  static final class MoveMember extends MembershipChangeCommand {
     @Parameters(
         index = "0",
         paramLabel = "<node>",
@@ -203,7 +203,7 @@ final class MemberCommands {
 
     @Override
     MemberChange change() {
-      return new MemberChange.Move(node(moved), Place.parse(moved + "=" + address).address());
+      return new MemberChange.Move(node(moved), NodeAddress.parse(moved + "=" + address).address());
     }
   }
 }

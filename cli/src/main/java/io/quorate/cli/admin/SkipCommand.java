@@ -82,7 +82,7 @@ final class SkipCommand extends Subcommand {
       out.println("The id was not checked: no log that can be read from here has this index.");
       problems.forEach(problem -> out.println("  " + problem));
     } else {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "the checksum of "
               + id
               + " does not match: the command at that index has the id "

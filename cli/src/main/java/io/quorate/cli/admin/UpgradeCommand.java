@@ -46,7 +46,7 @@ final class UpgradeCommand extends Subcommand {
   @Override
   public Integer call() {
     if (to != null && to < 1) {
-      throw CommandFailure.wrongUse("--to must be 1 or higher, was " + to);
+      throw CommandFailure.usageError("--to must be 1 or higher, was " + to);
     }
     GroupAdmin.VersionChange result = send(to == null ? 0 : to);
     PrintWriter out = out();

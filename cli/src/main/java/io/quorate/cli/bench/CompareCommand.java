@@ -247,7 +247,7 @@ public final class CompareCommand extends Subcommand {
     Plan plan = plan();
     List<SweepRun> runs;
     try (CompareProgress progress =
-        new CompareProgress(err(), Terminal.shows(), verbose, plan.sweep)) {
+        new CompareProgress(err(), Terminal.isInteractive(), verbose, plan.sweep)) {
       progress.announce();
       runs = plan.sweep.run(progress);
     }

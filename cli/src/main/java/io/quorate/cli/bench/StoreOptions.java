@@ -4,7 +4,7 @@ package io.quorate.cli.bench;
 
 import io.quorate.bench.compare.CompareOptions.ObjectStoreOptions;
 import io.quorate.bench.compare.Prices;
-import io.quorate.s3.endpoint.Latency;
+import io.quorate.s3.endpoint.LatencyModel;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -45,19 +45,19 @@ final class StoreOptions {
 
   ObjectStoreOptions resolve(String defaultLatency) {
     boolean embedded = endpoint.equals("embedded");
-    Latency model =
+    LatencyModel model =
         OptionValues.choice(
             "--s3-latency",
             Objects.requireNonNullElse(latency, embedded ? defaultLatency : "none"),
-            Latency.values());
-    if (!embedded && model != Latency.NONE) {
+            LatencyModel.values());
+    if (!embedded && model != LatencyModel.NONE) {
       throw new IllegalArgumentException(
           "--s3-latency applies only to the embedded server. Remove it, or remove --s3");
     }
     Prices prices =
         priceFile != null
             ? Prices.read(priceFile)
-            : Prices.shipped(model == Latency.EXPRESS ? "express" : "standard");
+            : Prices.shipped(model == LatencyModel.EXPRESS ? "express" : "standard");
     return new ObjectStoreOptions(embedded ? null : uri(), bucket, model, prices);
   }
 

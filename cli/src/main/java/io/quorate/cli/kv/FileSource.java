@@ -22,12 +22,12 @@ import org.jspecify.annotations.Nullable;
  * Reads keys and values from a file of JSON objects or from a table with a header.
  *
  * @param file the file, which is read again each time the source is opened
- * @param form the parsing options
+ * @param options the parsing options
  * @param id see {@link LoadSource#id}
  * @param count see {@link LoadSource#count}
  * @param largest see {@link LoadSource#largest}
  */
-record FileSource(Path file, Form form, String id, long count, Largest largest)
+record FileSource(Path file, ParseOptions options, String id, long count, LargestItem largest)
     implements LoadSource {
   private static final int LOOK_AHEAD = 1 << 16;
 
@@ -41,24 +41,24 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
    * @param encoding the encoding if the file has no byte-order mark, or null for UTF-8
    * @param ignored the fields or columns to skip
    */
-  record Form(String name, @Nullable Charset encoding, Set<String> ignored) {}
+  record ParseOptions(String name, @Nullable Charset encoding, Set<String> ignored) {}
 
   /** Thrown for an invalid item. {@link #getMessage} starts with the line number. */
-  static final class WrongItem extends RuntimeException {
+  static final class InvalidItemException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    WrongItem(long line, String what) {
+    InvalidItemException(long line, String what) {
       super("line " + line + " " + what, null, false, false);
     }
   }
 
   /** An item reader that tracks line numbers. */
-  interface Items extends Lines {
+  interface ItemParser extends ItemReader {
     /** Returns the line on which the last item read starts. */
     long line();
 
     /** Returns true if no two items share a line, which earlier releases required. */
-    boolean eachOnItsLine();
+    boolean oneItemPerLine();
   }
 
   /**
@@ -67,45 +67,47 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
    *
    * @throws CommandFailure if the file cannot be read or contains an invalid item
    */
-  static FileSource check(Path file, Form form) {
+  static FileSource check(Path file, ParseOptions options) {
     try {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
       long count = 0;
-      Largest largest = Largest.NONE;
-      boolean eachOnItsLine;
+      LargestItem largest = LargestItem.NONE;
+      boolean oneItemPerLine;
       try (InputStream in = new DigestInputStream(Files.newInputStream(file), sha256);
-          Items items = items(in, form)) {
+          ItemParser items = items(in, options)) {
         for (Item item = items.next(); item != null; item = items.next()) {
           count++;
-          largest = largest.or(ID, count, item, () -> form.name + ", line " + items.line());
+          largest = largest.or(ID, count, item, () -> options.name + ", line " + items.line());
         }
-        eachOnItsLine = items.eachOnItsLine();
-      } catch (WrongItem e) {
-        throw CommandFailure.wrongUse(form.name + ", " + e.getMessage());
+        oneItemPerLine = items.oneItemPerLine();
+      } catch (InvalidItemException e) {
+        throw CommandFailure.usageError(options.name + ", " + e.getMessage());
       }
       // Earlier releases recorded progress in lines. If items share a line, use a different ID, so
       // that such a line count is not mistaken for an item count.
       String id =
-          HexFormat.of().formatHex(sha256.digest(), 0, 16) + (eachOnItsLine ? "" : " items");
-      return new FileSource(file, form, id, count, largest);
+          HexFormat.of().formatHex(sha256.digest(), 0, 16) + (oneItemPerLine ? "" : " items");
+      return new FileSource(file, options, id, count, largest);
     } catch (IOException e) {
-      throw CommandFailure.wrongUse(
-          "the file " + form.name + (Files.exists(file) ? " cannot be read" : " does not exist"));
+      throw CommandFailure.usageError(
+          "the file "
+              + options.name
+              + (Files.exists(file) ? " cannot be read" : " does not exist"));
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("SHA-256 is not available", e);
     }
   }
 
   @Override
-  public Lines open() throws IOException {
-    Items items = items(Files.newInputStream(file), form);
-    return new Lines() {
+  public ItemReader open() throws IOException {
+    ItemParser items = items(Files.newInputStream(file), options);
+    return new ItemReader() {
       @Override
       public @Nullable Item next() throws IOException {
         try {
           return items.next();
-        } catch (WrongItem e) {
-          throw CommandFailure.failed(form.name + " changed during the load: " + e.getMessage());
+        } catch (InvalidItemException e) {
+          throw CommandFailure.failed(options.name + " changed during the load: " + e.getMessage());
         }
       }
 
@@ -117,13 +119,13 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
   }
 
   /** Detects the format: JSON starts with a brace or a bracket, and a table header does not. */
-  private static Items items(InputStream in, Form form) throws IOException {
+  private static ItemParser items(InputStream in, ParseOptions options) throws IOException {
     BufferedReader text =
         new BufferedReader(
             TextFiles.open(
                 in,
-                form.name,
-                form.encoding,
+                options.name,
+                options.encoding,
                 "save the file as UTF-8, or pass its encoding, such as --encoding windows-1252"),
             LOOK_AHEAD);
     text.mark(LOOK_AHEAD);
@@ -133,7 +135,7 @@ record FileSource(Path file, Form form, String id, long count, Largest largest)
     }
     text.reset();
     return first < 0 || first == '{' || first == '[' || Character.isWhitespace(first)
-        ? new JsonItems(text, form.ignored)
-        : new TableItems(text, form.ignored);
+        ? new JsonItemParser(text, options.ignored)
+        : new CsvItemParser(text, options.ignored);
   }
 }

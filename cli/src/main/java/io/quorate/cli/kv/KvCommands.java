@@ -11,7 +11,7 @@ import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.core.log.Numbering;
+import io.quorate.core.log.RecoveryNumbering;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Change;
@@ -161,10 +161,10 @@ public final class KvCommands extends CommandGroup {
     private String value;
 
     @ArgGroup(multiplicity = "1")
-    private @Nullable Expected expected;
+    private @Nullable ExpectedValue expected;
 
     /** Mutually exclusive options for the expected value. */
-    static final class Expected {
+    static final class ExpectedValue {
       @Option(
           names = "--expect",
           required = true,
@@ -178,7 +178,7 @@ public final class KvCommands extends CommandGroup {
 
     @Override
     int write(KvClient store) {
-      Expected given = expected;
+      ExpectedValue given = expected;
       Optional<String> wanted =
           given == null || given.absent ? Optional.empty() : Optional.ofNullable(given.value);
       Swap swap = store.compareAndSet(key, wanted, value).join();
@@ -243,16 +243,16 @@ public final class KvCommands extends CommandGroup {
     @Override
     int run(ReplicatedLog log) {
       KvClient store = KvClient.reading(log);
-      long left = limit <= 0 ? Long.MAX_VALUE : limit;
+      long remaining = limit <= 0 ? Long.MAX_VALUE : limit;
       String after = "";
       boolean more = true;
-      while (more && left > 0) {
-        int ask = (int) Math.min(left, KvStateMachine.ANSWER_ITEMS_MAX);
-        Page page = store.scan(prefix, after, ask, reads.consistency()).join();
+      while (more && remaining > 0) {
+        int pageSize = (int) Math.min(remaining, KvStateMachine.ANSWER_ITEMS_MAX);
+        Page page = store.scan(prefix, after, pageSize, reads.consistency()).join();
         for (Item item : page.items()) {
           print(item.key() + "\t" + item.value(), json(item));
           after = item.key();
-          left--;
+          remaining--;
         }
         more = page.more();
       }
@@ -262,8 +262,8 @@ public final class KvCommands extends CommandGroup {
 
   @Command(name = "watch", description = "Prints changes as they happen, until it is interrupted.")
   static final class Watch extends StoreCommand {
-    private static final int CHANGES_AT_ONCE = 500;
-    private static final Duration QUIET_MAX = Duration.ofSeconds(5);
+    private static final int PAGE_SIZE = 500;
+    private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(5);
 
     @Mixin private ReadOptions reads;
 
@@ -290,24 +290,24 @@ public final class KvCommands extends CommandGroup {
         description =
             "Polling interval for groups that do not support watches, such as those of older"
                 + " releases; default ${DEFAULT-VALUE}.")
-    private Duration every;
+    private Duration pollInterval;
 
     private long seen;
-    private long left;
-    private boolean tells = true;
+    private long remaining;
+    private boolean supportsWatch = true;
 
     /** How long to wait for an event before polling the store for changes. */
-    private Duration patience = QUIET_MAX;
+    private Duration eventTimeout = IDLE_TIMEOUT;
 
     @Override
     int run(ReplicatedLog log) throws InterruptedException {
       KvClient store = KvClient.reading(log);
       Long from = since;
       seen = from != null ? from : latest(store);
-      left = count == null ? Long.MAX_VALUE : count;
-      while (left > 0) {
-        int ask = (int) Math.min(left, CHANGES_AT_ONCE);
-        Changes changes = store.changes(prefix, seen, ask, reads.consistency()).join();
+      remaining = count == null ? Long.MAX_VALUE : count;
+      while (remaining > 0) {
+        int pageSize = (int) Math.min(remaining, PAGE_SIZE);
+        Changes changes = store.changes(prefix, seen, pageSize, reads.consistency()).join();
         if (changes.lost()) {
           return fail(
               "changes after revision "
@@ -319,7 +319,7 @@ public final class KvCommands extends CommandGroup {
         changes.changes().forEach(this::print);
         seen = changes.upTo();
         if (!changes.changes().isEmpty()) {
-          patience = every; // no event reported these changes, so poll more often
+          eventTimeout = pollInterval; // no event reported these changes, so poll more often
         } else if (!follow(log)) {
           return fail(
               "a recovery truncated the history, and changes up to revision "
@@ -337,27 +337,27 @@ public final class KvCommands extends CommandGroup {
      * @return false if a restore or a forced recovery has truncated the history
      */
     private boolean follow(ReplicatedLog log) throws InterruptedException {
-      if (!tells) {
-        TimeUnit.NANOSECONDS.sleep(every.toNanos());
+      if (!supportsWatch) {
+        TimeUnit.NANOSECONDS.sleep(pollInterval.toNanos());
         return true;
       }
       try (var watch = log.watch(seen + 1)) {
-        while (left > 0) {
-          Event event = watch.next(patience);
+        while (remaining > 0) {
+          Event event = watch.next(eventTimeout);
           if (event == null) {
             return true;
           }
           Change change = Change.of(event);
           seen = change.revision();
-          patience = QUIET_MAX;
+          eventTimeout = IDLE_TIMEOUT;
           if (change.key().startsWith(prefix)) {
             print(change);
           }
         }
       } catch (EventsGone e) {
-        return !Numbering.isJump(seen, e.firstIndex()); // the store keeps a longer history
+        return !RecoveryNumbering.isJump(seen, e.firstIndex()); // the store keeps a longer history
       } catch (ReadRefused e) {
-        tells = false;
+        supportsWatch = false;
       }
       return true;
     }
@@ -367,7 +367,7 @@ public final class KvCommands extends CommandGroup {
     }
 
     private void print(Change change) {
-      left--;
+      remaining--;
       ObjectNode json =
           Json.object()
               .put("revision", change.revision())

@@ -4,11 +4,11 @@ package io.quorate.cli.kv;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.error.CommandTooLarge;
-import io.quorate.cli.kv.FileSource.Form;
-import io.quorate.cli.kv.LoadSource.Generated;
-import io.quorate.cli.kv.LoadSource.Largest;
+import io.quorate.cli.kv.FileSource.ParseOptions;
+import io.quorate.cli.kv.LoadSource.GeneratedSource;
+import io.quorate.cli.kv.LoadSource.LargestItem;
 import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
@@ -73,7 +73,7 @@ final class LoadCommand extends Subcommand {
   @Mixin private GroupOptions group;
 
   @ArgGroup(multiplicity = "1")
-  private @Nullable What what;
+  private @Nullable InputOptions input;
 
   @Option(
       names = "--value-size",
@@ -119,7 +119,7 @@ final class LoadCommand extends Subcommand {
   private boolean json;
 
   /** Mutually exclusive options for the source of the data. */
-  static final class What {
+  static final class InputOptions {
     @Parameters(paramLabel = "<file>", description = "The file to load, or - for standard input.")
     private @Nullable Path file;
 
@@ -132,13 +132,13 @@ final class LoadCommand extends Subcommand {
   }
 
   /** Tracks the outcomes of the submitted lines. */
-  private static final class Tally {
+  private static final class LoadProgress {
     private final Semaphore free;
     private final AtomicLong applied;
     private final AtomicLong repeated = new AtomicLong();
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
 
-    Tally(int outstanding, long resumedAfter) {
+    LoadProgress(int outstanding, long resumedAfter) {
       free = new Semaphore(outstanding);
       applied = new AtomicLong(resumedAfter);
     }
@@ -147,22 +147,23 @@ final class LoadCommand extends Subcommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (outstanding < 1 || outstanding > OUTSTANDING_MAX) {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "--outstanding must be between 1 and " + OUTSTANDING_MAX + ", was " + outstanding);
     }
-    What given = what;
+    InputOptions given = input;
     if (given != null && given.generate != null) {
       if (given.generate < 1) {
-        throw CommandFailure.wrongUse("--generate must be positive, was " + given.generate);
+        throw CommandFailure.usageError("--generate must be positive, was " + given.generate);
       }
-      return load(new Generated(given.generate, valueSize.toIntBytes(), keyPrefix));
+      return load(new GeneratedSource(given.generate, valueSize.toIntBytes(), keyPrefix));
     }
     if (given == null || given.file == null) {
       throw new IllegalStateException("either a file or --generate is required");
     }
     Path file = given.file;
     boolean standardInput = file.toString().equals("-");
-    Form form = new Form(standardInput ? "standard input" : file.toString(), encoding, ignored);
+    ParseOptions form =
+        new ParseOptions(standardInput ? "standard input" : file.toString(), encoding, ignored);
     if (!standardInput && (Files.isRegularFile(file) || !Files.isReadable(file))) {
       return load(FileSource.check(file, form));
     }
@@ -188,7 +189,7 @@ final class LoadCommand extends Subcommand {
   }
 
   private void print(LoadSource source) throws IOException {
-    try (LoadSource.Lines lines = source.open()) {
+    try (LoadSource.ItemReader lines = source.open()) {
       for (Item item = lines.next(); item != null; item = lines.next()) {
         out().println(Json.object().put("key", item.key()).put("value", item.value()));
       }
@@ -203,26 +204,26 @@ final class LoadCommand extends Subcommand {
     } else {
       refuseTooLarge(source.largest(), store);
     }
-    Tally tally = new Tally(outstanding, before);
+    LoadProgress progress = new LoadProgress(outstanding, before);
     ProgressBar bar = new ProgressBar(err, source.count(), before);
-    send(source, store, before, tally, bar);
-    while (!tally.free.tryAcquire(outstanding, 100, TimeUnit.MILLISECONDS)) {
-      bar.update(tally.applied.get());
+    send(source, store, before, progress, bar);
+    while (!progress.free.tryAcquire(outstanding, 100, TimeUnit.MILLISECONDS)) {
+      bar.update(progress.applied.get());
     }
-    bar.end(tally.applied.get());
-    Throwable failure = tally.failure.get();
+    bar.end(progress.applied.get());
+    Throwable failure = progress.failure.get();
     if (failure != null) {
       throw CommandFailure.failed(
           "stopped after "
-              + Formats.count(tally.applied.get())
+              + Formats.count(progress.applied.get())
               + " of "
               + Formats.count(source.count())
               + " keys: "
-              + Failures.sentence(Failures.unwrap(failure))
+              + ErrorHandler.describe(ErrorHandler.unwrap(failure))
               + ". Run the same command to resume");
     }
     store.endLoad(source.id()).join();
-    report(source.count(), before, tally, bar.seconds());
+    report(source.count(), before, progress, bar.seconds());
     return 0;
   }
 
@@ -230,66 +231,67 @@ final class LoadCommand extends Subcommand {
    * Checks the largest command against the size limit, which only the group knows. The probe is a
    * no-op of the same size: it ends a load that does not exist.
    */
-  private static void refuseTooLarge(Largest largest, KvClient store) {
+  private static void refuseTooLarge(LargestItem largest, KvClient store) {
     if (largest.bytes() <= SMALL_BYTES) {
       return;
     }
     String name = " ".repeat(largest.bytes());
-    int around = KvCommand.encode(new EndLoad(name)).length - largest.bytes();
+    int overheadBytes = KvCommand.encode(new EndLoad(name)).length - largest.bytes();
     try {
-      store.endLoad(name.substring(around)).join();
+      store.endLoad(name.substring(overheadBytes)).join();
     } catch (CompletionException e) {
-      if (Failures.unwrap(e) instanceof CommandTooLarge known) {
-        throw CommandFailure.wrongUse(largest.whence() + ": " + Failures.sentence(known));
+      if (ErrorHandler.unwrap(e) instanceof CommandTooLarge known) {
+        throw CommandFailure.usageError(largest.location() + ": " + ErrorHandler.describe(known));
       }
       throw e;
     }
   }
 
-  private void send(LoadSource source, KvClient store, long skip, Tally tally, ProgressBar bar)
+  private void send(
+      LoadSource source, KvClient store, long skip, LoadProgress progress, ProgressBar bar)
       throws IOException, InterruptedException {
-    try (LoadSource.Lines lines = source.open()) {
+    try (LoadSource.ItemReader lines = source.open()) {
       long line = 0;
       Item item = lines.next();
-      while (item != null && tally.failure.get() == null) {
+      while (item != null && progress.failure.get() == null) {
         line++;
         if (line > skip) {
-          while (!tally.free.tryAcquire(100, TimeUnit.MILLISECONDS)) {
-            bar.update(tally.applied.get());
+          while (!progress.free.tryAcquire(100, TimeUnit.MILLISECONDS)) {
+            bar.update(progress.applied.get());
           }
-          bar.update(tally.applied.get());
-          sendOne(store, new LoadLine(source.id(), line, item.key(), item.value()), tally);
+          bar.update(progress.applied.get());
+          sendOne(store, new LoadLine(source.id(), line, item.key(), item.value()), progress);
         }
         item = lines.next();
       }
     }
   }
 
-  private static void sendOne(KvClient store, LoadLine line, Tally tally) {
+  private static void sendOne(KvClient store, LoadLine line, LoadProgress progress) {
     CompletableFuture<Loaded> unused =
         store
             .loadLine(line)
             .whenComplete((loaded, failure) -> {
               if (failure != null) {
-                tally.failure.compareAndSet(null, failure);
+                progress.failure.compareAndSet(null, failure);
               } else {
-                tally.applied.incrementAndGet();
+                progress.applied.incrementAndGet();
                 if (loaded.repeated()) {
-                  tally.repeated.incrementAndGet();
+                  progress.repeated.incrementAndGet();
                 }
               }
-              tally.free.release();
+              progress.free.release();
             });
   }
 
-  private void report(long count, long resumedAfter, Tally tally, double seconds) {
+  private void report(long count, long resumedAfter, LoadProgress progress, double seconds) {
     PrintWriter out = out();
     long sent = count - resumedAfter;
     if (json) {
       ObjectNode object = Json.object();
       object.put("keys", count);
       object.put("resumed_after", resumedAfter);
-      object.put("repeated", tally.repeated.get());
+      object.put("repeated", progress.repeated.get());
       object.put("seconds", seconds);
       out.println(object);
     } else {

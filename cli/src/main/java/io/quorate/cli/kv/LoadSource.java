@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 interface LoadSource {
 
   /** A sequential reader of items. */
-  interface Lines extends AutoCloseable {
+  interface ItemReader extends AutoCloseable {
     /** Returns the next item, or null at the end. Its revision is not used. */
     @Nullable Item next() throws IOException;
 
@@ -31,53 +31,54 @@ interface LoadSource {
   long count();
 
   /** Returns the largest command in the load. */
-  Largest largest();
+  LargestItem largest();
 
   /**
    * The command that is most likely to exceed the group's size limit.
    *
    * @param bytes its encoded size
-   * @param whence the origin of its value, for error messages
+   * @param location the origin of its value, for error messages
    */
-  record Largest(int bytes, String whence) {
-    static final Largest NONE = new Largest(0, "");
+  record LargestItem(int bytes, String location) {
+    static final LargestItem NONE = new LargestItem(0, "");
 
     /** Returns the larger of this command and the one for the given item. */
-    Largest or(String load, long line, Item item, Supplier<String> place) {
-      long lettersMax = (long) item.key().length() + item.value().length();
-      if (lettersMax * 3 + 64 <= bytes) {
+    LargestItem or(String load, long line, Item item, Supplier<String> place) {
+      long chars = (long) item.key().length() + item.value().length();
+      if (chars * 3 + 64 <= bytes) {
         return this;
       }
       int size = KvCommand.encode(new LoadLine(load, line, item.key(), item.value())).length;
-      return size > bytes ? new Largest(size, place.get()) : this;
+      return size > bytes ? new LargestItem(size, place.get()) : this;
     }
   }
 
   /** Opens a reader at the first item. */
-  Lines open() throws IOException;
+  ItemReader open() throws IOException;
 
   /** A source of generated keys and values. */
-  record Generated(long count, int valueBytes, String prefix) implements LoadSource {
+  record GeneratedSource(long count, int valueBytes, String prefix) implements LoadSource {
     @Override
     public String id() {
       return "generated " + prefix + " " + count + " x " + valueBytes;
     }
 
     @Override
-    public Largest largest() {
+    public LargestItem largest() {
       Item any = new Item(prefix + "000000000", "a".repeat(valueBytes), 0);
-      return Largest.NONE.or(id(), count, any, () -> "--value-size " + new DataSize(valueBytes));
+      return LargestItem.NONE.or(
+          id(), count, any, () -> "--value-size " + new DataSize(valueBytes));
     }
 
     @Override
-    public Lines open() {
+    public ItemReader open() {
       SplittableRandom random = new SplittableRandom(1);
-      return new Lines() {
-        private long made;
+      return new ItemReader() {
+        private long generated;
 
         @Override
         public @Nullable Item next() {
-          if (made == count) {
+          if (generated == count) {
             return null;
           }
           StringBuilder value = new StringBuilder(valueBytes);
@@ -85,7 +86,7 @@ interface LoadSource {
             value.append((char) ('a' + random.nextInt(26)));
           }
           return new Item(
-              String.format(Locale.ROOT, "%s%09d", prefix, ++made), value.toString(), 0);
+              String.format(Locale.ROOT, "%s%09d", prefix, ++generated), value.toString(), 0);
         }
 
         @Override

@@ -14,7 +14,7 @@ final class ReadOptions {
       names = "--consistency",
       paramLabel = "<mode>",
       defaultValue = "linearizable",
-      converter = Converter.class,
+      converter = ConsistencyConverter.class,
       description =
           "Read consistency: linearizable (default), lease, bounded:<ms> (maximum staleness), or"
               + " local (the nearest replica's state).")
@@ -25,7 +25,7 @@ final class ReadOptions {
   }
 
   /** Parses a consistency mode. */
-  static final class Converter implements ITypeConverter<ReadConsistency> {
+  static final class ConsistencyConverter implements ITypeConverter<ReadConsistency> {
     @Override
     public ReadConsistency convert(String value) {
       return switch (value) {

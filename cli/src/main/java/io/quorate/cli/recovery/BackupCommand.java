@@ -57,7 +57,7 @@ public final class BackupCommand extends Subcommand {
         out.println(
             json
                 ? BackupFormats.json(to, taken).toString()
-                : to + " contains " + BackupFormats.sentence(taken));
+                : to + " contains " + BackupFormats.describe(taken));
       }
     }
     return 0;

@@ -12,7 +12,7 @@ import java.util.HexFormat;
 final class BackupFormats {
   private BackupFormats() {}
 
-  static String sentence(BackupManifest manifest) {
+  static String describe(BackupManifest manifest) {
     return "group "
         + manifest.group()
         + " ("

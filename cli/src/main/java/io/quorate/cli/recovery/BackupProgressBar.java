@@ -21,7 +21,7 @@ final class BackupProgressBar implements BackupProgress {
 
   @Override
   public void begins(String what) {
-    if (Terminal.shows()) {
+    if (Terminal.isInteractive()) {
       err.println(what);
     }
   }

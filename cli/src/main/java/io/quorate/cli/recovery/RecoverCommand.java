@@ -43,7 +43,7 @@ public final class RecoverCommand extends Subcommand {
   @Option(
       names = {"--lost-disk", "--amnesia"},
       description = "Confirm that this replica's data is permanently lost.")
-  private boolean amnesia;
+  private boolean lostDisk;
 
   @Option(
       names = "--config",
@@ -80,22 +80,22 @@ public final class RecoverCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    if (survivor != null && (amnesia || node != null)) {
-      throw CommandFailure.wrongUse(
+    if (survivor != null && (lostDisk || node != null)) {
+      throw CommandFailure.usageError(
           "--force-members cannot be combined with --lost-disk or --node");
     }
     return survivor == null
         ? recoverDisk()
-        : goOnAlone(Arguments.nodeId("--force-members", survivor));
+        : forceSingleMember(Arguments.nodeId("--force-members", survivor));
   }
 
-  private int goOnAlone(NodeId self) throws IOException {
+  private int forceSingleMember(NodeId self) throws IOException {
     QuorateConfig effective = QuorateConfig.load(config, self, overrides);
     PrintWriter out = out();
-    PrintWriter talk = json ? err() : out;
+    PrintWriter messages = json ? err() : out;
     try (LastSurvivor last = LastSurvivor.open(effective)) {
       Instant written = last.lastWritten().truncatedTo(ChronoUnit.SECONDS);
-      talk.println(
+      messages.println(
           self
               + " of group "
               + effective.group()
@@ -103,14 +103,14 @@ public final class RecoverCommand extends Subcommand {
               + last.lastSlot()
               + " log entries, the last written at "
               + written);
-      talk.println(
+      messages.println(
           "it would be the only member, instead of "
               + last.members()
               + ". Any acknowledged write that it did not receive is permanently lost");
-      talk.println("epochs and indexes would continue above " + last.continuesAbove());
+      messages.println("epochs and indexes would continue above " + last.continuesAbove());
       ClockWarning.ifBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
-        Confirmation.require("Type yes to continue: ", talk);
+        Confirmation.require("Type yes to continue: ", messages);
       }
       if (json) {
         ObjectNode object = Json.object();
@@ -128,7 +128,7 @@ public final class RecoverCommand extends Subcommand {
         last.goOnAlone();
       }
     }
-    talk.println(
+    messages.println(
         dryRun
             ? "nothing was changed"
             : "start it with: "
@@ -150,14 +150,14 @@ public final class RecoverCommand extends Subcommand {
   }
 
   private int recoverDisk() {
-    if (!amnesia) {
-      throw CommandFailure.wrongUse(
+    if (!lostDisk) {
+      throw CommandFailure.usageError(
           "pass --lost-disk to confirm that this replica's data is permanently lost. If its latest"
               + " files still exist, put them back instead");
     }
     String name = node;
     if (name == null) {
-      throw CommandFailure.wrongUse("Missing required option: '--node=<name>'");
+      throw CommandFailure.usageError("Missing required option: '--node=<name>'");
     }
     NodeId lost = Arguments.nodeId("--node", name);
     QuorateConfig effective = QuorateConfig.load(config, lost, overrides);

@@ -62,7 +62,7 @@ public final class RepairCommand extends Subcommand {
     NodeId self = Arguments.nodeId("--node", node);
     Optional<NodeId> peer = Optional.ofNullable(from).map(name -> Arguments.nodeId("--from", name));
     if (peer.equals(Optional.of(self))) {
-      throw CommandFailure.wrongUse("--from must name another replica than --node");
+      throw CommandFailure.usageError("--from must name another replica than --node");
     }
     ReplicaRepair.Result result =
         ReplicaRepair.run(QuorateConfig.load(config, self, overrides), peer, BackupProgress.NONE);

@@ -99,7 +99,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   private void print(RestorePlan plan, PrintWriter out) {
-    out.println(from + " contains " + BackupFormats.sentence(plan.manifest()));
+    out.println(from + " contains " + BackupFormats.describe(plan.manifest()));
     String verb = dryRun ? "would be" : "is";
     if (plan.folders().isEmpty()) {
       out.println("group " + plan.group() + " (" + plan.backend() + ") " + verb + " in its bucket");
@@ -143,8 +143,8 @@ public final class RestoreCommand extends Subcommand {
     object.put("restore", plan.restore());
     object.put("epochs_above", plan.epoch());
     object.put("indices_above", plan.index());
-    ObjectNode folders = object.putObject("folders");
-    plan.folders().forEach((member, folder) -> folders.put(member.value(), folder));
+    ObjectNode directories = object.putObject("folders");
+    plan.folders().forEach((member, folder) -> directories.put(member.value(), folder));
     ArrayNode elsewhere = object.putArray("to_be_prepared_elsewhere");
     plan.elsewhere().forEach(member -> elsewhere.add(member.value()));
     return object;

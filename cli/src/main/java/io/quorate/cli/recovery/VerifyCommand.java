@@ -54,7 +54,7 @@ public final class VerifyCommand extends Subcommand {
       out.println(
           from
               + (dryRun ? " was not verified; its manifest lists " : " is intact: ")
-              + BackupFormats.sentence(manifest));
+              + BackupFormats.describe(manifest));
     }
     return 0;
   }

@@ -11,14 +11,14 @@ import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.cli.support.Table;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.aws.BucketAccess;
-import io.quorate.s3.endpoint.Faults;
-import io.quorate.s3.endpoint.Latency;
+import io.quorate.s3.aws.BucketConfig;
+import io.quorate.s3.endpoint.FaultConfig;
+import io.quorate.s3.endpoint.LatencyModel;
 import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.ProbeReport;
-import io.quorate.s3.probe.Requirement;
 import io.quorate.s3.probe.StoreProbe;
+import io.quorate.s3.probe.StoreRequirement;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.net.URI;
@@ -62,7 +62,7 @@ public final class S3Commands extends CommandGroup {
         names = "--folder",
         paramLabel = "<dir>",
         description = "Directory that stores the objects (default: in memory).")
-    private @Nullable Path folder;
+    private @Nullable Path directory;
 
     @Option(
         names = "--latency",
@@ -71,7 +71,7 @@ public final class S3Commands extends CommandGroup {
         description =
             "Delay of each request: none, standard or express (default: none). The last two are"
                 + " Quorate's own models of S3; a real bucket may be slower.")
-    private Latency latency;
+    private LatencyModel latency;
 
     @Option(
         names = "--faults",
@@ -90,7 +90,7 @@ public final class S3Commands extends CommandGroup {
           Locale.ROOT,
           "ready: S3 at %s, objects %s, latency %s; any credentials are accepted%n",
           endpoint.uri(),
-          folder == null ? "in memory" : "in " + folder,
+          directory == null ? "in memory" : "in " + directory,
           latency.name().toLowerCase(Locale.ROOT));
       out.printf(
           Locale.ROOT,
@@ -101,12 +101,12 @@ public final class S3Commands extends CommandGroup {
     }
 
     private S3Endpoint start() {
-      Faults parsed = Arguments.parse("--faults: ", () -> Faults.parse(faults));
+      FaultConfig parsed = Arguments.parse("--faults: ", () -> FaultConfig.parse(faults));
       try {
         return S3Endpoint.start(
-            new S3Endpoint.Options(port, folder, new TreeSet<>(), latency, parsed));
+            new S3Endpoint.Options(port, directory, new TreeSet<>(), latency, parsed));
       } catch (IOException e) {
-        throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
+        throw CommandFailure.usageError(String.valueOf(e.getMessage()));
       }
     }
   }
@@ -162,7 +162,7 @@ public final class S3Commands extends CommandGroup {
 
     @Override
     public Integer call() {
-      BucketAccess access =
+      BucketConfig access =
           access().withRegion(region).withChecksums(!noChecksums).withQuotedEtags(quotedEtags);
       ProbeReport report;
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
@@ -173,59 +173,59 @@ public final class S3Commands extends CommandGroup {
                 quick ? ProbeOptions.QUICK : ProbeOptions.THOROUGH,
                 this::printProgress);
       } catch (IllegalArgumentException e) {
-        throw CommandFailure.wrongUse(String.valueOf(e.getMessage()));
+        throw CommandFailure.usageError(String.valueOf(e.getMessage()));
       }
       PrintWriter out = out();
-      Optional<String> refusal = report.refusal(access.place());
+      Optional<String> refusal = report.refusal(access.location());
       if (json) {
         out.println(json(report, refusal));
       } else {
         print(report, access, refusal, out);
       }
-      return report.fit() ? 0 : 1;
+      return report.passed() ? 0 : 1;
     }
 
     /** Prints the requirement that is being probed, because the races take a while. */
-    private void printProgress(Requirement requirement) {
+    private void printProgress(StoreRequirement requirement) {
       err()
           .printf(
               Locale.ROOT,
               "probing %d of %d: %s%n",
               requirement.ordinal() + 1,
-              Requirement.values().length,
-              requirement.sentence());
+              StoreRequirement.values().length,
+              requirement.description());
     }
 
-    private BucketAccess access() {
+    private BucketConfig access() {
       if (endpoint == null) {
-        return BucketAccess.amazon(bucket, region);
+        return BucketConfig.amazon(bucket, region);
       }
       try {
         URI uri = new URI(endpoint);
         if (uri.getHost() != null
             && ("http".equals(uri.getScheme()) || "https".equals(uri.getScheme()))) {
-          return BucketAccess.at(uri, bucket);
+          return BucketConfig.at(uri, bucket);
         }
       } catch (URISyntaxException e) {
         // Reported below, like a valid URI that is not an HTTP endpoint.
       }
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "--endpoint: \"%s\" is not a URL such as http://127.0.0.1:9000".formatted(endpoint));
     }
 
     private static void print(
-        ProbeReport report, BucketAccess access, Optional<String> refusal, PrintWriter out) {
+        ProbeReport report, BucketConfig access, Optional<String> refusal, PrintWriter out) {
       Table table = new Table("requirement", "verdict", "ms", "seen");
-      for (ProbeReport.Line line : report.lines()) {
+      for (ProbeReport.CheckResult line : report.lines()) {
         table.add(
-            line.requirement().sentence(),
+            line.requirement().description(),
             line.verdict().name().toLowerCase(Locale.ROOT),
             Long.toString(line.millis()),
             line.detail());
       }
       table.print(out);
       out.println();
-      out.println(refusal.orElse(access.place() + " passed the probe"));
+      out.println(refusal.orElse(access.location() + " passed the probe"));
       if (!report.leftBehind().isEmpty()) {
         out.println(
             "temporary keys that were not deleted: " + String.join(", ", report.leftBehind()));
@@ -234,14 +234,14 @@ public final class S3Commands extends CommandGroup {
 
     private static ObjectNode json(ProbeReport report, Optional<String> refusal) {
       ObjectNode object = Json.object();
-      object.put("fit", report.fit());
+      object.put("fit", report.passed());
       object.put("refusal", refusal.orElse(null));
       ArrayNode lines = object.putArray("requirements");
-      for (ProbeReport.Line line : report.lines()) {
+      for (ProbeReport.CheckResult line : report.lines()) {
         lines
             .addObject()
             .put("requirement", line.requirement().name().toLowerCase(Locale.ROOT))
-            .put("vital", line.requirement().vital())
+            .put("vital", line.requirement().mandatory())
             .put("verdict", line.verdict().name().toLowerCase(Locale.ROOT))
             .put("millis", line.millis())
             .put("detail", line.detail());

@@ -30,7 +30,7 @@ public final class DroppingStream extends OutputStream {
 
   private static final List<DroppingStream> INSTALLED = new CopyOnWriteArrayList<>();
   private static final int IDLE_SECONDS = 10;
-  private static final int LAST_WORDS_SECONDS = 2;
+  private static final int DRAIN_TIMEOUT_SECONDS = 2;
 
   private final OutputStream out;
   private final Charset charset;
@@ -78,18 +78,18 @@ public final class DroppingStream extends OutputStream {
     byte[] copy = new byte[length];
     System.arraycopy(bytes, offset, copy, 0, length);
     try {
-      writer.execute(() -> pass(copy));
+      writer.execute(() -> writeThrough(copy));
     } catch (RejectedExecutionException e) {
       dropped.addAndGet(lines(copy));
     }
   }
 
-  private void pass(byte[] bytes) {
+  private void writeThrough(byte[] bytes) {
     try {
       long lost = dropped.get();
       if (lost > 0) {
-        String told = "quorate: " + lost + " lines were dropped because the output was blocked";
-        out.write((told + System.lineSeparator()).getBytes(charset));
+        String notice = "quorate: " + lost + " lines were dropped because the output was blocked";
+        out.write((notice + System.lineSeparator()).getBytes(charset));
         dropped.addAndGet(-lost);
       }
       out.write(bytes);
@@ -108,12 +108,12 @@ public final class DroppingStream extends OutputStream {
   }
 
   void await() {
-    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LAST_WORDS_SECONDS);
+    long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DRAIN_TIMEOUT_SECONDS);
     FutureTask<Boolean> end = new FutureTask<>(() -> true);
     try {
       // Enqueue directly: the executor rejects tasks if the queue is full, which is when draining
       // matters most.
-      if (writer.getQueue().offer(end, LAST_WORDS_SECONDS, TimeUnit.SECONDS)) {
+      if (writer.getQueue().offer(end, DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         writer.prestartCoreThread();
         end.get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
       }

@@ -7,7 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Failures;
+import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
@@ -46,10 +46,10 @@ import picocli.CommandLine.Option;
           + " configuration, port or data directory is unusable."
     })
 public final class ServeCommand extends Subcommand {
-  private static final long FIRST_LOOK_MILLIS = 10;
+  private static final long STARTUP_POLL_MILLIS = 10;
   private static final long WATCH_MILLIS = 50;
   private static final long LOG_LEVEL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(5);
+  private static final long SLOW_START_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   @Option(
       names = "--config",
@@ -108,19 +108,25 @@ public final class ServeCommand extends Subcommand {
       out.flush();
       return 0;
     }
-    ServeLog log = ServeLog.begin(config, effective.serve(), () -> effective().serve());
-    try (HttpPages pages = effective.serve().http().map(HttpPages::open).orElse(null)) {
-      return run(effective, log, pages, out);
+    LogLevelReloader log =
+        LogLevelReloader.begin(config, effective.serve(), () -> effective().serve());
+    try (MonitoringServer monitoring =
+        effective.serve().http().map(MonitoringServer::open).orElse(null)) {
+      return run(effective, log, monitoring, out);
     }
   }
 
-  private int run(QuorateConfig effective, ServeLog log, @Nullable HttpPages pages, PrintWriter out)
+  private int run(
+      QuorateConfig effective,
+      LogLevelReloader log,
+      @Nullable MonitoringServer monitoring,
+      PrintWriter out)
       throws InterruptedException {
-    CountDownLatch ending = new CountDownLatch(1);
+    CountDownLatch stopping = new CountDownLatch(1);
     AtomicBoolean failed = new AtomicBoolean();
     AtomicReference<@Nullable QuorateNode> started = new AtomicReference<>();
     Thread hook =
-        new Thread(() -> stop(effective.node(), started.get(), ending, failed), "quorate-stop");
+        new Thread(() -> stop(effective.node(), started.get(), stopping, failed), "quorate-stop");
     Runtime.getRuntime().addShutdownHook(hook);
     QuorateNode replica;
     try {
@@ -128,14 +134,14 @@ public final class ServeCommand extends Subcommand {
       StateMachineLoader.verifySame(effective.dataDirectory(), service);
       replica = QuorateNode.start(effective, service);
       started.set(replica);
-      StateMachineLoader.note(effective.dataDirectory(), service);
+      StateMachineLoader.recordName(effective.dataDirectory(), service);
     } finally {
       failed.set(started.get() == null);
     }
-    if (pages != null) {
-      pages.show(replica, () -> ending.getCount() == 0);
+    if (monitoring != null) {
+      monitoring.attach(replica, () -> stopping.getCount() == 0);
     }
-    String fault = watch(replica, log, ending, out);
+    String fault = watch(replica, log, stopping, out);
     if (replica.belonging() == QuorateNode.Belonging.REMOVED) {
       out.println(
           effective.node()
@@ -157,7 +163,7 @@ public final class ServeCommand extends Subcommand {
   }
 
   private StateMachine stateMachine() {
-    return machine == null ? new KvStateMachine() : StateMachineLoader.make(machine, jars);
+    return machine == null ? new KvStateMachine() : StateMachineLoader.load(machine, jars);
   }
 
   /** Loads the configuration of an existing member, and suggests --join if the node is unknown. */
@@ -185,7 +191,7 @@ public final class ServeCommand extends Subcommand {
           address.isEmpty() ? Optional.empty() : Optional.of(Endpoint.parse(address));
       return QuorateConfig.joining(config, self, given, overrides);
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse("--join: " + e.getMessage());
+      throw CommandFailure.usageError("--join: " + e.getMessage());
     }
   }
 
@@ -194,17 +200,17 @@ public final class ServeCommand extends Subcommand {
    * removed, or null on shutdown.
    */
   private @Nullable String watch(
-      QuorateNode replica, ServeLog log, CountDownLatch ending, PrintWriter out)
+      QuorateNode replica, LogLevelReloader log, CountDownLatch stopping, PrintWriter out)
       throws InterruptedException {
     long started = System.nanoTime();
     long logLevelRead = started;
-    Readiness readiness = new Readiness();
+    ReadinessCheck readiness = new ReadinessCheck();
     boolean ready = false;
-    boolean complained = false;
+    boolean warned = false;
     do {
       if (System.nanoTime() - logLevelRead >= LOG_LEVEL_NANOS) {
         logLevelRead = System.nanoTime();
-        log.look();
+        log.reloadIfChanged();
       }
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
@@ -214,15 +220,15 @@ public final class ServeCommand extends Subcommand {
       if (!ready && readiness.isReady(report)) {
         ready = true;
         out.println(readyLine(replica, report));
-      } else if (!ready && !complained && System.nanoTime() - started > PATIENCE_NANOS) {
-        complained = true;
-        err().println(waiting(status, replica));
+      } else if (!ready && !warned && System.nanoTime() - started > SLOW_START_NANOS) {
+        warned = true;
+        err().println(notReadyMessage(status, replica));
       }
-    } while (!ending.await(ready ? WATCH_MILLIS : FIRST_LOOK_MILLIS, TimeUnit.MILLISECONDS));
+    } while (!stopping.await(ready ? WATCH_MILLIS : STARTUP_POLL_MILLIS, TimeUnit.MILLISECONDS));
     return null;
   }
 
-  private static String waiting(ReplicaStatus status, QuorateNode replica) {
+  private static String notReadyMessage(ReplicaStatus status, QuorateNode replica) {
     QuorateConfig config = replica.config();
     if (replica.belonging() == QuorateNode.Belonging.WAITS) {
       return status.self()
@@ -277,14 +283,14 @@ public final class ServeCommand extends Subcommand {
    * The shutdown hook. Drains the replica, then exits with status 0 instead of the signal's status.
    */
   private void stop(
-      NodeId self, @Nullable QuorateNode replica, CountDownLatch ending, AtomicBoolean failed) {
-    ending.countDown();
+      NodeId self, @Nullable QuorateNode replica, CountDownLatch stopping, AtomicBoolean failed) {
+    stopping.countDown();
     try {
       if (replica != null) { // an unfinished startup is abandoned, as in a crash
         replica.close();
       }
     } catch (RuntimeException e) {
-      err().println("quorate: " + self + ": " + Failures.sentence(e));
+      err().println("quorate: " + self + ": " + ErrorHandler.describe(e));
       DroppingStream.drain();
       Runtime.getRuntime().halt(1);
     }

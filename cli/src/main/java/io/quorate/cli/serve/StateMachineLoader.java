@@ -24,7 +24,7 @@ final class StateMachineLoader {
   private static final Logger LOG = LoggerFactory.getLogger(StateMachineLoader.class);
 
   /** The file in the data directory that records which state machine the log belongs to. */
-  private static final String NOTE = "state-machine";
+  private static final String NAME_FILE = "state-machine";
 
   private StateMachineLoader() {}
 
@@ -33,14 +33,14 @@ final class StateMachineLoader {
    * state, and the next snapshot would then replace the log.
    */
   static void verifySame(Path dataDirectory, StateMachine machine) {
-    Path note = dataDirectory.resolve(NOTE);
-    if (!Files.exists(note)) {
+    Path nameFile = dataDirectory.resolve(NAME_FILE);
+    if (!Files.exists(nameFile)) {
       return; // a new directory, or one from an earlier release
     }
     try {
-      String before = Files.readString(note).strip();
+      String before = Files.readString(nameFile).strip();
       if (!StateMachineNames.matches(before, machine.name())) {
-        throw CommandFailure.wrongUse(
+        throw CommandFailure.usageError(
             dataDirectory
                 + " belongs to the state machine "
                 + before
@@ -51,19 +51,19 @@ final class StateMachineLoader {
                     : ". Start the original state machine, or use another data-dir or group"));
       }
     } catch (IOException e) {
-      throw CommandFailure.failed(note + " cannot be read: " + e.getMessage());
+      throw CommandFailure.failed(nameFile + " cannot be read: " + e.getMessage());
     }
   }
 
   /** Records the state machine's name. Called after a successful start. */
-  static void note(Path dataDirectory, StateMachine machine) {
-    Path note = dataDirectory.resolve(NOTE);
+  static void recordName(Path dataDirectory, StateMachine machine) {
+    Path nameFile = dataDirectory.resolve(NAME_FILE);
     try {
-      if (!Files.exists(note)) {
-        Files.writeString(note, machine.name() + System.lineSeparator());
+      if (!Files.exists(nameFile)) {
+        Files.writeString(nameFile, machine.name() + System.lineSeparator());
       }
     } catch (IOException e) { // not fatal: the file only guards against operator mistakes
-      LOG.warn("{} cannot be written: {}", note, e.getMessage());
+      LOG.warn("{} cannot be written: {}", nameFile, e.getMessage());
     }
   }
 
@@ -71,30 +71,30 @@ final class StateMachineLoader {
    * Instantiates a state machine.
    *
    * @param name the fully qualified class name
-   * @param places a class path of jars and directories; a directory also adds the jars in it
+   * @param classPath a class path of jars and directories; a directory also adds the jars in it
    */
-  static StateMachine make(String name, String places) {
+  static StateMachine load(String name, String classPath) {
     List<URL> urls = new ArrayList<>();
-    for (String place : places.split(File.pathSeparator, -1)) {
-      if (!place.isBlank()) {
-        add(Path.of(place.strip()), urls);
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      if (!entry.isBlank()) {
+        add(Path.of(entry.strip()), urls);
       }
     }
     // Never closed: the state machine loads classes for as long as the process lives.
     URLClassLoader loader =
         new URLClassLoader(
             "own", urls.toArray(URL[]::new), StateMachineLoader.class.getClassLoader());
-    return make(name, places, loader);
+    return load(name, classPath, loader);
   }
 
-  private static void add(Path place, List<URL> urls) {
-    if (!Files.exists(place)) {
-      throw CommandFailure.wrongUse("--jars: cannot find " + place);
+  private static void add(Path entry, List<URL> urls) {
+    if (!Files.exists(entry)) {
+      throw CommandFailure.usageError("--jars: cannot find " + entry);
     }
     try {
-      urls.add(place.toUri().toURL());
-      if (Files.isDirectory(place)) {
-        try (Stream<Path> inside = Files.list(place)) {
+      urls.add(entry.toUri().toURL());
+      if (Files.isDirectory(entry)) {
+        try (Stream<Path> inside = Files.list(entry)) {
           for (Path jar :
               inside.filter(each -> each.toString().endsWith(".jar")).sorted().toList()) {
             urls.add(jar.toUri().toURL());
@@ -103,33 +103,33 @@ final class StateMachineLoader {
       }
 
     } catch (IOException e) {
-      throw CommandFailure.wrongUse("--jars: " + place + " cannot be read: " + e.getMessage());
+      throw CommandFailure.usageError("--jars: " + entry + " cannot be read: " + e.getMessage());
     }
   }
 
-  private static StateMachine make(String name, String places, ClassLoader loader) {
+  private static StateMachine load(String name, String classPath, ClassLoader loader) {
     try {
       Class<?> kind = Class.forName(name, true, loader);
       if (!StateMachine.class.isAssignableFrom(kind)) {
-        throw wrong(name, "does not implement " + StateMachine.class.getName());
+        throw invalidClass(name, "does not implement " + StateMachine.class.getName());
       }
       return (StateMachine) kind.getConstructor().newInstance();
     } catch (ClassNotFoundException e) {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "--machine: cannot find class "
               + name
-              + (places.isBlank() ? ". Pass its jar with --jars" : " in " + places)
+              + (classPath.isBlank() ? ". Pass its jar with --jars" : " in " + classPath)
               + ". Use the fully qualified name, such as example.Accounts");
     } catch (NoSuchMethodException | InstantiationException | IllegalAccessException e) {
-      throw wrong(name, "must be public and have a public no-argument constructor");
+      throw invalidClass(name, "must be public and have a public no-argument constructor");
     } catch (InvocationTargetException e) {
-      throw wrong(name, "cannot be instantiated: " + e.getCause());
+      throw invalidClass(name, "cannot be instantiated: " + e.getCause());
     } catch (LinkageError e) {
-      throw wrong(name, "cannot be loaded; a dependency may be missing from --jars: " + e);
+      throw invalidClass(name, "cannot be loaded; a dependency may be missing from --jars: " + e);
     }
   }
 
-  private static CommandFailure wrong(String name, String why) {
-    return CommandFailure.wrongUse("--machine: " + name + " " + why);
+  private static CommandFailure invalidClass(String name, String why) {
+    return CommandFailure.usageError("--machine: " + name + " " + why);
   }
 }

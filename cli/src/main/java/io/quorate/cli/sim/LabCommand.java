@@ -36,7 +36,7 @@ public final class LabCommand extends Subcommand {
    * Locations of the page under the installation root, for a distribution, a fast build and a full
    * build.
    */
-  private static final List<String> FOLDERS =
+  private static final List<String> DIRECTORIES =
       List.of("lab", "lab/page/target/fast/web", "lab/page/target/web");
 
   @Option(
@@ -57,7 +57,7 @@ public final class LabCommand extends Subcommand {
     String address = "http://localhost:" + server.getAddress().getPort() + "/";
     out().println("ready: the lab is at " + address);
     if (!noOpen) {
-      show(address);
+      openBrowser(address);
     }
     ended.await();
     return 0;
@@ -66,18 +66,18 @@ public final class LabCommand extends Subcommand {
   /** Returns the directory of the most recently built page. */
   static Path page(Path root) {
     Path newest = null;
-    for (String folder : FOLDERS) {
-      Path program = root.resolve(folder).resolve("lab.wasm");
+    for (String directory : DIRECTORIES) {
+      Path program = root.resolve(directory).resolve("lab.wasm");
       if (Files.exists(program) && (newest == null || isNewer(program, newest))) {
         newest = program;
       }
     }
-    Path folder = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
-    if (folder == null) {
-      throw CommandFailure.wrongUse(
+    Path directory = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
+    if (directory == null) {
+      throw CommandFailure.usageError(
           "the lab page is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page -am");
     }
-    return folder;
+    return directory;
   }
 
   private static boolean isNewer(Path one, Path other) {
@@ -88,17 +88,17 @@ public final class LabCommand extends Subcommand {
     }
   }
 
-  static HttpServer start(Path folder, int port) {
+  static HttpServer start(Path directory, int port) {
     try {
       HttpServer server =
           SimpleFileServer.createFileServer(
               new InetSocketAddress(InetAddress.getLoopbackAddress(), port),
-              folder,
+              directory,
               OutputLevel.NONE);
       server.start();
       return server;
     } catch (UncheckedIOException e) {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "cannot listen on port "
               + port
               + ": "
@@ -108,7 +108,7 @@ public final class LabCommand extends Subcommand {
   }
 
   /** Tries to open the address in a browser. */
-  private static void show(String address) {
+  private static void openBrowser(String address) {
     String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
     List<String> opener = List.of("xdg-open", address);
     if (system.contains("mac")) {

@@ -18,10 +18,10 @@ import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 import io.quorate.sim.fault.FaultFamilies;
-import io.quorate.sim.fault.Times;
+import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.rule.Rule;
-import io.quorate.sim.trace.SideBySide;
 import io.quorate.sim.trace.SpaceTime;
+import io.quorate.sim.trace.TraceComparison;
 import io.quorate.sim.trace.TraceLine;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -71,7 +71,7 @@ public final class SimCommand extends Subcommand {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
   private static final String ALL = "all";
   private static final int JOBS_MAX = 1024;
-  private static final int SMALLER_RUNS_MAX = 10_000;
+  private static final int MINIMIZER_RUNS_MAX = 10_000;
 
   private final Map<String, SimBackend> backends;
 
@@ -124,7 +124,7 @@ public final class SimCommand extends Subcommand {
       names = "--minimise",
       paramLabel = "<time|none>",
       defaultValue = "30s",
-      converter = TimeBox.class,
+      converter = TimeLimitConverter.class,
       description =
           "Time limit for minimizing the first failing run; default ${DEFAULT-VALUE}. The result is"
               + " written to the --trace file, or else to quorate-sim-<backend>-seed-<n>.txt.")
@@ -174,22 +174,22 @@ public final class SimCommand extends Subcommand {
   }
 
   /** The simulation for one seed. */
-  private record Task(Simulation simulation, SimPlan plan) {
+  private record SimulationTask(Simulation simulation, SimPlan plan) {
     SimResult run() {
       return simulation.run(plan);
     }
   }
 
   /** The result of minimizing a failing run. */
-  private record Smaller(Path file, String reproduce, String difference, int runs) {}
+  private record MinimizedRun(Path file, String reproduce, String difference, int runs) {}
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    if (without != null && !RulesLeftOut.isHere()) {
-      return RulesLeftOut.run(without, spec());
+    if (without != null && !MutantClassLoader.isActive()) {
+      return MutantClassLoader.run(without, spec());
     }
     checkOptions();
-    leaveOut();
+    disableRule();
     SeedRange seeds = givenSeeds == null ? new SeedRange(1, 1) : givenSeeds;
     List<Simulation> simulations = chosen();
     if (audit) {
@@ -197,34 +197,34 @@ public final class SimCommand extends Subcommand {
     }
     String script = scenario == null ? null : read(scenario);
     simulations.forEach(each -> task(each, script, seeds.first()));
-    boolean held = runAll(simulations, script, seeds);
-    if (without != null && held && !json) {
-      out().println(RulesLeftOut.nothingBroke(Rule.named(without)));
+    boolean passed = runAll(simulations, script, seeds);
+    if (without != null && passed && !json) {
+      out().println(MutantClassLoader.noFailureMessage(Rule.named(without)));
     }
-    return held ? 0 : 1;
+    return passed ? 0 : 1;
   }
 
   private void checkOptions() {
     if (jobs < 1 || jobs > JOBS_MAX) {
-      throw CommandFailure.wrongUse("--jobs: must be from 1 to " + JOBS_MAX + ", was " + jobs);
+      throw CommandFailure.usageError("--jobs: must be from 1 to " + JOBS_MAX + ", was " + jobs);
     }
     if (givenTime != null && givenTime.isZero()) {
-      throw CommandFailure.wrongUse("--time: must be more than 0");
+      throw CommandFailure.usageError("--time: must be more than 0");
     }
     if (scenario != null && givenFaults != null) {
-      throw CommandFailure.wrongUse("--faults cannot be combined with --scenario");
+      throw CommandFailure.usageError("--faults cannot be combined with --scenario");
     }
     Path file = trace;
     if (columns && file == null) {
-      throw CommandFailure.wrongUse("--columns requires --trace <file>");
+      throw CommandFailure.usageError("--columns requires --trace <file>");
     }
     if (file != null) {
-      Path folder = file.toAbsolutePath().getParent();
+      Path directory = file.toAbsolutePath().getParent();
       if (Files.isDirectory(file) || (Files.exists(file) && !Files.isWritable(file))) {
-        throw CommandFailure.wrongUse("--trace: " + file + " is not a writable file");
+        throw CommandFailure.usageError("--trace: " + file + " is not a writable file");
       }
-      if (folder == null || !Files.isDirectory(folder) || !Files.isWritable(folder)) {
-        throw CommandFailure.wrongUse(
+      if (directory == null || !Files.isDirectory(directory) || !Files.isWritable(directory)) {
+        throw CommandFailure.usageError(
             "--trace: the parent directory of " + file + " is missing or not writable");
       }
     }
@@ -234,7 +234,7 @@ public final class SimCommand extends Subcommand {
    * Applies {@code --without}. By default, this selects a backend that has the rule and does not
    * minimize a user's scenario.
    */
-  private void leaveOut() {
+  private void disableRule() {
     if (without == null) {
       return;
     }
@@ -244,7 +244,7 @@ public final class SimCommand extends Subcommand {
       backend = rule.protocols().get(0);
     } else if (!backend.equalsIgnoreCase(ALL)
         && !rule.protocols().contains(backend.toLowerCase(Locale.ROOT))) {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "--without: "
               + rule.word()
               + " is a rule of "
@@ -265,7 +265,7 @@ public final class SimCommand extends Subcommand {
     }
     SimBackend found = backends.get(name);
     if (found == null) {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "--backend: \""
               + backend
               + "\" cannot be simulated; available: "
@@ -280,19 +280,19 @@ public final class SimCommand extends Subcommand {
     try {
       return TextFiles.read(file);
     } catch (IOException e) {
-      throw CommandFailure.wrongUse(
+      throw CommandFailure.usageError(
           "the scenario " + file + (Files.exists(file) ? " cannot be read" : " does not exist"));
     }
   }
 
-  private Task task(Simulation simulation, @Nullable String script, long seed) {
+  private SimulationTask task(Simulation simulation, @Nullable String script, long seed) {
     if (script == null) {
       Simulation one =
           simulation
               .seed(seed)
               .time(Objects.requireNonNullElse(givenTime, DEFAULT_TIME))
               .faults(Objects.requireNonNullElse(givenFaults, "swarm"));
-      return Arguments.parse("--faults: ", () -> new Task(one, one.plan()));
+      return Arguments.parse("--faults: ", () -> new SimulationTask(one, one.plan()));
     }
     OptionalLong ownSeed = givenSeeds == null ? OptionalLong.empty() : OptionalLong.of(seed);
     OptionalLong ownTime =
@@ -303,10 +303,10 @@ public final class SimCommand extends Subcommand {
       String command =
           replay(simulation, Objects.requireNonNull(scenario))
               + (ownSeed.isEmpty() ? "" : " --seed " + seed)
-              + (ownTime.isEmpty() ? "" : " --time " + Times.text(ownTime.getAsLong()));
-      return new Task(simulation.reproducedBy(command), plan);
+              + (ownTime.isEmpty() ? "" : " --time " + ScriptDurations.text(ownTime.getAsLong()));
+      return new SimulationTask(simulation.reproducedBy(command), plan);
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(scenario + ", " + e.getMessage());
+      throw CommandFailure.usageError(scenario + ", " + e.getMessage());
     }
   }
 
@@ -331,22 +331,22 @@ public final class SimCommand extends Subcommand {
     Path file = trace;
     boolean capture = single && file != null;
     List<SimResult> captured = new ArrayList<>();
-    long worlds = seeds.count() * simulations.size();
-    ExecutorService pool = Executors.newFixedThreadPool((int) Math.min(jobs, worlds));
+    long runCount = seeds.count() * simulations.size();
+    ExecutorService pool = Executors.newFixedThreadPool((int) Math.min(jobs, runCount));
     try {
-      ArrayDeque<Task> tasks = new ArrayDeque<>();
+      ArrayDeque<SimulationTask> tasks = new ArrayDeque<>();
       ArrayDeque<Future<SimResult>> running = new ArrayDeque<>();
       long next = 0;
-      while (next < worlds || !running.isEmpty()) {
-        while (next < worlds && running.size() < 2L * jobs) {
+      while (next < runCount || !running.isEmpty()) {
+        while (next < runCount && running.size() < 2L * jobs) {
           Simulation each = simulations.get((int) (next % simulations.size()));
           long seed = seeds.first() + next / simulations.size();
-          Task task = task(capture ? each.capture() : each, script, seed);
+          SimulationTask task = task(capture ? each.capture() : each, script, seed);
           tasks.add(task);
           running.add(pool.submit(task::run));
           next++;
         }
-        Task task = tasks.remove();
+        SimulationTask task = tasks.remove();
         SimResult result = running.remove().get();
         if (result.passed()) {
           passed++;
@@ -373,8 +373,9 @@ public final class SimCommand extends Subcommand {
     if (capture && captured.size() == simulations.size()) {
       Files.writeString(Objects.requireNonNull(file), captured(simulations, captured));
     }
-    if (!json && worlds > 1) {
-      String time = Times.text(task(simulations.get(0), script, seeds.first()).plan().timeNanos());
+    if (!json && runCount > 1) {
+      String time =
+          ScriptDurations.text(task(simulations.get(0), script, seeds.first()).plan().timeNanos());
       out()
           .println(
               String.format(
@@ -389,30 +390,33 @@ public final class SimCommand extends Subcommand {
   }
 
   /** Reports a failed run. The first failure is also minimized and saved. */
-  private void explain(Task task, SimResult result, boolean first) throws IOException {
+  private void explain(SimulationTask task, SimResult result, boolean first) throws IOException {
     if (!json) {
       print(task, result, null);
     }
-    Smaller smaller = null;
+    MinimizedRun minimized = null;
     Path file = trace;
     if (first && !minimise.isZero()) {
-      smaller = makeSmaller(task, result);
+      minimized = minimize(task, result);
     } else if (first && file != null) {
       Files.writeString(file, lines(task.simulation().capture().run(task.plan())));
     }
     if (json) {
-      print(task, result, smaller);
-    } else if (smaller != null) {
-      out().println("  minimized: " + smaller.difference() + " (" + smaller.runs() + " runs)");
-      out().println("  " + smaller.reproduce());
-      out().println("  its annotated trace is in " + smaller.file());
+      print(task, result, minimized);
+    } else if (minimized != null) {
+      out().println("  minimized: " + minimized.difference() + " (" + minimized.runs() + " runs)");
+      out().println("  " + minimized.reproduce());
+      out().println("  its annotated trace is in " + minimized.file());
     }
     if (without != null && first && !json) {
-      out().println(RulesLeftOut.whatBroke(Rule.named(without), String.valueOf(result.failure())));
+      out()
+          .println(
+              MutantClassLoader.explainFailure(
+                  Rule.named(without), String.valueOf(result.failure())));
     }
   }
 
-  private @Nullable Smaller makeSmaller(Task task, SimResult failed) {
+  private @Nullable MinimizedRun minimize(SimulationTask task, SimResult failed) {
     Path given = trace;
     Path file =
         given != null
@@ -420,10 +424,11 @@ public final class SimCommand extends Subcommand {
             : Path.of(
                 "quorate-sim-%s-seed-%s.txt"
                     .formatted(task.simulation().backend(), failed.plan().seed()));
-    Minimiser minimiser = new Minimiser(task.simulation(), SMALLER_RUNS_MAX, minimise);
-    SimResult smaller = minimiser.minimise(failed);
+    Minimiser minimiser = new Minimiser(task.simulation(), MINIMIZER_RUNS_MAX, minimise);
+    SimResult minimized = minimiser.minimise(failed);
     try {
-      Files.writeString(file, AnnotatedTrace.of(failed, smaller, replay(task.simulation(), file)));
+      Files.writeString(
+          file, AnnotatedTrace.of(failed, minimized, replay(task.simulation(), file)));
     } catch (IOException e) {
       PrintWriter err = err();
       err.println(
@@ -432,14 +437,14 @@ public final class SimCommand extends Subcommand {
               + ". Choose another file with --trace");
       return null;
     }
-    String difference = AnnotatedTrace.difference(failed.plan(), smaller.plan());
-    return new Smaller(file, replay(task.simulation(), file), difference, minimiser.runs());
+    String difference = AnnotatedTrace.difference(failed.plan(), minimized.plan());
+    return new MinimizedRun(file, replay(task.simulation(), file), difference, minimiser.runs());
   }
 
-  private void print(Task task, SimResult result, @Nullable Smaller smaller) {
+  private void print(SimulationTask task, SimResult result, @Nullable MinimizedRun minimized) {
     String name = task.simulation().backend();
     if (json) {
-      out().println(json(name, result, smaller).toString());
+      out().println(json(name, result, minimized).toString());
     } else {
       String report = result.report().stripTrailing();
       out()
@@ -450,7 +455,7 @@ public final class SimCommand extends Subcommand {
     }
   }
 
-  private static ObjectNode json(String name, SimResult result, @Nullable Smaller smaller) {
+  private static ObjectNode json(String name, SimResult result, @Nullable MinimizedRun minimized) {
     SimResult.Counts counts = result.counts();
     ObjectNode object = Json.object();
     object.put("backend", name);
@@ -463,9 +468,9 @@ public final class SimCommand extends Subcommand {
       object.put("failed_at_nanos", result.failedAtNanos());
       object.put("reproduce", result.reproduce());
     }
-    if (smaller != null) {
-      object.put("smaller_reproduce", smaller.reproduce());
-      object.put("smaller_trace", smaller.file().toString());
+    if (minimized != null) {
+      object.put("smaller_reproduce", minimized.reproduce());
+      object.put("smaller_trace", minimized.file().toString());
     }
     object.put("trace_hash", result.hashText());
     object.put("events", counts.events());
@@ -484,7 +489,7 @@ public final class SimCommand extends Subcommand {
     if (results.size() == 1) {
       return lines(results.get(0));
     }
-    SideBySide together = new SideBySide();
+    TraceComparison together = new TraceComparison();
     for (int i = 0; i < results.size(); i++) {
       together.add(simulations.get(i).backend(), results.get(i).trace());
     }
@@ -500,7 +505,7 @@ public final class SimCommand extends Subcommand {
   }
 
   /** Parses a duration, treating {@code none} as zero. */
-  static final class TimeBox implements ITypeConverter<Duration> {
+  static final class TimeLimitConverter implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String value) {
       return value.equals("none") ? Duration.ZERO : Arguments.duration(value);

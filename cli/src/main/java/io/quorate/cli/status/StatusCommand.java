@@ -63,43 +63,44 @@ public final class StatusCommand extends Subcommand {
       description =
           "How long to measure the object store load, if any. 0s uses each replica's uptime;"
               + " default ${DEFAULT-VALUE}.")
-  private Duration over;
+  private Duration sampleTime;
 
   @Override
   public Integer call() throws InterruptedException {
     try (QuorateClient client = group.connect()) {
-      Duration patience = group.patience();
-      SortedMap<NodeId, ReplicaResponse> answers = ReplicaResponse.ofAll(client, patience);
-      SortedMap<NodeId, ObjectLoad> loads = new TreeMap<>();
-      if (answers.values().stream().anyMatch(StatusCommand::usesObjects)) {
-        SortedMap<NodeId, ReplicaResponse> earlier = over.isZero() ? new TreeMap<>() : answers;
-        if (!over.isZero()) {
-          Thread.sleep(over.toMillis());
-          answers = ReplicaResponse.ofAll(client, patience);
+      Duration timeout = group.statusTimeout();
+      SortedMap<NodeId, ReplicaResponse> responses = ReplicaResponse.queryAll(client, timeout);
+      SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
+      if (responses.values().stream().anyMatch(StatusCommand::usesObjects)) {
+        SortedMap<NodeId, ReplicaResponse> earlier =
+            sampleTime.isZero() ? new TreeMap<>() : responses;
+        if (!sampleTime.isZero()) {
+          Thread.sleep(sampleTime.toMillis());
+          responses = ReplicaResponse.queryAll(client, timeout);
         }
-        loads.putAll(loads(earlier, answers));
+        loads.putAll(loads(earlier, responses));
       }
-      @Nullable ReplicaReport leader = ReplicaResponse.leader(answers);
+      @Nullable ReplicaReport leader = ReplicaResponse.leader(responses);
       PrintWriter out = out();
       if (json) {
-        out.println(json(answers, client.members(), leader, loads));
+        out.println(json(responses, client.members(), leader, loads));
       } else {
-        table(answers, client.members(), leader).print(out, LINE_WIDTH);
-        printDetails(answers, loads, out);
+        table(responses, client.members(), leader).print(out, LINE_WIDTH);
+        printDetails(responses, loads, out);
       }
       return leader == null ? 1 : 0;
     }
   }
 
-  private static SortedMap<NodeId, ObjectLoad> loads(
+  private static SortedMap<NodeId, ObjectStoreLoad> loads(
       SortedMap<NodeId, ReplicaResponse> earlier, SortedMap<NodeId, ReplicaResponse> later) {
-    SortedMap<NodeId, ObjectLoad> loads = new TreeMap<>();
+    SortedMap<NodeId, ObjectStoreLoad> loads = new TreeMap<>();
     later.forEach((node, answer) -> {
       ReplicaReport report = answer.report();
       ReplicaResponse before = earlier.get(node);
       ReplicaReport first = before == null ? null : before.report();
       if (report != null && usesObjects(answer)) {
-        ObjectLoad.between(first == null ? null : first.counters(), report.counters())
+        ObjectStoreLoad.between(first == null ? null : first.counters(), report.counters())
             .ifPresent(load -> loads.put(node, load));
       }
     });
@@ -108,10 +109,10 @@ public final class StatusCommand extends Subcommand {
 
   /** Prints each replica's details below the table, because the fields differ between backends. */
   private static void printDetails(
-      SortedMap<NodeId, ReplicaResponse> answers,
-      SortedMap<NodeId, ObjectLoad> loads,
+      SortedMap<NodeId, ReplicaResponse> responses,
+      SortedMap<NodeId, ObjectStoreLoad> loads,
       PrintWriter out) {
-    answers.forEach((node, response) -> {
+    responses.forEach((node, response) -> {
       out.println();
       for (String detail : details(response, loads.get(node))) {
         Formats.wrap(node + "  ", detail, LINE_WIDTH).forEach(out::println);
@@ -119,7 +120,7 @@ public final class StatusCommand extends Subcommand {
     });
   }
 
-  private static List<String> details(ReplicaResponse response, @Nullable ObjectLoad load) {
+  private static List<String> details(ReplicaResponse response, @Nullable ObjectStoreLoad load) {
     ReplicaReport report = response.report();
     if (report == null) {
       return List.of(failureKind(response) + ": " + response.failure());
@@ -138,9 +139,9 @@ public final class StatusCommand extends Subcommand {
         .details()
         .forEach((name, value) -> details.add(name.replace('_', ' ') + ": " + value));
     if (load != null) {
-      details.add(load.sentence());
+      details.add(load.describe());
     }
-    details.addAll(waiting(report.counters()));
+    details.addAll(pendingWork(report.counters()));
     report.roles().reversed().stream()
         .limit(ROLES_SHOWN)
         .map(StatusCommand::roleChange)
@@ -163,38 +164,39 @@ public final class StatusCommand extends Subcommand {
   }
 
   /** Describes pending effects, backups and timers, if there are any. */
-  private static List<String> waiting(SortedMap<String, Long> counters) {
-    List<String> words = new ArrayList<>();
+  private static List<String> pendingWork(SortedMap<String, Long> counters) {
+    List<String> details = new ArrayList<>();
     long effects = counters.getOrDefault("effects_waiting", 0L);
     if (effects > 0) {
       Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
-      words.add(
+      details.add(
           Formats.count(effects) + " effects pending, the oldest for " + Formats.time(oldest));
     }
     if (counters.containsKey("effects_dead")) {
-      words.add(Formats.count(counters.get("effects_dead")) + " dead letters (admin effects list)");
+      details.add(
+          Formats.count(counters.get("effects_dead")) + " dead letters (admin effects list)");
     }
     if (counters.containsKey("backup_age_ms")) {
       Duration age = Duration.ofMillis(counters.get("backup_age_ms"));
-      words.add("the newest backup is " + Formats.time(age) + " old");
+      details.add("the newest backup is " + Formats.time(age) + " old");
     } else if (counters.containsKey("backups_failed")) {
-      words.add("there is no backup yet");
+      details.add("there is no backup yet");
     }
     if (counters.containsKey("timers")) {
-      words.add(Formats.count(counters.get("timers")) + " timers");
+      details.add(Formats.count(counters.get("timers")) + " timers");
     }
-    return words;
+    return details;
   }
 
   private static Table table(
-      SortedMap<NodeId, ReplicaResponse> answers,
+      SortedMap<NodeId, ReplicaResponse> responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader) {
     Table table =
         new Table(
             "NODE", "ADDRESS", "ROLE", "EPOCH", "LEADER", "COMMIT", "APPLIED", "LAG", "VERSION",
             "ACTIVE", "HEALTH");
-    for (Map.Entry<NodeId, ReplicaResponse> entry : answers.entrySet()) {
+    for (Map.Entry<NodeId, ReplicaResponse> entry : responses.entrySet()) {
       String node = entry.getKey().value();
       String address = String.valueOf(members.get(entry.getKey()));
       ReplicaReport report = entry.getValue().report();
@@ -243,14 +245,14 @@ public final class StatusCommand extends Subcommand {
   }
 
   private static ObjectNode json(
-      SortedMap<NodeId, ReplicaResponse> answers,
+      SortedMap<NodeId, ReplicaResponse> responses,
       SortedMap<NodeId, Endpoint> members,
       @Nullable ReplicaReport leader,
-      SortedMap<NodeId, ObjectLoad> loads) {
+      SortedMap<NodeId, ObjectStoreLoad> loads) {
     ObjectNode object = Json.object();
     object.put("leader", leader == null ? null : leader.protocol().self().value());
     ArrayNode replicas = object.putArray("replicas");
-    answers.forEach((node, answer) -> {
+    responses.forEach((node, answer) -> {
       ObjectNode replica = replicas.addObject();
       replica.put("node", node.value());
       replica.put("address", String.valueOf(members.get(node)));
@@ -260,7 +262,7 @@ public final class StatusCommand extends Subcommand {
         replica.put("why", answer.failure());
       } else {
         fill(replica, report, leader);
-        ObjectLoad load = loads.get(node);
+        ObjectStoreLoad load = loads.get(node);
         if (load != null) {
           load.write(replica.putObject("load"));
         }
@@ -326,6 +328,6 @@ public final class StatusCommand extends Subcommand {
 
   private static boolean usesObjects(ReplicaResponse answer) {
     ReplicaReport report = answer.report();
-    return report != null && ObjectLoad.isIn(report.counters());
+    return report != null && ObjectStoreLoad.isIn(report.counters());
   }
 }

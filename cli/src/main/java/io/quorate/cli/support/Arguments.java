@@ -18,7 +18,7 @@ public final class Arguments {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.wrongUse(prefix + e.getMessage());
+      throw CommandFailure.usageError(prefix + e.getMessage());
     }
   }
 
@@ -30,7 +30,7 @@ public final class Arguments {
   /** Checks the value of {@code --port}. */
   public static void checkPort(int port) {
     if (port < 0 || port > 65_535) {
-      throw CommandFailure.wrongUse("--port must be between 0 and 65535, was " + port);
+      throw CommandFailure.usageError("--port must be between 0 and 65535, was " + port);
     }
   }
 

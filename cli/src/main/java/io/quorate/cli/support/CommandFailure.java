@@ -14,13 +14,13 @@ public final class CommandFailure extends RuntimeException {
   }
 
   /** Returns a runtime failure, which has exit status 1. */
-  public static CommandFailure failed(String sentence) {
-    return new CommandFailure(1, sentence);
+  public static CommandFailure failed(String message) {
+    return new CommandFailure(1, message);
   }
 
   /** Returns a usage error, which has exit status 2. */
-  public static CommandFailure wrongUse(String sentence) {
-    return new CommandFailure(2, sentence);
+  public static CommandFailure usageError(String message) {
+    return new CommandFailure(2, message);
   }
 
   int exitCode() {

@@ -19,7 +19,7 @@ public final class CommandLines {
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(DataSize.class, Arguments::size)
         .setCaseInsensitiveEnumValuesAllowed(true)
-        .setExecutionExceptionHandler(new Failures())
-        .setParameterExceptionHandler(Failures::wrongUse);
+        .setExecutionExceptionHandler(new ErrorHandler())
+        .setParameterExceptionHandler(ErrorHandler::handleUsageError);
   }
 }

@@ -27,16 +27,16 @@ import picocli.CommandLine.Spec;
 
 /** Options for connecting to a running group. */
 public final class GroupOptions {
-  private static final Duration ATTEMPT = Duration.ofSeconds(1);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration STATUS_TIMEOUT_MIN = Duration.ofSeconds(2);
   private static final int OUTSTANDING_MAX = 1024;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
   @ArgGroup(multiplicity = "1")
-  private @Nullable Where where;
+  private @Nullable ConnectionTarget target;
 
   @Option(
       names = "--timeout",
@@ -54,7 +54,7 @@ public final class GroupOptions {
   private @Nullable Path tokenFile;
 
   /** Mutually exclusive options for locating the group. */
-  static final class Where {
+  static final class ConnectionTarget {
     @Option(
         names = "--config",
         paramLabel = "<file>",
@@ -74,13 +74,13 @@ public final class GroupOptions {
   public QuorateClient connect() {
     // The option accepts zero, but ClientSettings does not.
     Duration limit = timeout.isZero() ? Duration.ofNanos(1) : timeout;
-    Duration attempt = limit.compareTo(ATTEMPT) < 0 ? limit : ATTEMPT;
+    Duration attempt = limit.compareTo(ATTEMPT_TIMEOUT) < 0 ? limit : ATTEMPT_TIMEOUT;
     ClientSettings options =
         ClientSettings.DEFAULT
             .withTimeout(limit)
             .withAttemptTimeout(attempt)
             .withWindow(OUTSTANDING_MAX);
-    Where given = where;
+    ConnectionTarget given = target;
     if (given == null) {
       throw new IllegalStateException("either --config or --connect is required");
     }
@@ -134,13 +134,13 @@ public final class GroupOptions {
   }
 
   private @Nullable Path config() {
-    return where == null ? null : where.config;
+    return target == null ? null : target.config;
   }
 
   /** Returns the arguments that connect another command to the same group. */
   public List<String> arguments() {
     Path config = config();
-    String connect = where == null ? null : where.connect;
+    String connect = target == null ? null : target.connect;
     List<String> arguments = new ArrayList<>();
     if (config == null) {
       arguments.addAll(List.of("--connect", Objects.requireNonNullElse(connect, "")));
@@ -162,13 +162,13 @@ public final class GroupOptions {
    * Returns the timeout for a status request. It is kept short because dead replicas may never
    * respond.
    */
-  public Duration patience() {
-    return patience(timeout);
+  public Duration statusTimeout() {
+    return statusTimeout(timeout);
   }
 
-  public static Duration patience(Duration timeout) {
+  public static Duration statusTimeout(Duration timeout) {
     Duration share = timeout.dividedBy(5);
-    Duration most = share.compareTo(PATIENCE) < 0 ? PATIENCE : share;
+    Duration most = share.compareTo(STATUS_TIMEOUT_MIN) < 0 ? STATUS_TIMEOUT_MIN : share;
     return timeout.compareTo(most) < 0 ? timeout : most;
   }
 }

@@ -16,10 +16,10 @@ public final class ProgressBar {
   private static final long LOG_NANOS = 5_000_000_000L;
 
   private final PrintWriter err;
-  private final boolean terminal = Terminal.shows();
+  private final boolean terminal = Terminal.isInteractive();
   private final long total;
   private final long first;
-  private final LongFunction<String> words;
+  private final LongFunction<String> formatter;
   private final long started = System.nanoTime();
   private long shown = started;
 
@@ -30,10 +30,10 @@ public final class ProgressBar {
   /**
    * Creates a progress bar with a custom unit, such as bytes.
    *
-   * @param words formats an amount
+   * @param formatter formats an amount
    */
-  public ProgressBar(PrintWriter err, long total, long first, LongFunction<String> words) {
-    this.words = words;
+  public ProgressBar(PrintWriter err, long total, long first, LongFunction<String> formatter) {
+    this.formatter = formatter;
     this.err = err;
     this.total = total;
     this.first = first;
@@ -71,9 +71,9 @@ public final class ProgressBar {
             "#".repeat(full),
             "-".repeat(WIDTH - full),
             share * 100,
-            words.apply(done),
-            words.apply(total),
-            words.apply(Math.round((done - first) / seconds)));
+            formatter.apply(done),
+            formatter.apply(total),
+            formatter.apply(Math.round((done - first) / seconds)));
     err.print(terminal ? "\r" + line + " " : line + System.lineSeparator());
     err.flush();
   }

@@ -16,55 +16,56 @@ import org.jspecify.annotations.Nullable;
 
 /** The status report of one replica, or the reason why there is none. */
 public record ReplicaResponse(@Nullable ReplicaReport report, String failure, boolean isRefusal) {
-  private static ReplicaResponse without(Throwable failure) {
-    return new ReplicaResponse(null, Failures.sentence(failure), failure instanceof NotAllowed);
+  private static ReplicaResponse failed(Throwable failure) {
+    return new ReplicaResponse(null, ErrorHandler.describe(failure), failure instanceof NotAllowed);
   }
 
   /** Requests the status of all members in parallel. */
-  public static SortedMap<NodeId, ReplicaResponse> ofAll(QuorateClient client, Duration timeout) {
+  public static SortedMap<NodeId, ReplicaResponse> queryAll(
+      QuorateClient client, Duration timeout) {
     client.findMembers(timeout);
-    SortedMap<NodeId, CompletableFuture<ReplicaResponse>> asked = new TreeMap<>();
+    SortedMap<NodeId, CompletableFuture<ReplicaResponse>> requests = new TreeMap<>();
     for (NodeId node : client.members().keySet()) {
-      asked.put(
+      requests.put(
           node,
           client
               .report(node, timeout)
               .handle((report, failure) ->
                   failure == null
                       ? new ReplicaResponse(report, "", false)
-                      : without(Failures.unwrap(failure))));
+                      : failed(ErrorHandler.unwrap(failure))));
     }
-    SortedMap<NodeId, ReplicaResponse> answers = new TreeMap<>();
-    asked.forEach((node, answer) -> answers.put(node, answer.join()));
-    return answers;
+    SortedMap<NodeId, ReplicaResponse> responses = new TreeMap<>();
+    requests.forEach((node, response) -> responses.put(node, response.join()));
+    return responses;
   }
 
   /** Explains why no leader was found. */
-  public static String withoutLeader(SortedMap<NodeId, ReplicaResponse> answers) {
-    if (answers.values().stream().anyMatch(answer -> answer.report() != null)) {
+  public static String noLeaderMessage(SortedMap<NodeId, ReplicaResponse> responses) {
+    if (responses.values().stream().anyMatch(response -> response.report() != null)) {
       return "no leader is reachable; see quorate status";
     }
     Optional<String> refusal =
-        answers.values().stream()
+        responses.values().stream()
             .filter(ReplicaResponse::isRefusal)
             .map(ReplicaResponse::failure)
             .findFirst();
     String why =
         String.join(
-            ", ", answers.values().stream().map(ReplicaResponse::failure).distinct().toList());
+            ", ", responses.values().stream().map(ReplicaResponse::failure).distinct().toList());
     return refusal.orElseGet(() ->
         "none of the members "
-            + String.join(", ", answers.keySet().stream().map(NodeId::value).toList())
+            + String.join(", ", responses.keySet().stream().map(NodeId::value).toList())
             + " can be reached: "
             + why
             + ". If other members are running, add one to quorate.members");
   }
 
   /** Returns the report of the leader with the highest epoch, or null if there is none. */
-  public static @Nullable ReplicaReport leader(SortedMap<NodeId, ReplicaResponse> answers) {
+  public static @Nullable ReplicaReport leader(SortedMap<NodeId, ReplicaResponse> responses) {
     ReplicaReport leader = null;
-    for (ReplicaResponse answer : answers.values()) {
-      ReplicaReport report = answer.report();
+    for (ReplicaResponse response : responses.values()) {
+      ReplicaReport report = response.report();
       if (report != null
           && report.protocol().role() == Role.LEADER
           && (leader == null || report.protocol().epoch() > leader.protocol().epoch())) {

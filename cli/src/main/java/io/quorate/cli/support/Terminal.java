@@ -10,7 +10,7 @@ public final class Terminal {
   private Terminal() {}
 
   /** Returns true if standard error is a terminal, on which a line can be redrawn. */
-  public static boolean shows() {
+  public static boolean isInteractive() {
     return Boolean.getBoolean("quorate.terminal");
   }
 }

@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.RunningGroup;
 import io.quorate.cli.support.Json;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin check} and {@code admin bundle} on a running group. */
 class BundleCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private static SortedMap<String, String> read(Path file) throws Exception {
     SortedMap<String, String> texts = new TreeMap<>();
@@ -33,19 +33,21 @@ class BundleCommandTest {
   }
 
   @Test
-  void whatSupportNeedsIsInOneFile() throws Exception {
-    Path file = folder.resolve("group.zip");
-    try (RunningGroup group = new RunningGroup(folder)) {
+  void bundleContainsAllDiagnostics() throws Exception {
+    Path file = tempDir.resolve("group.zip");
+    try (RunningGroup group = new RunningGroup(tempDir)) {
       group.leader();
 
-      CommandRun run =
-          CommandRun.of("admin", "bundle", "--config", group.config(), "--out", file.toString());
+      CommandResult run =
+          CommandResult.of("admin", "bundle", "--config", group.config(), "--out", file.toString());
       assertThat(run.err()).isEmpty();
       assertThat(run.out()).startsWith(file + " was created");
-      assertThat(CommandRun.of("admin", "bundle", "--config", "x", "--out", file.toString()).err())
+      assertThat(
+              CommandResult.of("admin", "bundle", "--config", "x", "--out", file.toString()).err())
           .contains(file + " already exists. Choose another file with --out");
 
-      CommandRun check = CommandRun.of("admin", "check", "--config", group.config(), "--json");
+      CommandResult check =
+          CommandResult.of("admin", "check", "--config", group.config(), "--json");
       JsonNode findings = Json.parse(check.out()).get("findings");
       assertThat(findings.findValuesAsText("node")).contains("n1", "n2", "n3");
       assertThat(findings.findValuesAsText("part")).contains("disk", "network", "clock");
@@ -69,19 +71,19 @@ class BundleCommandTest {
   }
 
   @Test
-  void aFolderThatIsNotThereIsNamed() {
-    Path file = folder.resolve("nowhere").resolve("group.zip");
-    CommandRun run =
-        CommandRun.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file.toString());
+  void reportsMissingOutputDirectory() {
+    Path file = tempDir.resolve("nowhere").resolve("group.zip");
+    CommandResult run =
+        CommandResult.of("admin", "bundle", "--connect", "127.0.0.1:1", "--out", file.toString());
 
     assertThat(run.err()).contains("--out: the parent directory of " + file + " does not exist");
     assertThat(run.code()).isEqualTo(2);
   }
 
   @Test
-  void secretsAreLeftOut() {
+  void redactsSecrets() {
     assertThat(
-            BundleCommand.withoutSecrets(
+            BundleCommand.redactSecrets(
                 """
                   backup.to = "s3://joe:sesame@10.0.0.1/backups"
                   s3.secret-key = sesame

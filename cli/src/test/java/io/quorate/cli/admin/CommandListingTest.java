@@ -4,7 +4,7 @@ package io.quorate.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.SingleReplica;
 import io.quorate.core.apply.CommandId;
 import java.io.IOException;
@@ -17,28 +17,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code admin inspect --commands}. */
 class CommandListingTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "s3"})
   void listsOnlyTheRange(String backend) throws IOException {
-    SingleReplica replica = new SingleReplica(folder, backend);
+    SingleReplica replica = new SingleReplica(tempDir, backend);
     CommandId id = replica.submit("pay\n");
     String log =
         backend.equals("s3")
             ? "--config=" + replica.config()
-            : folder.resolve("data/orders/n1").toString();
+            : tempDir.resolve("data/orders/n1").toString();
 
-    CommandRun run =
-        CommandRun.of("admin", "inspect", log, "--commands", (id.index() - 1) + ".." + id.index());
+    CommandResult run =
+        CommandResult.of(
+            "admin", "inspect", log, "--commands", (id.index() - 1) + ".." + id.index());
     assertThat(run.code()).as(run.err()).isZero();
     assertThat(run.out())
         .hasLineCount(3)
         .containsPattern(id.index() + " +command +[0-9]+ +1 +4 +" + id + " +pay\\\\x0a");
-    assertThat(CommandRun.of("admin", "inspect", log, "--commands", "900..999").err())
+    assertThat(CommandResult.of("admin", "inspect", log, "--commands", "900..999").err())
         .contains("the log holds 1..");
     for (String bad : List.of("5..4", "x", "1...3", "99999999999999999999")) {
-      assertThat(CommandRun.of("admin", "inspect", log, "--commands", bad).code()).isEqualTo(2);
+      assertThat(CommandResult.of("admin", "inspect", log, "--commands", bad).code()).isEqualTo(2);
     }
   }
 

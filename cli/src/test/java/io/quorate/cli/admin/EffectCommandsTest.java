@@ -8,7 +8,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(60)
 class EffectCommandsTest {
   /** Emits each command as an effect, with the first word as the effect type. */
-  private static final class Office extends EchoMachine {
+  private static final class EffectEmitter extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       String text = new String(command, StandardCharsets.UTF_8);
@@ -39,7 +39,7 @@ class EffectCommandsTest {
     }
   }
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private Path config;
   private QuorateNode node;
   private volatile boolean open;
@@ -49,12 +49,12 @@ class EffectCommandsTest {
     try (ServerSocket free = new ServerSocket(0)) {
       config =
           Files.writeString(
-              folder.resolve("office.conf"),
+              tempDir.resolve("office.conf"),
               "quorate { group = office, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-                  .formatted(folder, free.getLocalPort()));
+                  .formatted(tempDir, free.getLocalPort()));
     }
     node =
-        QuorateNode.builder(QuorateConfig.load(config, NodeId.of("n1")), new Office())
+        QuorateNode.builder(QuorateConfig.load(config, NodeId.of("n1")), new EffectEmitter())
             .effects(
                 "letter",
                 (payload, attempt) -> {
@@ -71,11 +71,11 @@ class EffectCommandsTest {
     node.close();
   }
 
-  private CommandRun run(String... words) {
-    return CommandRun.of(
+  private CommandResult run(String... args) {
+    return CommandResult.of(
         Stream.concat(
                 Stream.of("admin", "effects"),
-                Stream.concat(Arrays.stream(words), Stream.of("--config", config.toString())))
+                Stream.concat(Arrays.stream(args), Stream.of("--config", config.toString())))
             .toArray(String[]::new));
   }
 
@@ -90,14 +90,14 @@ class EffectCommandsTest {
   }
 
   @Test
-  void deadLettersAreSeenAndTriedAgainOrDropped() {
+  void listsRetriesAndDropsDeadLetters() {
     assertThat(run("list").out()).isEqualTo("there are no pending effects\n");
     submit("letter one");
     submit("letter two");
     submit("parcel three"); // this type has no handler
     awaitDead(2);
 
-    CommandRun list = run("list");
+    CommandResult list = run("list");
     assertThat(list.err()).isEmpty();
     assertThat(list.out().lines())
         .hasSize(4)
@@ -110,7 +110,7 @@ class EffectCommandsTest {
         .hasLineCount(1);
     String first = list.out().lines().skip(1).findFirst().orElseThrow().split(" ")[0];
     assertThat(run("show", first).out()).contains("payload: letter one\n", "failures: 1\n");
-    assertThat(CommandRun.of("status", "--config", config.toString()).out())
+    assertThat(CommandResult.of("status", "--config", config.toString()).out())
         .contains("1 effects pending, the oldest for ", "2 dead letters (admin effects list)");
 
     open = true;
@@ -122,7 +122,7 @@ class EffectCommandsTest {
   }
 
   @Test
-  void whatIsNoEffectIsNamed() {
+  void reportsInvalidEffectIds() {
     assertThat(run("retry", "7.0").out())
         .isEqualTo("7.0 was not found; it may have completed or been dropped\n");
     assertThat(run("retry", "7.0").code()).isEqualTo(1);

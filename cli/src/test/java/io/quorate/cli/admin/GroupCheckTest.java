@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.cli.admin.GroupCheck.CheckResult;
 import io.quorate.cli.admin.GroupCheck.Finding;
-import io.quorate.cli.admin.GroupCheck.Result;
-import io.quorate.cli.admin.GroupCheck.Sight;
+import io.quorate.cli.admin.GroupCheck.StatusSample;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Now;
@@ -64,18 +64,18 @@ class GroupCheckTest {
         List.copyOf(roles));
   }
 
-  private Sight sight(NodeId self, String backend) {
-    return new Sight(report(self, backend), WALL_MILLIS, 1);
+  private StatusSample sample(NodeId self, String backend) {
+    return new StatusSample(report(self, backend), WALL_MILLIS, 1);
   }
 
   /** Returns the findings for the leader, n1. */
-  private List<Finding> found(String backend) {
-    return GroupCheck.of(new TreeMap<>(Map.of(N1, sight(N1, backend))), N1, null);
+  private List<Finding> findings(String backend) {
+    return GroupCheck.of(new TreeMap<>(Map.of(N1, sample(N1, backend))), N1, null);
   }
 
   private static void assertOnlyBad(List<Finding> findings, String part, String why) {
     assertThat(findings)
-        .filteredOn(each -> each.result() == Result.BAD)
+        .filteredOn(each -> each.result() == CheckResult.BAD)
         .singleElement()
         .satisfies(each -> {
           assertThat(each.part()).isEqualTo(part);
@@ -84,53 +84,53 @@ class GroupCheckTest {
   }
 
   @Test
-  void aGroupThatIsFastEnoughIsWell() {
-    assertThat(found("raft"))
-        .allMatch(each -> each.result() == Result.OK)
+  void healthyGroupPasses() {
+    assertThat(findings("raft"))
+        .allMatch(each -> each.result() == CheckResult.OK)
         .extracting(Finding::part)
         .containsExactly("disk", "network", "clock");
-    assertThat(found("s3")).extracting(Finding::part).containsExactly("store", "clock");
+    assertThat(findings("s3")).extracting(Finding::part).containsExactly("store", "clock");
   }
 
   @Test
-  void aDiskMustDoThreeSyncsInATimeout() {
+  void requiresThreeSyncsPerTimeout() {
     counters.put("log_sync_p99_us", 50_000L);
-    assertThat(found("raft")).allMatch(each -> each.result() == Result.OK);
+    assertThat(findings("raft")).allMatch(each -> each.result() == CheckResult.OK);
     counters.put("log_sync_p99_us", 100_000L);
-    assertOnlyBad(found("raft"), "disk", "p99 fsync latency is 100 ms (limit: 50 ms)");
+    assertOnlyBad(findings("raft"), "disk", "p99 fsync latency is 100 ms (limit: 50 ms)");
 
-    SortedMap<NodeId, Sight> sights = new TreeMap<>(Map.of(N1, sight(N1, "raft")));
-    assertThat(GroupCheck.of(sights, N1, Duration.ofSeconds(1)))
-        .allMatch(each -> each.result() == Result.OK);
+    SortedMap<NodeId, StatusSample> samples = new TreeMap<>(Map.of(N1, sample(N1, "raft")));
+    assertThat(GroupCheck.of(samples, N1, Duration.ofSeconds(1)))
+        .allMatch(each -> each.result() == CheckResult.OK);
   }
 
   @Test
-  void lateSignsOfLifeAreReadAsReplicasDescribeThem() {
-    AdaptiveTimeout patience =
+  void detectsLateHeartbeats() {
+    AdaptiveTimeout timeout =
         new AdaptiveTimeout(150 * MILLI, 300 * MILLI, 3_000 * MILLI, 50 * MILLI);
     Now now = new Now(5_000 * MILLI, 0);
-    details.put("patience", patience.describe(now));
-    assertThat(found("raft")).allMatch(each -> each.result() == Result.OK);
+    details.put("patience", timeout.describe(now));
+    assertThat(findings("raft")).allMatch(each -> each.result() == CheckResult.OK);
 
-    patience.heard(160 * MILLI, now);
-    details.put("patience", patience.describe(now));
-    assertOnlyBad(found("vsr"), "network", "110 ms late, so the election timeout grew to");
-    assertThat(found("vsr").get(1).why()).contains("380 ms", "vsr.view-change-timeout");
+    timeout.recordHeartbeat(160 * MILLI, now);
+    details.put("patience", timeout.describe(now));
+    assertOnlyBad(findings("vsr"), "network", "110 ms late, so the election timeout grew to");
+    assertThat(findings("vsr").get(1).why()).contains("380 ms", "vsr.view-change-timeout");
 
     // Replicas of release 5ac6dd71 use this wording.
-    var findings = found("vsr");
+    var findings = findings("vsr");
     details.put("patience", "380 to 760 ms of silence: signs of life came up to 110 ms late");
-    assertThat(found("vsr")).isEqualTo(findings);
+    assertThat(findings("vsr")).isEqualTo(findings);
 
     counters.put("uptime_ms", 5_000L);
-    assertThat(found("vsr").get(1).result()).isEqualTo(Result.UNKNOWN);
+    assertThat(findings("vsr").get(1).result()).isEqualTo(CheckResult.UNKNOWN);
   }
 
   @Test
   void clocksAreComparedWithTheLeaders() {
-    Sight leader = sight(N1, "raft");
+    StatusSample leader = sample(N1, "raft");
     counters.put("clock_ms", WALL_MILLIS + 3_000);
-    Sight other = sight(N2, "raft");
+    StatusSample other = sample(N2, "raft");
 
     assertOnlyBad(
         GroupCheck.of(new TreeMap<>(Map.of(N1, leader, N2, other)), N1, null),
@@ -139,7 +139,7 @@ class GroupCheckTest {
   }
 
   @Test
-  void leadersThatAreLostAgainAndAgainAreNoticed() {
+  void detectsRepeatedLeaderLoss() {
     for (int epoch = 1; epoch <= 4; epoch++) {
       RoleChange known = new RoleChange(Role.FOLLOWER, epoch, N2, "heard the leader");
       roles.add(new RoleHistory.Moment(WALL_MILLIS - 1_000, known));
@@ -147,17 +147,17 @@ class GroupCheckTest {
       roles.add(new RoleHistory.Moment(WALL_MILLIS - 1_000, lost));
     }
     assertOnlyBad(
-        found("raft"), "leaders", "lost the leader 4 times in 10 min; last reason: heard");
+        findings("raft"), "leaders", "lost the leader 4 times in 10 min; last reason: heard");
 
     counters.put("clock_ms", WALL_MILLIS + 3_600_000); // an hour later
-    assertThat(found("raft")).extracting(Finding::part).doesNotContain("leaders");
+    assertThat(findings("raft")).extracting(Finding::part).doesNotContain("leaders");
   }
 
   @Test
-  void anEarlierReleaseIsNotCalledSlow() {
+  void earlierReleaseGivesUnknownResults() {
     counters.clear();
-    assertThat(found("raft"))
+    assertThat(findings("raft"))
         .filteredOn(each -> !each.part().equals("network"))
-        .allMatch(each -> each.result() == Result.UNKNOWN);
+        .allMatch(each -> each.result() == CheckResult.UNKNOWN);
   }
 }

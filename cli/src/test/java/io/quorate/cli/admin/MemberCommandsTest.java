@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.RunningGroup;
 import io.quorate.cli.support.Json;
 import io.quorate.node.GroupConfig;
@@ -40,19 +40,19 @@ class MemberCommandsTest {
   private static final NodeId N2 = NodeId.of("n2");
   private static final NodeId N3 = NodeId.of("n3");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private static QuorateClient connect(RunningGroup group) {
     return QuorateClient.connect(GroupConfig.load(Path.of(group.config()), Map.of()));
   }
 
-  private static CommandRun admin(RunningGroup group, String... words) {
-    String[] all = new String[words.length + 3];
+  private static CommandResult admin(RunningGroup group, String... args) {
+    String[] all = new String[args.length + 3];
     all[0] = "admin";
-    System.arraycopy(words, 0, all, 1, words.length);
-    all[words.length + 1] = "--config";
-    all[words.length + 2] = group.config();
-    return CommandRun.of(all);
+    System.arraycopy(args, 0, all, 1, args.length);
+    all[args.length + 1] = "--config";
+    all[args.length + 2] = group.config();
+    return CommandResult.of(all);
   }
 
   private static QuorateNode node(RunningGroup group, NodeId name) {
@@ -63,17 +63,16 @@ class MemberCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
-  void aDeadMemberIsReplacedAndALivingOneRemovedWhileAClientWrites(String backend)
-      throws IOException {
-    try (RunningGroup group = new RunningGroup(folder, backend);
+  void replacesAndRemovesMembersUnderLoad(String backend) throws IOException {
+    try (RunningGroup group = new RunningGroup(tempDir, backend);
         QuorateClient client = connect(group);
         KvClient store = KvClient.open(client.log()).join()) {
-      AtomicBoolean enough = new AtomicBoolean();
+      AtomicBoolean stop = new AtomicBoolean();
       CompletableFuture<Long> written =
           CompletableFuture.supplyAsync(
               () -> {
                 long sum = 0;
-                while (!enough.get()) {
+                while (!stop.get()) {
                   sum++;
                   assertThat(store.increment("sum", 1).join()).isEqualTo(sum);
                 }
@@ -82,18 +81,18 @@ class MemberCommandsTest {
               Thread.ofPlatform().daemon()::start);
 
       group.kill(N3);
-      CommandRun replaced = admin(group, "replace", "n3", group.join("n4"));
+      CommandResult replaced = admin(group, "replace", "n3", group.join("n4"));
       assertThat(replaced.err()).doesNotContain("quorate: ");
       assertThat(replaced.out()).contains("the members are now n1, n2, n4");
 
-      CommandRun removed = admin(group, "remove", "n1");
+      CommandResult removed = admin(group, "remove", "n1");
       assertThat(removed.out())
           .as(removed.err())
           .contains("the members are now n2, n4; n1 will shut down");
       Await.until(
           "n1 learns that it was removed", () -> node(group, N1).belonging() == Belonging.REMOVED);
 
-      enough.set(true);
+      stop.set(true);
       long sum = written.join();
       assertThat(KvClient.reading(client.log()).get("sum", ReadConsistency.LINEARIZABLE).join())
           .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo(Long.toString(sum)));
@@ -110,8 +109,8 @@ class MemberCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
-  void aLastSurvivorGoesOnAloneAndIsNotDisturbedByThoseOfBefore(String backend) throws IOException {
-    try (RunningGroup group = new RunningGroup(folder, backend)) {
+  void forcedSurvivorIgnoresFormerMembers(String backend) throws IOException {
+    try (RunningGroup group = new RunningGroup(tempDir, backend)) {
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
         store.put("key", "old").join();
         Await.until(
@@ -124,12 +123,12 @@ class MemberCommandsTest {
       }
       group.kill(N1);
       String[] recover = {"recover", "--force-members", "n1", "--config", group.config(), "--yes"};
-      assertThat(CommandRun.of(recover).err()).contains("is running", "stop n");
+      assertThat(CommandResult.of(recover).err()).contains("is running", "stop n");
 
       group.kill(N2);
       group.kill(N3);
-      CommandRun tried =
-          CommandRun.of(
+      CommandResult tried =
+          CommandResult.of(
               "recover",
               "--force-members",
               "n1",
@@ -139,7 +138,7 @@ class MemberCommandsTest {
               "--json");
       assertThat(tried.out()).contains("\"dry_run\":true", "\"instead_of\":\"n1, n2, n3\"");
       assertThat(tried.err()).contains("nothing was changed");
-      CommandRun recovered = CommandRun.of(recover);
+      CommandResult recovered = CommandResult.of(recover);
       assertThat(recovered.code()).as(recovered.err()).isZero();
       assertThat(recovered.out()).contains("instead of n1, n2, n3", "is permanently lost");
 
@@ -151,7 +150,7 @@ class MemberCommandsTest {
         assertThat(floor).isGreaterThan(1_700_000_000_000_000L);
       }
       String n1 = String.valueOf(node(group, N1).config().members().get(N1));
-      CommandRun watch = CommandRun.of("kv", "watch", "--since", "1000", "--connect", n1);
+      CommandResult watch = CommandResult.of("kv", "watch", "--since", "1000", "--connect", n1);
       assertThat(watch.err()).contains("a recovery truncated the history");
       assertThat(watch.code()).isEqualTo(1);
       Await.until(
@@ -164,18 +163,18 @@ class MemberCommandsTest {
           .hasValueSatisfying(item -> assertThat(item.value()).isEqualTo("new"));
       group.kill(N2);
       group.kill(N3);
-      CommandRun members = admin(group, "members");
+      CommandResult members = admin(group, "members");
       assertThat(members.out()).as(members.err()).contains("n1 ").doesNotContain("n2 ");
     }
   }
 
   /** Regression test: with Raft, this produced two leaders that both acknowledged writes. */
   @Test
-  void aGroupOfOneDoesNotGoOnBesideTheOneThatItsEditedFileHasFounded() throws IOException {
-    Path file = folder.resolve("quorate.conf");
+  void refusesToStartBesideConflictingGroup() throws IOException {
+    Path file = tempDir.resolve("quorate.conf");
     String text =
         "quorate { group = orders, backend = raft, data-dir = \"%s\", members { n1 = \"%s\" } }"
-            .formatted(folder.resolve("data"), FreePorts.address());
+            .formatted(tempDir.resolve("data"), FreePorts.address());
     Files.writeString(file, text);
     try (QuorateNode alone = start(file, N1);
         KvClient store = KvClient.open(alone.log()).join()) {
@@ -191,7 +190,7 @@ class MemberCommandsTest {
           .isInstanceOf(StartException.class)
           .hasMessageContaining(
               "n1 belongs to group orders with members n1, but n2 belongs to another group")
-          .hasMessageContaining("move " + folder.resolve("data/orders/n1") + " away");
+          .hasMessageContaining("move " + tempDir.resolve("data/orders/n1") + " away");
       assertThat(n3.belonging()).isEqualTo(Belonging.MEMBER);
     }
     try (QuorateNode back = start(file, N1)) {

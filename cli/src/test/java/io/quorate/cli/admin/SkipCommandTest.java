@@ -4,7 +4,7 @@ package io.quorate.cli.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.SingleReplica;
 import io.quorate.core.apply.CommandId;
 import java.io.ByteArrayInputStream;
@@ -20,27 +20,27 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code admin skip}. */
 class SkipCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
-  private static CommandRun skip(SingleReplica replica, Object id) {
-    return CommandRun.of("admin", "skip", id.toString(), "--config", replica.config(), "--yes");
+  private static CommandResult skip(SingleReplica replica, Object id) {
+    return CommandResult.of("admin", "skip", id.toString(), "--config", replica.config(), "--yes");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "s3"})
   void checksTheIdAndKeepsTheRestOfTheFile(String backend) throws IOException {
-    SingleReplica replica = new SingleReplica(folder, backend);
+    SingleReplica replica = new SingleReplica(tempDir, backend);
     Path file = Path.of(replica.config());
     CommandId id = replica.submit("poison");
     String before = Files.readString(file);
 
-    CommandRun wrong = skip(replica, new CommandId(id.index(), id.checksum() + 1));
+    CommandResult wrong = skip(replica, new CommandId(id.index(), id.checksum() + 1));
     assertThat(wrong.code()).isEqualTo(2);
     assertThat(wrong.err()).contains("does not match", id.toString());
     assertThat(skip(replica, "4711").err()).contains("is not a command id");
     assertThat(file).hasContent(before);
 
-    CommandRun first = skip(replica, id);
+    CommandResult first = skip(replica, id);
     assertThat(first.out()).as(first.err()).contains("poison", "all replicas", "restart");
     assertThat(skip(replica, "999-0000000a").out()).contains("was not checked");
     assertThat(skip(replica, id).out()).contains("already skips");
@@ -51,11 +51,12 @@ class SkipCommandTest {
 
   @Test
   void changesNothingWithoutConfirmation() throws IOException {
-    SingleReplica replica = new SingleReplica(folder, "raft");
+    SingleReplica replica = new SingleReplica(tempDir, "raft");
     InputStream original = System.in;
     System.setIn(new ByteArrayInputStream("no\n".getBytes(StandardCharsets.UTF_8)));
     try {
-      assertThat(CommandRun.of("admin", "skip", "7-0000000a", "--config", replica.config()).code())
+      assertThat(
+              CommandResult.of("admin", "skip", "7-0000000a", "--config", replica.config()).code())
           .isEqualTo(1);
     } finally {
       System.setIn(original);
@@ -65,16 +66,17 @@ class SkipCommandTest {
 
   @Test
   void printsTheLineIfTheEditWouldHaveNoEffect() throws IOException {
-    SingleReplica replica = new SingleReplica(folder, "raft");
+    SingleReplica replica = new SingleReplica(tempDir, "raft");
     Path file = Path.of(replica.config());
-    Files.writeString(folder.resolve("more.conf"), "quorate.state-machine.skip = [\"5-0000000b\"]");
+    Files.writeString(
+        tempDir.resolve("more.conf"), "quorate.state-machine.skip = [\"5-0000000b\"]");
     String before = Files.readString(file) + "include \"more.conf\"\n";
     Files.writeString(file, before);
 
-    CommandRun run = skip(replica, "7-0000000a");
+    CommandResult run = skip(replica, "7-0000000a");
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).contains("quorate.state-machine.skip = [\"5-0000000b\", \"7-0000000a\"]");
     assertThat(file).hasContent(before);
-    assertThat(folder).isDirectoryNotContaining("glob:**.tmp-*");
+    assertThat(tempDir).isDirectoryNotContaining("glob:**.tmp-*");
   }
 }

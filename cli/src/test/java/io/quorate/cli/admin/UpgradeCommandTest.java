@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.SingleReplica;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.version.UpgradeRequest;
@@ -18,32 +18,32 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code admin upgrade}, and the versions in {@code status}. */
 class UpgradeCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
   void activatesOnlyASupportedHigherVersion() throws IOException {
-    SingleReplica replica = new SingleReplica(folder, "vsr");
+    SingleReplica replica = new SingleReplica(tempDir, "vsr");
     replica.submit("first");
     String config = "--config=" + replica.config();
     try (QuorateNode node = replica.start(2)) {
-      assertThat(CommandRun.of("admin", "upgrade", config, "--dry-run", "--json").out())
+      assertThat(CommandResult.of("admin", "upgrade", config, "--dry-run", "--json").out())
           .isEqualToIgnoringNewLines("{\"dry_run\":true,\"from\":1,\"to\":2}");
-      assertThat(CommandRun.of("status", config).out())
+      assertThat(CommandResult.of("status", config).out())
           .containsPattern("VERSION +ACTIVE +HEALTH")
           .containsPattern(" 2 +1 +ok");
-      CommandRun tooHigh = CommandRun.of("admin", "upgrade", config, "--to", "3", "--force");
+      CommandResult tooHigh = CommandResult.of("admin", "upgrade", config, "--to", "3", "--force");
       assertThat(tooHigh.code()).isEqualTo(1);
       assertThat(tooHigh.err()).contains("version 3 cannot be activated").hasLineCount(1);
 
-      assertThat(CommandRun.of("admin", "upgrade", config).out())
+      assertThat(CommandResult.of("admin", "upgrade", config).out())
           .contains("version 2 is now active (was 1)");
       Await.until(
           "version 2 is reported",
           () -> node.status().counters().getOrDefault(ReplicaReport.ACTIVE_VERSION, 0L) == 2);
-      assertThat(CommandRun.of("admin", "upgrade", config).out()).contains("already active");
-      assertThat(CommandRun.of("admin", "upgrade", config, "--to", "1").err())
+      assertThat(CommandResult.of("admin", "upgrade", config).out()).contains("already active");
+      assertThat(CommandResult.of("admin", "upgrade", config, "--to", "1").err())
           .contains("cannot be lowered");
-      assertThat(CommandRun.of("admin", "upgrade", config, "--to", "0").code()).isEqualTo(2);
+      assertThat(CommandResult.of("admin", "upgrade", config, "--to", "0").code()).isEqualTo(2);
     }
   }
 

@@ -4,13 +4,13 @@ package io.quorate.cli.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import org.junit.jupiter.api.Test;
 
 final class BenchCommandTest {
   @Test
   void helpDescribesTheCommand() {
-    CommandRun run = CommandRun.of("bench", "--help");
+    CommandResult run = CommandResult.of("bench", "--help");
 
     assertThat(run.code()).isZero();
     assertThat(run.out()).startsWith("Usage: quorate bench").contains("--all", "QUORATE_CLASSPATH");
@@ -18,7 +18,7 @@ final class BenchCommandTest {
 
   @Test
   void argumentsReachTheRunner() {
-    assertThat(CommandRun.of("bench", "-l", "Slab").code()).isZero();
-    assertThat(CommandRun.of("bench", "-l", "Slab", "--all").code()).isEqualTo(2);
+    assertThat(CommandResult.of("bench", "-l", "Slab").code()).isZero();
+    assertThat(CommandResult.of("bench", "-l", "Slab", "--all").code()).isEqualTo(2);
   }
 }

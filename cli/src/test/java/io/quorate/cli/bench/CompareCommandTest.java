@@ -18,7 +18,7 @@ import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.aws.BucketConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvCommand;
@@ -178,16 +178,16 @@ public final class CompareCommandTest {
     try (S3Endpoint server = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("compare"));
         ObjectStore store =
             AwsObjectStore.open(
-                BucketAccess.at(server.uri(), "compare")
-                    .withKeys(new BucketAccess.Keys("test", "test")))) {
+                BucketConfig.at(server.uri(), "compare")
+                    .withKeys(new BucketConfig.AccessKeys("test", "test")))) {
       BlockingStore.forBackups(store).put("team/keep", new byte[1]);
-      List<String> before = server.objectsNow();
+      List<String> before = server.objectKeys();
       compare(
           0,
           "--backends s3 --fault none --set s3.credentials=none --set s3.prefix=team --s3 "
               + server.uri());
 
-      assertThat(server.objectsNow()).isEqualTo(before);
+      assertThat(server.objectKeys()).isEqualTo(before);
       assertThat(results().at("/table/0/everySetting/quorate.s3.max-puts-per-second").asInt())
           .isEqualTo(20);
 

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.RunningGroup;
-import io.quorate.cli.kv.FileSource.Form;
+import io.quorate.cli.kv.FileSource.ParseOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
@@ -35,7 +35,7 @@ class GroupCommandsTest {
   private static RunningGroup group;
 
   @TempDir private static Path shared;
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @BeforeAll
   static void start() throws IOException {
@@ -64,22 +64,22 @@ class GroupCommandsTest {
     group.close();
   }
 
-  private static CommandRun run(String... args) {
+  private static CommandResult run(String... args) {
     List<String> all = new ArrayList<>(List.of(args));
     all.addAll(List.of("--config", group.config(), "--timeout", "60s"));
-    return CommandRun.of(all.toArray(new String[0]));
+    return CommandResult.of(all.toArray(new String[0]));
   }
 
-  private static JsonNode json(CommandRun run) throws JsonProcessingException {
+  private static JsonNode json(CommandResult run) throws JsonProcessingException {
     return Json.parse(run.out());
   }
 
   @Test
-  void whatWasPutIsRead() throws JsonProcessingException {
-    CommandRun put = run("kv", "put", "greeting", "hello world");
+  void putsGetsAndDeletes() throws JsonProcessingException {
+    CommandResult put = run("kv", "put", "greeting", "hello world");
 
     assertThat(put.out()).startsWith("ok, revision ");
-    assertThat(run("kv", "get", "greeting")).isEqualTo(new CommandRun(0, "hello world\n", ""));
+    assertThat(run("kv", "get", "greeting")).isEqualTo(new CommandResult(0, "hello world\n", ""));
     JsonNode item = json(run("kv", "get", "greeting", "--json"));
     assertThat(item.get("value").textValue()).isEqualTo("hello world");
     assertThat(put.out()).contains(item.get("revision").asText());
@@ -91,25 +91,25 @@ class GroupCommandsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"linearizable", "bounded:60000", "local"})
-  void readsOfAnyFreshnessAreServed(String consistency) {
-    CommandRun run = run("kv", "get", "nobody", "--consistency", consistency);
+  void servesAllConsistencyLevels(String consistency) {
+    CommandResult run = run("kv", "get", "nobody", "--consistency", consistency);
 
     assertThat(run.err()).isEqualTo("quorate: there is no key nobody\n");
   }
 
   @Test
   void leaseReadsAreRefusedWhileLeasesAreOff() {
-    CommandRun run = run("kv", "get", "nobody", "--consistency", "lease");
+    CommandResult run = run("kv", "get", "nobody", "--consistency", "lease");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.err()).startsWith("quorate: ").contains("lease");
   }
 
   @Test
-  void conditionalWritesTellWhyTheyWereNotDone() {
+  void failedCasReportsCurrentValue() {
     assertThat(run("kv", "cas", "lock", "me", "--absent").code()).isZero();
-    CommandRun second = run("kv", "cas", "lock", "you", "--absent");
-    CommandRun third = run("kv", "cas", "lock", "you", "--expect", "me");
+    CommandResult second = run("kv", "cas", "lock", "you", "--absent");
+    CommandResult third = run("kv", "cas", "lock", "you", "--expect", "me");
 
     assertThat(second.code()).isEqualTo(1);
     assertThat(second.err()).isEqualTo("quorate: lock has the value me\n");
@@ -126,17 +126,17 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aConfigurationOfAnotherGroupIsSaidAtOnce() throws IOException {
-    Path other = folder.resolve("other-group.conf");
+  void rejectsConfigurationOfAnotherGroup() throws IOException {
+    Path other = tempDir.resolve("other-group.conf");
     String own = Files.readString(Path.of(group.config()));
     Files.writeString(other, own.replace("group = orders", "group = invoices"));
     for (String[] command :
         new String[][] {{"kv", "put", "astray", "1"}, {"status"}, {"admin", "snapshot"}}) {
       List<String> arguments = new ArrayList<>(List.of(command));
       arguments.addAll(List.of("--config", other.toString(), "--timeout", "10m"));
-      CommandRun astray = CommandRun.of(arguments.toArray(new String[0]));
-      assertThat(astray.code()).as(astray.err()).isEqualTo(2);
-      assertThat(astray.err())
+      CommandResult rejected = CommandResult.of(arguments.toArray(new String[0]));
+      assertThat(rejected.code()).as(rejected.err()).isEqualTo(2);
+      assertThat(rejected.err())
           .hasLineCount(1)
           .startsWith("quorate: the configuration is for group invoices, but node n")
           .contains(" belongs to group orders")
@@ -150,22 +150,22 @@ class GroupCommandsTest {
     long before = json(run("kv", "put", "mark", "1", "--json")).get("revision").longValue();
     Path file = ndjson("scan-", 1500);
 
-    CommandRun load = run("kv", "load", file.toString(), "--json");
+    CommandResult load = run("kv", "load", file.toString(), "--json");
 
     assertThat(json(load).get("keys").longValue()).isEqualTo(1500);
     assertThat(json(load).get("resumed_after").longValue()).isZero();
     assertThat(run("kv", "scan", "scan-", "--limit", "0").out()).hasLineCount(1500);
     assertThat(run("kv", "scan", "scan-", "--limit", "7").out()).hasLineCount(7);
-    CommandRun watch =
+    CommandResult watch =
         run("kv", "watch", "scan-", "--since", Long.toString(before), "--count", "1500");
     assertThat(watch.out()).hasLineCount(1500).contains("put\tscan-0\tvalue 0\n");
   }
 
   @Test
-  void changesArePrintedAsTheyCome() throws IOException {
+  void watchStreamsChanges() throws IOException {
     long before = json(run("kv", "put", "mark", "4", "--json")).get("revision").longValue();
     String since = Long.toString(before);
-    CompletableFuture<CommandRun> watch =
+    CompletableFuture<CommandResult> watch =
         CompletableFuture.supplyAsync(
             () -> run("kv", "watch", "live-", "--since", since, "--count", "3", "--every", "10m"),
             Thread.ofPlatform().daemon()::start);
@@ -178,12 +178,13 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aValueThatTheGroupFindsTooLargeIsRefusedBeforeAnythingIsSent() throws IOException {
+  void rejectsOversizedValueBeforeLoading() throws IOException {
     Path file =
         Files.writeString(
-            folder.resolve("large.csv"), "key,value\nsmall,1\nlarge," + "x".repeat(2 << 20) + "\n");
+            tempDir.resolve("large.csv"),
+            "key,value\nsmall,1\nlarge," + "x".repeat(2 << 20) + "\n");
 
-    CommandRun load = run("kv", "load", file.toString());
+    CommandResult load = run("kv", "load", file.toString());
 
     assertThat(load.code()).isEqualTo(2);
     assertThat(load.err())
@@ -193,9 +194,9 @@ class GroupCommandsTest {
   }
 
   @Test
-  void aLoadThatWasStoppedGoesOnAndRepeatsNothing() throws IOException {
+  void resumesLoadWithoutDuplicates() throws IOException {
     Path file = ndjson("resumed-", 400);
-    FileSource source = FileSource.check(file, new Form(file.toString(), null, Set.of()));
+    FileSource source = FileSource.check(file, new ParseOptions(file.toString(), null, Set.of()));
     long before = json(run("kv", "put", "mark", "2", "--json")).get("revision").longValue();
     NodeId leader = group.leader();
     try (KvClient store = KvClient.open(group.nodes().get(leader).log()).join()) {
@@ -204,21 +205,21 @@ class GroupCommandsTest {
       }
     }
 
-    CommandRun load = run("kv", "load", file.toString(), "--json");
+    CommandResult load = run("kv", "load", file.toString(), "--json");
 
     assertThat(load.err()).contains("resuming after the first 150 keys");
     assertThat(json(load).get("resumed_after").longValue()).isEqualTo(150);
     assertThat(json(load).get("repeated").longValue()).isZero();
-    CommandRun changes =
+    CommandResult changes =
         run("kv", "watch", "resumed-", "--since", Long.toString(before), "--count", "400");
     assertThat(changes.out().lines().map(line -> line.split("\t")[2])).doesNotHaveDuplicates();
   }
 
   @Test
-  void aLoadOutlivesItsLeader() throws IOException {
+  void loadSurvivesLeaderFailure() throws IOException {
     Path file = ndjson("killed-", 3000);
     long before = json(run("kv", "put", "mark", "3", "--json")).get("revision").longValue();
-    CompletableFuture<CommandRun> load =
+    CompletableFuture<CommandResult> load =
         CompletableFuture.supplyAsync(
             () -> run("kv", "load", file.toString(), "--outstanding", "64", "--json"),
             Thread.ofPlatform().daemon()::start);
@@ -228,13 +229,13 @@ class GroupCommandsTest {
     }
 
     group.kill(victim);
-    CommandRun done = load.join();
+    CommandResult done = load.join();
     group.start(victim);
 
     assertThat(done.err()).isEmpty();
     assertThat(done.code()).isZero();
     assertThat(json(done).get("keys").longValue()).isEqualTo(3000);
-    CommandRun changes =
+    CommandResult changes =
         run("kv", "watch", "killed-", "--since", Long.toString(before), "--count", "3000");
     assertThat(changes.out().lines().map(line -> line.split("\t")[2])).doesNotHaveDuplicates();
   }
@@ -243,7 +244,7 @@ class GroupCommandsTest {
   void statusShowsAllReplicas() throws JsonProcessingException {
     NodeId leader = group.leader();
 
-    CommandRun table = run("status");
+    CommandResult table = run("status");
     JsonNode json = json(run("status", "--json"));
 
     assertThat(table.code()).isZero();
@@ -258,7 +259,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void statusShowsWhoCannotBeReached() {
+  void statusShowsUnreachableReplica() {
     NodeId victim =
         group.nodes().keySet().stream()
             .filter(node -> !node.equals(group.leader()))
@@ -266,7 +267,7 @@ class GroupCommandsTest {
             .orElseThrow();
     group.kill(victim);
 
-    CommandRun table = run("status");
+    CommandResult table = run("status");
     group.start(victim);
 
     assertThat(table.out().lines().filter(line -> line.startsWith(victim.value())).toList())
@@ -278,7 +279,7 @@ class GroupCommandsTest {
   }
 
   @Test
-  void addressesAreEnoughToFindTheGroup() {
+  void discoversGroupFromOneAddress() {
     String one =
         group
             .nodes()
@@ -292,13 +293,13 @@ class GroupCommandsTest {
             .next()
             .toString();
 
-    CommandRun run = CommandRun.of("status", "--connect", one, "--timeout", "60s");
+    CommandResult run = CommandResult.of("status", "--connect", one, "--timeout", "60s");
 
     assertThat(run.out()).contains("n1  health: ", "n2  health: ", "n3  health: ");
   }
 
   @Test
-  void leadershipIsHandedOver() {
+  void transfersLeadership() {
     NodeId leader = group.leader();
     String target =
         group.nodes().keySet().stream()
@@ -307,8 +308,8 @@ class GroupCommandsTest {
             .orElseThrow()
             .value();
 
-    CommandRun run = run("admin", "transfer", "--to", target);
-    CommandRun unknown = run("admin", "transfer", "--to", "n9");
+    CommandResult run = run("admin", "transfer", "--to", target);
+    CommandResult unknown = run("admin", "transfer", "--to", "n9");
 
     assertThat(run.out() + run.err())
         .isEqualTo(leader + " transferred leadership to " + target + "\n");
@@ -320,7 +321,7 @@ class GroupCommandsTest {
   void snapshotsAreTakenOnDemand() {
     run("kv", "put", "snapshot", "due");
 
-    CommandRun run = run("admin", "snapshot");
+    CommandResult run = run("admin", "snapshot");
 
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).isEqualTo("n1 took a snapshot\nn2 took a snapshot\nn3 took a snapshot\n");
@@ -332,6 +333,6 @@ class GroupCommandsTest {
       text.append("{\"key\":\"").append(prefix).append(i);
       text.append("\",\"value\":\"value ").append(i).append("\"}\n");
     }
-    return Files.writeString(folder.resolve(prefix + "load.json"), text);
+    return Files.writeString(tempDir.resolve(prefix + "load.json"), text);
   }
 }

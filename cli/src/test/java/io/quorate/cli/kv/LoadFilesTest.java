@@ -4,7 +4,7 @@ package io.quorate.cli.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.Json;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -30,11 +30,11 @@ final class LoadFilesTest {
 
   private static final String TABLE = "key,value\ngreeting,hello\nKöln,Grüße 👩‍🔬\n";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @ParameterizedTest
   @ValueSource(strings = {OBJECTS, TABLE})
-  void aFileSaysTheSameHoweverItWasSaved(String text) throws IOException {
+  void acceptsEncodingsAndLineEndings(String text) throws IOException {
     assertThat(loaded(text)).isEqualTo(OBJECTS);
     assertThat(loaded("\uFEFF" + text)).isEqualTo(OBJECTS);
     assertThat(loaded(text.replace("\n", "\r\n"))).isEqualTo(OBJECTS);
@@ -56,7 +56,7 @@ final class LoadFilesTest {
         "key,value,\ngreeting,hello,\nKöln,Grüße 👩‍🔬,\n,,\n",
         "key,value,revision\ngreeting,hello,5\nKöln,Grüße 👩‍🔬,6\n"
       })
-  void aTableIsKnownByItsHeader(String text) throws IOException {
+  void detectsTableFormatFromHeader(String text) throws IOException {
     assertThat(loaded(text)).isEqualTo(OBJECTS);
   }
 
@@ -68,7 +68,7 @@ final class LoadFilesTest {
         "[{\"key\":\"a\",\"value\":\"1\"},\n{\"key\":\"b\",\"value\":\"2\"}]",
         "{\n  \"key\": \"a\",\n  \"value\": \"1\"\n}\n{\n  \"key\": \"b\",\n  \"value\": \"2\"\n}"
       })
-  void everyObjectArrivesWhereverItStands(String text) throws IOException {
+  void acceptsAnyJsonLayout(String text) throws IOException {
     assertThat(loaded(text))
         .isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n{\"key\":\"b\",\"value\":\"2\"}\n");
   }
@@ -92,7 +92,7 @@ final class LoadFilesTest {
           "\\u00fc" | ü
           [ 1.10, {"a" : null, "b" : "\\"" } ] | [1.10,{"a":null,"b":"\\""}]
           """)
-  void aValueIsWhatTheFileSays(String json, String value) throws IOException {
+  void preservesValuesExactly(String json, String value) throws IOException {
     Path file = write(("{\"key\":\"a\",\"value\":" + json + "}").getBytes(StandardCharsets.UTF_8));
 
     assertThat(loaded(file)).isEqualTo(Json.object().put("key", "a").put("value", value) + "\n");
@@ -111,12 +111,12 @@ final class LoadFilesTest {
   }
 
   @Test
-  void anotherEncodingIsReadWhenItIsNamedAndRefusedOtherwise() throws IOException {
+  void legacyEncodingRequiresOption() throws IOException {
     Path file = write("key,value\nx,Grüße\n".getBytes(Charset.forName("windows-1252")));
 
     assertThat(loaded(file, "--encoding", "windows-1252"))
         .isEqualTo("{\"key\":\"x\",\"value\":\"Grüße\"}\n");
-    CommandRun run = run(file);
+    CommandResult run = run(file);
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
@@ -128,7 +128,7 @@ final class LoadFilesTest {
   }
 
   @Test
-  void whatIsNotWantedIsNamed() throws IOException {
+  void skipsIgnoredFields() throws IOException {
     Path table = write("key,value,Note,by\na,1,x,y\n".getBytes(StandardCharsets.UTF_8));
     assertThat(loaded(table, "--ignore", "note,by")).isEqualTo("{\"key\":\"a\",\"value\":\"1\"}\n");
 
@@ -138,7 +138,7 @@ final class LoadFilesTest {
   }
 
   @Test
-  void aLoadOfOneObjectALineHasTheNameThatItAlwaysHad() throws IOException {
+  void loadIdIsStableAcrossReleases() throws IOException {
     Path lines = write(OBJECTS.getBytes(StandardCharsets.UTF_8));
     FileSource source = FileSource.check(lines, form(lines));
     assertThat(source.id()).isEqualTo("9bf1d34a575845f7f9b8be23c1b99e15");
@@ -148,8 +148,8 @@ final class LoadFilesTest {
     assertThat(FileSource.check(together, form(together)).id()).endsWith(" items");
   }
 
-  private static FileSource.Form form(Path file) {
-    return new FileSource.Form(file.toString(), null, Set.of());
+  private static FileSource.ParseOptions form(Path file) {
+    return new FileSource.ParseOptions(file.toString(), null, Set.of());
   }
 
   private String loaded(String text) throws IOException {
@@ -161,20 +161,20 @@ final class LoadFilesTest {
   }
 
   private String loaded(Path file, String... options) {
-    CommandRun run = run(file, options);
+    CommandResult run = run(file, options);
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();
     return run.out();
   }
 
-  private CommandRun run(Path file, String... options) {
+  private CommandResult run(Path file, String... options) {
     List<String> command =
         new ArrayList<>(List.of("kv", "load", file.toString(), "--connect", "h:1", "--dry-run"));
     command.addAll(List.of(options));
-    return CommandRun.of(command.toArray(String[]::new));
+    return CommandResult.of(command.toArray(String[]::new));
   }
 
   private Path write(byte[] content) throws IOException {
-    return Files.write(folder.resolve("file"), content);
+    return Files.write(tempDir.resolve("file"), content);
   }
 }

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.RunningGroup;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests {@code recover --lost-disk} and its alias {@code --amnesia}. */
 class RecoverCommandTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private Path config(String backend, int members) throws IOException {
     StringBuilder names = new StringBuilder();
@@ -32,7 +32,7 @@ class RecoverCommandTest {
       names.append("n%d = \"127.0.0.1:%d\", ".formatted(i, 7100 + i));
     }
     return Files.writeString(
-        folder.resolve("quorate.conf"),
+        tempDir.resolve("quorate.conf"),
         """
         quorate {
           group = orders
@@ -42,15 +42,16 @@ class RecoverCommandTest {
           s3 { store = folder, folder = "%s" }
         }
         """
-            .formatted(backend, names, folder.resolve("data"), folder.resolve("store")));
+            .formatted(backend, names, tempDir.resolve("data"), tempDir.resolve("store")));
   }
 
-  private static CommandRun recover(Path config) {
-    return CommandRun.of("recover", "--lost-disk", "--config", config.toString(), "--node", "n1");
+  private static CommandResult recover(Path config) {
+    return CommandResult.of(
+        "recover", "--lost-disk", "--config", config.toString(), "--node", "n1");
   }
 
   private Path data(String node) {
-    return folder.resolve("data/orders").resolve(node);
+    return tempDir.resolve("data/orders").resolve(node);
   }
 
   @ParameterizedTest
@@ -64,21 +65,21 @@ class RecoverCommandTest {
           vsr ¦ 1 ¦ requires 1 other healthy replicas, but a group of 1 has 0
           vsr ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1
 """)
-  void whoHasNoWayBackIsTold(String backend, int members, String sentence) throws IOException {
-    CommandRun run = recover(config(backend, members));
+  void rejectsUnrecoverableGroups(String backend, int members, String message) throws IOException {
+    CommandResult run = recover(config(backend, members));
 
-    assertThat(run.err()).contains(sentence).hasLineCount(1);
+    assertThat(run.err()).contains(message).hasLineCount(1);
     assertThat(run.code()).isEqualTo(2);
     assertThat(data("n1")).doesNotExist();
   }
 
   @Test
-  void aDirectoryThatHoldsAReplicaIsLeftAsItIsAndFilesOfOthersStay() throws IOException {
+  void preservesExistingFiles() throws IOException {
     Path config = config("vsr", 3);
     Files.createDirectories(data("n1").resolve("lost+found"));
     Files.writeString(data("n1").resolve(".backup-tool"), "stray");
 
-    CommandRun run = recover(config);
+    CommandResult run = recover(config);
 
     assertThat(run.err()).isEmpty();
     assertThat(run.code()).isZero();
@@ -90,7 +91,7 @@ class RecoverCommandTest {
     assertThat(data("n1").resolve("lost+found")).isDirectory();
     assertThat(data("n1").resolve(".backup-tool")).hasContent("stray");
 
-    CommandRun again = recover(config);
+    CommandResult again = recover(config);
     assertThat(again.code()).isEqualTo(2);
     assertThat(again.err())
         .contains(data("n1") + " already contains replica files (identity, log, m")
@@ -100,9 +101,9 @@ class RecoverCommandTest {
 
   @Test
   void theCommandForTheNextStartHasTheSameSettings() throws IOException {
-    Path other = folder.resolve("new disk");
-    CommandRun run =
-        CommandRun.of(
+    Path other = tempDir.resolve("new disk");
+    CommandResult run =
+        CommandResult.of(
             "recover",
             "--amnesia",
             "--config",
@@ -117,9 +118,9 @@ class RecoverCommandTest {
   }
 
   @Test
-  void aReplicaOnANewDiskGetsEverythingFromTheOthers() throws IOException {
+  void recoversLostDiskFromPeers() throws IOException {
     NodeId lost = NodeId.of("n3");
-    try (RunningGroup group = new RunningGroup(folder, "vsr { view-change-timeout = 2 s }")) {
+    try (RunningGroup group = new RunningGroup(tempDir, "vsr { view-change-timeout = 2 s }")) {
       NodeId leader = group.leader();
       QuorateNode primary = group.nodes().getOrDefault(leader, group.nodes().get(lost));
       try (KvClient store = KvClient.open(primary.log()).join()) {
@@ -129,8 +130,8 @@ class RecoverCommandTest {
       }
       group.kill(lost);
       delete(data("n3"));
-      CommandRun run =
-          CommandRun.of("recover", "--amnesia", "--config", group.config(), "--node", "n3");
+      CommandResult run =
+          CommandResult.of("recover", "--amnesia", "--config", group.config(), "--node", "n3");
       assertThat(run.code()).as(run.err()).isZero();
       group.start(lost);
       QuorateNode back = group.nodes().getOrDefault(lost, primary);

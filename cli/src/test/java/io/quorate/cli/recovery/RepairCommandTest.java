@@ -11,7 +11,7 @@ import io.quorate.api.Session;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.RunningGroup;
 import io.quorate.cli.SingleReplica;
 import io.quorate.node.QuorateConfig;
@@ -64,12 +64,12 @@ class RepairCommandTest {
 
   @TempDir private Path folder;
 
-  private static CommandRun repair(RunningGroup group, NodeId node, String... more) {
+  private static CommandResult repair(RunningGroup group, NodeId node, String... more) {
     List<String> args =
         new ArrayList<>(
             List.of("admin", "repair", "--config", group.config(), "--node", node.value()));
     args.addAll(List.of(more));
-    return CommandRun.of(args.toArray(String[]::new));
+    return CommandResult.of(args.toArray(String[]::new));
   }
 
   private static QuorateNode node(RunningGroup group, NodeId id) {
@@ -132,7 +132,7 @@ class RepairCommandTest {
       awaitHealthy(group);
 
       for (int run = 0; run < 2; run++) {
-        CommandRun repaired = repair(group, broken);
+        CommandResult repaired = repair(group, broken);
         assertThat(repaired.code()).as(repaired.err()).isZero();
         assertThat(snapshots(directory)).hasSize(1).doesNotContainAnyElementsOf(old);
         assertThat(directory.resolve("results")).doesNotExist();
@@ -174,7 +174,7 @@ class RepairCommandTest {
       group.kill(broken);
       awaitHealthy(group);
 
-      CommandRun run = repair(group, broken);
+      CommandResult run = repair(group, broken);
       assertThat(run.code()).as(run.err()).isZero();
       AtomicLong repaired = restartAsCounter(group, broken);
       increment(group);
@@ -207,12 +207,12 @@ class RepairCommandTest {
   @Test
   void refusesAMissingDirectoryAndItselfAsThePeer() throws IOException {
     String config = new SingleReplica(folder, "raft").config();
-    CommandRun missing = CommandRun.of("admin", "repair", "--config", config, "--node", "n1");
+    CommandResult missing = CommandResult.of("admin", "repair", "--config", config, "--node", "n1");
     assertThat(missing.code()).isEqualTo(2);
     assertThat(missing.err()).contains("holds no replica");
     assertThat(folder.resolve("data")).doesNotExist();
     assertThat(
-            CommandRun.of("admin", "repair", "--config", config, "--node", "n1", "--from", "n1")
+            CommandResult.of("admin", "repair", "--config", config, "--node", "n1", "--from", "n1")
                 .err())
         .contains("--from must name another replica");
   }

@@ -5,9 +5,9 @@ package io.quorate.cli.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.Json;
-import io.quorate.s3.endpoint.Faults;
+import io.quorate.s3.endpoint.FaultConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import org.junit.jupiter.api.AfterEach;
@@ -31,20 +31,20 @@ class S3CommandsTest {
     System.clearProperty("aws.secretAccessKey");
   }
 
-  private static CommandRun probe(S3Endpoint endpoint, String... more) {
+  private static CommandResult probe(S3Endpoint endpoint, String... more) {
     String[] args = new String[7 + more.length];
     String[] fixed = {
       "s3", "probe", "--quick", "--endpoint", endpoint.uri().toString(), "--bucket", "orders"
     };
     System.arraycopy(fixed, 0, args, 0, fixed.length);
     System.arraycopy(more, 0, args, fixed.length, more.length);
-    return CommandRun.of(args);
+    return CommandResult.of(args);
   }
 
   @Test
-  void aFitBucketEndsWithZero() throws IOException {
+  void conformingBucketPassesProbe() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
-      CommandRun run = probe(endpoint);
+      CommandResult run = probe(endpoint);
       assertThat(run.err())
           .startsWith("probing 1 of 10: reads see all completed writes")
           .hasLineCount(10);
@@ -52,12 +52,12 @@ class S3CommandsTest {
           .contains("only one concurrent create succeeds")
           .contains("orders at " + endpoint.uri() + " passed the probe");
       assertThat(run.code()).isZero();
-      assertThat(endpoint.objectsNow()).isEmpty();
+      assertThat(endpoint.objectKeys()).isEmpty();
     }
   }
 
   @Test
-  void theReportIsJsonForScripts() throws IOException {
+  void printsJsonReport() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
       JsonNode report = Json.parse(probe(endpoint, "--json").out());
       assertThat(report.get("fit").booleanValue()).isTrue();
@@ -70,28 +70,28 @@ class S3CommandsTest {
   }
 
   @Test
-  void aBucketThatIsNotThereEndsWithOne() throws IOException {
+  void missingBucketFailsProbe() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("other"))) {
-      CommandRun run = probe(endpoint);
+      CommandResult run = probe(endpoint);
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.out()).contains("could not be probed").contains("the bucket does not exist");
     }
   }
 
   @Test
-  void aServerThatAnswersNothingEndsWithOne() throws IOException {
+  void unresponsiveServerFailsProbe() throws IOException {
     try (S3Endpoint endpoint =
-        S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(Faults.parse("lost=1")))) {
-      CommandRun run = probe(endpoint);
+        S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(FaultConfig.parse("lost=1")))) {
+      CommandResult run = probe(endpoint);
       assertThat(run.code()).isEqualTo(1);
       assertThat(run.out()).contains("orders at " + endpoint.uri() + " could not be probed");
     }
   }
 
   @Test
-  void aPortThatIsTakenIsSaid() throws IOException {
+  void reportsPortInUse() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
-      CommandRun run = CommandRun.of("s3", "serve", "--port", "" + endpoint.port());
+      CommandResult run = CommandResult.of("s3", "serve", "--port", "" + endpoint.port());
       assertThat(run.code()).isEqualTo(2);
       assertThat(run.err()).startsWith("quorate: cannot listen on port " + endpoint.port());
     }

@@ -34,7 +34,7 @@ final class DroppingStreamTest {
   }
 
   @Test
-  void allThatIsReadArrives() {
+  void forwardsAllOutput() {
     ByteArrayOutputStream screen = new ByteArrayOutputStream();
     DroppingStream stream = new DroppingStream(screen, UTF_8);
     PrintStream text = new PrintStream(stream, true, UTF_8);
@@ -47,7 +47,7 @@ final class DroppingStreamTest {
 
   @Test
   @Timeout(30)
-  void aFullPipeStopsNobodyAndWhatWasDroppedIsTold() throws InterruptedException {
+  void dropsAndReportsLinesWhenBlocked() throws InterruptedException {
     FullPipe pipe = new FullPipe();
     DroppingStream stream = new DroppingStream(pipe, UTF_8);
     PrintStream text = new PrintStream(stream, true, UTF_8);

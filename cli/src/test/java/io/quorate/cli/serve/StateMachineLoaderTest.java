@@ -35,20 +35,20 @@ final class StateMachineLoaderTest {
       }
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /** Compiles one class and packages it as a jar. */
   private void jar(String name, String kind, String constructor) throws IOException {
-    Path source = Files.createDirectories(folder.resolve("src/example")).resolve(name + ".java");
+    Path source = Files.createDirectories(tempDir.resolve("src/example")).resolve(name + ".java");
     Files.writeString(source, SERVICE.formatted(name, kind, constructor));
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
     String classPath = System.getProperty("java.class.path");
-    Path classes = Files.createDirectories(folder.resolve("classes"));
+    Path classes = Files.createDirectories(tempDir.resolve("classes"));
     int failed =
         compiler.run(
             null, null, null, "-proc:none", "-cp", classPath, "-d", classes + "", source + "");
     assertThat(failed).isZero();
-    Path jars = Files.createDirectories(folder.resolve("jars"));
+    Path jars = Files.createDirectories(tempDir.resolve("jars"));
     try (OutputStream file = Files.newOutputStream(jars.resolve(name + ".jar"));
         JarOutputStream jar = new JarOutputStream(file)) {
       jar.putNextEntry(new JarEntry("example/" + name + ".class"));
@@ -57,27 +57,27 @@ final class StateMachineLoaderTest {
   }
 
   private String jars() {
-    return folder.resolve("jars").toString();
+    return tempDir.resolve("jars").toString();
   }
 
   @Test
   void aClassInAJarIsFound() throws IOException {
     jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
     for (String places : List.of(jars(), jars() + File.separator + "Echo.jar")) {
-      StateMachine machine = StateMachineLoader.make("example.Echo", places);
+      StateMachine machine = StateMachineLoader.load("example.Echo", places);
       assertThat(machine.name()).isEqualTo("example.Echo");
     }
   }
 
   /** Without this check, omitting --machine would replace the state with a key-value store. */
   @Test
-  void aLogIsAppliedByWhoAppliedItBefore() throws IOException {
+  void rejectsDifferentStateMachine() throws IOException {
     jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");
-    StateMachine echo = StateMachineLoader.make("example.Echo", jars());
-    StateMachineLoader.verifySame(folder, echo);
-    StateMachineLoader.note(folder, echo);
-    StateMachineLoader.verifySame(folder, echo);
-    assertThatThrownBy(() -> StateMachineLoader.verifySame(folder, new KvStateMachine()))
+    StateMachine echo = StateMachineLoader.load("example.Echo", jars());
+    StateMachineLoader.verifySame(tempDir, echo);
+    StateMachineLoader.recordName(tempDir, echo);
+    StateMachineLoader.verifySame(tempDir, echo);
+    assertThatThrownBy(() -> StateMachineLoader.verifySame(tempDir, new KvStateMachine()))
         .hasMessageContaining("belongs to the state machine example.Echo, not to")
         .hasMessageEndingWith("Pass the original class with --machine");
   }
@@ -85,36 +85,36 @@ final class StateMachineLoaderTest {
   @Test
   void acceptsTheGeneratedNameThatAnEarlierReleaseStored() throws IOException {
     StateMachine store = new KvStateMachine();
-    Path stored = folder.resolve("state-machine");
+    Path stored = tempDir.resolve("state-machine");
 
     Files.writeString(stored, store.name() + "$$EnhancerByGuice$$1a2b");
-    assertThatCode(() -> StateMachineLoader.verifySame(folder, store)).doesNotThrowAnyException();
+    assertThatCode(() -> StateMachineLoader.verifySame(tempDir, store)).doesNotThrowAnyException();
 
     Files.writeString(stored, "example.Other$$EnhancerByGuice$$1a2b");
-    assertThatThrownBy(() -> StateMachineLoader.verifySame(folder, store))
+    assertThatThrownBy(() -> StateMachineLoader.verifySame(tempDir, store))
         .hasMessageContaining("belongs to the state machine example.Other");
   }
 
   @Test
-  void whatIsWrongIsSaidInOneSentence() throws IOException {
+  void reportsLoadErrors() throws IOException {
     jar("Plain", "", "");
     jar("Closed", "implements io.quorate.api.statemachine.StateMachine", "private Closed() {}");
     jar(
         "Broken",
         "implements io.quorate.api.statemachine.StateMachine",
         "public Broken() { throw new IllegalStateException(\"no licence\"); }");
-    assertThatThrownBy(() -> StateMachineLoader.make("example.Echo", ""))
+    assertThatThrownBy(() -> StateMachineLoader.load("example.Echo", ""))
         .hasMessageStartingWith("--machine: cannot find class example.Echo. Pass its jar");
-    assertThatThrownBy(() -> StateMachineLoader.make("Plain", jars()))
+    assertThatThrownBy(() -> StateMachineLoader.load("Plain", jars()))
         .hasMessageContaining("cannot find class Plain in " + jars())
         .hasMessageContaining("Use the fully qualified name");
-    assertThatThrownBy(() -> StateMachineLoader.make("example.Echo", "nowhere.jar"))
+    assertThatThrownBy(() -> StateMachineLoader.load("example.Echo", "nowhere.jar"))
         .hasMessage("--jars: cannot find nowhere.jar");
-    assertThatThrownBy(() -> StateMachineLoader.make("example.Plain", jars()))
+    assertThatThrownBy(() -> StateMachineLoader.load("example.Plain", jars()))
         .hasMessageContaining("example.Plain does not implement");
-    assertThatThrownBy(() -> StateMachineLoader.make("example.Closed", jars()))
+    assertThatThrownBy(() -> StateMachineLoader.load("example.Closed", jars()))
         .hasMessageContaining("a public no-argument constructor");
-    assertThatThrownBy(() -> StateMachineLoader.make("example.Broken", jars()))
+    assertThatThrownBy(() -> StateMachineLoader.load("example.Broken", jars()))
         .hasMessageContaining("cannot be instantiated")
         .hasMessageContaining("no licence");
   }

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 class LabCommandTest {
   @TempDir private Path root;
 
-  private Path build(String folder, long time) throws IOException {
-    Path page = Files.createDirectories(root.resolve(folder));
+  private Path build(String directory, long time) throws IOException {
+    Path page = Files.createDirectories(root.resolve(directory));
     Path program = Files.writeString(page.resolve("lab.wasm"), "program");
     Files.setLastModifiedTime(program, FileTime.fromMillis(time));
     return page.toAbsolutePath().normalize();
@@ -37,12 +37,12 @@ class LabCommandTest {
   }
 
   @Test
-  void withoutAPageItSaysHowToBuildIt() {
+  void missingPageReportsBuildCommand() {
     assertThatThrownBy(() -> LabCommand.page(root)).hasMessageContaining("mvn -Pfast,lab package");
   }
 
   @Test
-  void browsersGetTheProgramAsWhatItIs() throws Exception {
+  void servesWasmContentType() throws Exception {
     HttpServer server = LabCommand.start(build("lab", 1_000), 0);
     try (HttpClient client = HttpClient.newHttpClient()) {
       int port = server.getAddress().getPort();

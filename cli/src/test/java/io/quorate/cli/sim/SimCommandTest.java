@@ -4,7 +4,7 @@ package io.quorate.cli.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.CommandLines;
 import io.quorate.cli.support.Json;
 import java.io.IOException;
@@ -25,12 +25,12 @@ class SimCommandTest {
   /** An S3-only scenario that is tested separately. */
   private static final String LATE_PUT = "s3-late-put.txt";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
   void theSameSeedGivesTheSameRun() throws IOException {
-    CommandRun one = CommandRun.of("sim", "--seed", "3", "--time", "2s", "--json");
-    CommandRun two = CommandRun.of("sim", "--seed", "3", "--time", "2s", "--json");
+    CommandResult one = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--json");
+    CommandResult two = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--json");
 
     assertThat(one.code()).isZero();
     assertThat(two.out()).isEqualTo(one.out());
@@ -39,7 +39,8 @@ class SimCommandTest {
 
   @Test
   void aRangeIsReportedInOrder() {
-    CommandRun run = CommandRun.of("sim", "--seed", "1..3", "--time", "1s", "--faults", "none");
+    CommandResult run =
+        CommandResult.of("sim", "--seed", "1..3", "--time", "1s", "--faults", "none");
 
     assertThat(run.out().lines())
         .hasSize(4)
@@ -51,10 +52,10 @@ class SimCommandTest {
 
   @Test
   void allBackendsGetTheSameWorkloadAndFaults() throws IOException {
-    Path trace = folder.resolve("together.txt");
+    Path trace = tempDir.resolve("together.txt");
 
-    CommandRun run =
-        CommandRun.of(
+    CommandResult run =
+        CommandResult.of(
             "sim", "--backend", "all", "--seed", "3", "--time", "3s", "--trace", trace.toString());
 
     assertThat(run.code()).isZero();
@@ -72,14 +73,14 @@ class SimCommandTest {
   /** Also checks that {@code docs/compare.md} lists the current results. */
   @Test
   @Tag("full")
-  void theScenariosOfTheSamplesHoldOnEveryBackend() throws IOException {
+  void sampleScenariosPassOnEveryBackend() throws IOException {
     Path root = Path.of(System.getProperty("quorate.root"));
     String page = Files.readString(root.resolve("docs/compare.md"));
     try (Stream<Path> files = Files.list(root.resolve("samples/scenarios"))) {
       for (Path file : files.filter(each -> !each.endsWith(LATE_PUT)).sorted().toList()) {
-        Path trace = folder.resolve(file.getFileName());
-        CommandRun run =
-            CommandRun.of(
+        Path trace = tempDir.resolve(file.getFileName());
+        CommandResult run =
+            CommandResult.of(
                 "sim", "--backend", "all", "--scenario", "" + file, "--trace", "" + trace);
         assertThat(run.code()).as(run.out()).isZero();
         String longest =
@@ -103,12 +104,12 @@ class SimCommandTest {
 
   /** Checks the late PUT example in {@code docs/protocol/s3.md}. */
   @Test
-  void thePutThatComesLateMeetsASeal() throws IOException {
-    Path trace = folder.resolve("late.txt");
+  void sealFencesLatePut() throws IOException {
+    Path trace = tempDir.resolve("late.txt");
     Path scenario = Path.of(System.getProperty("quorate.root"), "samples", "scenarios", LATE_PUT);
 
-    CommandRun run =
-        CommandRun.of(
+    CommandResult run =
+        CommandResult.of(
             "sim",
             "--backend",
             "s3",
@@ -138,11 +139,11 @@ class SimCommandTest {
   @Test
   void aScenarioIsTraced() throws IOException {
     Path scenario =
-        Files.writeString(folder.resolve("a.txt"), "# a crash\n\nat 1s crash n1 for 500ms\n");
-    Path trace = folder.resolve("trace.txt");
+        Files.writeString(tempDir.resolve("a.txt"), "# a crash\n\nat 1s crash n1 for 500ms\n");
+    Path trace = tempDir.resolve("trace.txt");
 
-    CommandRun run =
-        CommandRun.of(
+    CommandResult run =
+        CommandResult.of(
             "sim", "--time", "2s", "--scenario", scenario.toString(), "--trace", trace.toString());
 
     assertThat(run.out()).contains("1 faults");
@@ -150,15 +151,15 @@ class SimCommandTest {
   }
 
   @Test
-  void aScenarioSaysEverythingButItsTimeAndSeedCanBeReplaced() throws IOException {
+  void optionsOverrideScenarioSeedAndTime() throws IOException {
     Path scenario =
         Files.writeString(
-            folder.resolve("b.txt"),
+            tempDir.resolve("b.txt"),
             "seed 5\ntime 1s\nbase swarm\nnodes 3\nclients 2\nat 500ms isolate n1 for 100ms\n");
 
-    CommandRun whole = CommandRun.of("sim", "--scenario", scenario.toString());
-    CommandRun other =
-        CommandRun.of("sim", "--scenario", scenario.toString(), "--seed", "6", "--time", "2s");
+    CommandResult whole = CommandResult.of("sim", "--scenario", scenario.toString());
+    CommandResult other =
+        CommandResult.of("sim", "--scenario", scenario.toString(), "--seed", "6", "--time", "2s");
 
     assertThat(whole.out()).startsWith("seed 5: ok").contains("1 faults");
     assertThat(other.out()).startsWith("seed 6: ok").contains("1 faults");
@@ -166,11 +167,12 @@ class SimCommandTest {
 
   /** Runs the command end to end against a protocol with an injected bug. */
   @Test
-  void aFailingSeedIsMadeSmallerAndWhatIsLeftRunsAgain() throws IOException {
-    Path kept = folder.resolve("kept run.txt");
+  void minimizedFailureIsReproducible() throws IOException {
+    Path kept = tempDir.resolve("kept run.txt");
 
-    CommandRun run =
-        hasty("--seed", "4..9", "--time", "5s", "--trace", kept.toString(), "--minimise", "20s");
+    CommandResult run =
+        runBrokenBackend(
+            "--seed", "4..9", "--time", "5s", "--trace", kept.toString(), "--minimise", "20s");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.out())
@@ -189,7 +191,7 @@ class SimCommandTest {
         .contains("VIOLATION")
         .doesNotContain("\nat ");
 
-    CommandRun again = hasty("--scenario", kept.toString(), "--minimise", "none");
+    CommandResult again = runBrokenBackend("--scenario", kept.toString(), "--minimise", "none");
 
     assertThat(again.code()).isEqualTo(1);
     assertThat(again.out()).contains(text.lines().findFirst().orElseThrow().substring(10));
@@ -197,11 +199,12 @@ class SimCommandTest {
   }
 
   @Test
-  void aFailingSeedIsOneJsonObjectWithItsSmallerRun() throws IOException {
-    Path kept = folder.resolve("kept.txt");
+  void jsonIncludesMinimizedRun() throws IOException {
+    Path kept = tempDir.resolve("kept.txt");
 
-    CommandRun run =
-        hasty("--seed", "2", "--trace", kept.toString(), "--minimise", "100ms", "--json");
+    CommandResult run =
+        runBrokenBackend(
+            "--seed", "2", "--trace", kept.toString(), "--minimise", "100ms", "--json");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(Json.parse(run.out()).get("verdict").textValue()).isEqualTo("failed");
@@ -211,10 +214,10 @@ class SimCommandTest {
   }
 
   @Test
-  void theSmallerRunIsKeptInTheCurrentFolderIfNobodySaysWhere() throws IOException {
+  void writesMinimizedRunToCurrentDirectory() throws IOException {
     Path kept = Path.of("quorate-sim-hasty-seed-2.txt");
     try {
-      CommandRun run = hasty("--seed", "2", "--minimise", "100ms");
+      CommandResult run = runBrokenBackend("--seed", "2", "--minimise", "100ms");
 
       assertThat(run.out()).contains("its annotated trace is in " + kept);
       assertThat(Files.readString(kept)).startsWith("# failed: ");
@@ -225,9 +228,10 @@ class SimCommandTest {
 
   @Test
   void withoutMinimisingEveryEventIsTraced() throws IOException {
-    Path kept = folder.resolve("kept.txt");
+    Path kept = tempDir.resolve("kept.txt");
 
-    CommandRun run = hasty("--seed", "2", "--trace", kept.toString(), "--minimise", "none");
+    CommandResult run =
+        runBrokenBackend("--seed", "2", "--trace", kept.toString(), "--minimise", "none");
 
     assertThat(run.code()).isEqualTo(1);
     assertThat(Files.readString(kept))
@@ -237,9 +241,10 @@ class SimCommandTest {
   }
 
   @Test
-  void aFailureEndsTheCommandUnlessItIsToGoOn() {
-    CommandRun ended = hasty("--seed", "4..6", "--time", "2s", "--minimise", "none");
-    CommandRun went = hasty("--seed", "4..6", "--time", "2s", "--minimise", "none", "--keep-going");
+  void stopsAtFirstFailureUnlessKeepGoing() {
+    CommandResult ended = runBrokenBackend("--seed", "4..6", "--time", "2s", "--minimise", "none");
+    CommandResult went =
+        runBrokenBackend("--seed", "4..6", "--time", "2s", "--minimise", "none", "--keep-going");
 
     assertThat(ended.out()).contains("seed 4: FAILED").doesNotContain("seed 5: ", "seed 6: ");
     assertThat(ended.out()).contains("0 simulations of 2 s passed, 1 failed");
@@ -249,8 +254,8 @@ class SimCommandTest {
 
   @Test
   void anAuditedRunIsTheSameRun() {
-    CommandRun plain = CommandRun.of("sim", "--seed", "3", "--time", "2s");
-    CommandRun audited = CommandRun.of("sim", "--seed", "3", "--time", "2s", "--audit");
+    CommandResult plain = CommandResult.of("sim", "--seed", "3", "--time", "2s");
+    CommandResult audited = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit");
 
     assertThat(audited.code()).isZero();
     assertThat(audited.out()).isEqualTo(plain.out());
@@ -277,32 +282,33 @@ class SimCommandTest {
         "--jobs many               | Invalid value for option '--jobs': 'many' is not an int",
         "--nonsense                | Unknown option: '--nonsense'",
       })
-  void wrongUseIsNamed(String arguments, String sentence) {
-    CommandRun run = CommandRun.of(("sim " + arguments.strip()).split(" "));
+  void reportsUsageError(String arguments, String message) {
+    CommandResult run = CommandResult.of(("sim " + arguments.strip()).split(" "));
 
-    assertThat(run.err()).startsWith("quorate: " + sentence.strip());
+    assertThat(run.err()).startsWith("quorate: " + message.strip());
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.out()).isEmpty();
   }
 
-  private static CommandRun hasty(String... options) {
+  private static CommandResult runBrokenBackend(String... options) {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        CommandLines.create(new SimCommand(Map.of("hasty", HastyRaft.simulated())))
+        CommandLines.create(new SimCommand(Map.of("hasty", EarlyAckRaft.simulated())))
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(
                 Stream.concat(Stream.of("--backend", "hasty"), Stream.of(options))
                     .toArray(String[]::new));
-    return new CommandRun(code, out.toString(), err.toString());
+    return new CommandResult(code, out.toString(), err.toString());
   }
 
   @Test
-  void aFaultThatTheBackendCannotHaveIsRefusedBeforeAnythingRuns() throws IOException {
-    Path scenario = Files.writeString(folder.resolve("a.txt"), "at 1s store-outage for 1s\n");
+  void rejectsUnsupportedFault() throws IOException {
+    Path scenario = Files.writeString(tempDir.resolve("a.txt"), "at 1s store-outage for 1s\n");
 
-    CommandRun run = CommandRun.of("sim", "--backend", "RAFT", "--scenario", scenario.toString());
+    CommandResult run =
+        CommandResult.of("sim", "--backend", "RAFT", "--scenario", scenario.toString());
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err())
@@ -314,10 +320,10 @@ class SimCommandTest {
   }
 
   @Test
-  void aLineThatIsNoFaultIsNamed() throws IOException {
-    Path scenario = Files.writeString(folder.resolve("a.txt"), "\nat noon rain\n");
+  void reportsInvalidScenarioLine() throws IOException {
+    Path scenario = Files.writeString(tempDir.resolve("a.txt"), "\nat noon rain\n");
 
-    CommandRun run = CommandRun.of("sim", "--scenario", scenario.toString());
+    CommandResult run = CommandResult.of("sim", "--scenario", scenario.toString());
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).startsWith("quorate: " + scenario + ", line 2: ");

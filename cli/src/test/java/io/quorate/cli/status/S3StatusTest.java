@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
-import io.quorate.cli.CommandRun;
+import io.quorate.cli.CommandResult;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -31,12 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 class S3StatusTest {
   private static final NodeId NODE = NodeId.of("n1");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private Path config() throws IOException {
     int port = FreePorts.one();
     return Files.writeString(
-        folder.resolve("quorate.conf"),
+        tempDir.resolve("quorate.conf"),
         """
         quorate {
           group = single
@@ -46,7 +46,7 @@ class S3StatusTest {
           s3 { store = folder, folder = "%s" }
         }
         """
-            .formatted(port, folder.resolve("data"), folder.resolve("bucket")));
+            .formatted(port, tempDir.resolve("data"), tempDir.resolve("bucket")));
   }
 
   private static QuorateNode start(Path config) {
@@ -60,16 +60,16 @@ class S3StatusTest {
     Path config = config();
     QuorateNode node = start(config);
     try {
-      assertThat(CommandRun.of("kv", "put", "a", "1", "--config", config.toString()).code())
+      assertThat(CommandResult.of("kv", "put", "a", "1", "--config", config.toString()).code())
           .isZero();
-      CommandRun text =
-          CommandRun.of("status", "--config", config.toString(), "--sample-time", "100ms");
+      CommandResult text =
+          CommandResult.of("status", "--config", config.toString(), "--sample-time", "100ms");
       assertThat(text.code()).as(text.err()).isZero();
       assertThat(text.out())
           .contains("root version: 1", "segment: epoch 1 from slot 1", "window: ", "PUT/s, ")
           .contains(" per hour at this load");
-      CommandRun run =
-          CommandRun.of("status", "--config", config.toString(), "--over", "0s", "--json");
+      CommandResult run =
+          CommandResult.of("status", "--config", config.toString(), "--over", "0s", "--json");
       JsonNode replica = Json.parse(run.out()).get("replicas").get(0);
       assertThat(replica.get("details").get("root_version").textValue()).isEqualTo("1");
       assertThat(replica.get("load").get("puts_per_second").doubleValue()).isPositive();
@@ -81,12 +81,12 @@ class S3StatusTest {
 
   /** The shared configuration lists no members, so each replica registers its own address. */
   @Test
-  void membersComeAndGoWithoutAList() throws IOException {
+  void membersRegisterWithoutConfiguredList() throws IOException {
     Path config = config();
     String text = Files.readString(config);
     String address = text.replaceFirst("(?s).*n1 = \"([^\"]*)\".*", "$1");
     Files.writeString(config, text.replaceFirst("members .*", ""));
-    assertThat(CommandRun.of("serve", "--config", config.toString(), "--node", "n1").err())
+    assertThat(CommandResult.of("serve", "--config", config.toString(), "--node", "n1").err())
         .contains("quorate.members is missing or empty", "serve --join host:port");
 
     QuorateConfig joining =
@@ -94,19 +94,19 @@ class S3StatusTest {
     QuorateNode node = QuorateNode.start(joining, new KvStateMachine());
     try {
       Await.until("n1 becomes leader", () -> node.status().protocol().role() == Role.LEADER);
-      CommandRun members = CommandRun.of("admin", "members", "--connect", address);
+      CommandResult members = CommandResult.of("admin", "members", "--connect", address);
       assertThat(members.out())
           .contains("n1    " + address)
           .contains("members join when they start and leave when they stop");
       String[] add = {"admin", "add", "n2=127.0.0.1:7102", "--connect", address};
-      CommandRun refused = CommandRun.of(add);
+      CommandResult refused = CommandResult.of(add);
       assertThat(refused.code()).isNotZero();
       assertThat(refused.err()).contains("start a replica to add it, or stop it to remove it");
     } finally {
       node.close();
     }
-    assertThat(CommandRun.of("admin", "inspect", "--config", config.toString()).code()).isZero();
-    try (var objects = Files.walk(folder.resolve("bucket"))) {
+    assertThat(CommandResult.of("admin", "inspect", "--config", config.toString()).code()).isZero();
+    try (var objects = Files.walk(tempDir.resolve("bucket"))) {
       assertThat(objects.filter(path -> path.getParent().endsWith("nodes")))
           .as("registrations after a clean shutdown")
           .isEmpty();
@@ -114,18 +114,19 @@ class S3StatusTest {
   }
 
   @Test
-  void inspectReadsTheLogOfAGroupThatDoesNotRun() throws IOException {
+  void inspectsLogOfStoppedGroup() throws IOException {
     Path config = config();
-    assertThat(CommandRun.of("admin", "inspect", "--config", config.toString()))
+    assertThat(CommandResult.of("admin", "inspect", "--config", config.toString()))
         .satisfies(run -> {
           assertThat(run.code()).isEqualTo(2);
           assertThat(run.err()).contains("directory ").contains(" does not exist");
         });
     QuorateNode node = start(config);
-    assertThat(CommandRun.of("kv", "put", "a", "1", "--config", config.toString()).code()).isZero();
+    assertThat(CommandResult.of("kv", "put", "a", "1", "--config", config.toString()).code())
+        .isZero();
     node.abort();
 
-    CommandRun text = CommandRun.of("admin", "inspect", "--config", config.toString());
+    CommandResult text = CommandResult.of("admin", "inspect", "--config", config.toString());
     assertThat(text.code()).as(text.err() + text.out()).isZero();
     assertThat(text.out()).contains("epoch: 1", "leader: n1 ", "last hour: ", "intact: ");
 
@@ -133,7 +134,8 @@ class S3StatusTest {
     byte[] bytes = Files.readAllBytes(first);
     bytes[bytes.length - 1] ^= 1;
     Files.write(first, bytes);
-    CommandRun damaged = CommandRun.of("admin", "inspect", "--config", config.toString(), "--json");
+    CommandResult damaged =
+        CommandResult.of("admin", "inspect", "--config", config.toString(), "--json");
     assertThat(damaged.code()).isEqualTo(1);
     JsonNode json = Json.parse(damaged.out());
     assertThat(json.get("whole").booleanValue()).isFalse();
@@ -142,7 +144,7 @@ class S3StatusTest {
   }
 
   private Path entryOfSlotOne() throws IOException {
-    try (Stream<Path> files = Files.walk(folder.resolve("bucket"))) {
+    try (Stream<Path> files = Files.walk(tempDir.resolve("bucket"))) {
       return files
           .filter(Files::isRegularFile)
           .filter(file -> String.valueOf(file.getFileName()).startsWith("0000000000000001"))
@@ -152,21 +154,21 @@ class S3StatusTest {
   }
 
   @Test
-  void inspectWantsAFolderOrAConfigurationAndNotBoth() {
+  void inspectRequiresEitherDirectoryOrConfig() {
     for (String[] wrong :
         new String[][] {
           {"admin", "inspect"},
           {"admin", "inspect", "data", "--config", "quorate.conf"},
           {"admin", "inspect", "data", "--json"}
         }) {
-      CommandRun run = CommandRun.of(wrong);
+      CommandResult run = CommandResult.of(wrong);
       assertThat(run.code()).isEqualTo(2);
       assertThat(run.err()).startsWith("quorate: ").hasLineCount(1);
     }
   }
 
   @Test
-  void theLoadIsThatBetweenTwoLooks() {
+  void computesLoadBetweenSamples() {
     TreeMap<String, Long> earlier = new TreeMap<>();
     earlier.put("uptime_ms", 10_000L);
     earlier.put("object_create_stored", 100L);
@@ -175,19 +177,19 @@ class S3StatusTest {
     later.put("uptime_ms", 12_000L);
     later.put("object_create_stored", 140L);
     later.put("object_replace_stored", 1L);
-    assertThat(ObjectLoad.between(earlier, later))
+    assertThat(ObjectStoreLoad.between(earlier, later))
         .hasValueSatisfying(load -> {
           assertThat(load.overMillis()).isEqualTo(2_000);
           assertThat(load.writes()).isEqualTo(41);
           assertThat(load.reads()).isZero();
           assertThat(load.dollarsPerHour()).isBetween(0.368, 0.370); // 20.5 PUT/s at $5 per million
         });
-    assertThat(ObjectLoad.between(null, later))
+    assertThat(ObjectStoreLoad.between(null, later))
         .hasValueSatisfying(load -> assertThat(load.overMillis()).isEqualTo(12_000));
     later.put("uptime_ms", 3_000L); // the replica restarted between the samples
-    assertThat(ObjectLoad.between(earlier, later))
+    assertThat(ObjectStoreLoad.between(earlier, later))
         .hasValueSatisfying(load -> assertThat(load.writes()).isEqualTo(141));
     later.remove("uptime_ms");
-    assertThat(ObjectLoad.between(null, later)).isEmpty();
+    assertThat(ObjectStoreLoad.between(null, later)).isEmpty();
   }
 }

@@ -12,7 +12,7 @@ import io.quorate.core.events.EventRing;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.Numbering;
+import io.quorate.core.log.RecoveryNumbering;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -23,10 +23,10 @@ import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.snapshot.SnapshotSection;
+import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.Digest;
-import io.quorate.core.verify.Position;
 import io.quorate.core.verify.ResultHistory;
 import io.quorate.core.verify.ResultRecord;
 import java.io.IOException;
@@ -38,21 +38,21 @@ import org.jspecify.annotations.Nullable;
  * Applies committed entries to the replicated state: the session table, timers, side effects and
  * the user's state machine. The same entries produce the same state on every replica.
  *
- * <p>This class is synchronous and confined to one thread at a time. Only a {@link Capture} may be
- * used concurrently. It writes nothing to disk, because the log has already made the entries
- * durable.
+ * <p>This class is synchronous and confined to one thread at a time. Only a {@link
+ * CapturedSnapshot} may be used concurrently. It writes nothing to disk, because the log has
+ * already made the entries durable.
  *
  * <p>Invariants: the entry at {@link #appliedSlot()} has the hash {@link #appliedHash()}; {@link
  * #appliedIndex()} counts all records up to that entry, including rejected ones, and jumps at a
- * disaster recovery ({@link Numbering}).
+ * disaster recovery ({@link RecoveryNumbering}).
  *
- * <p>The state may be inconsistent after {@link CannotApply}, an {@link InvariantViolation}, or a
- * {@link #restore} that fails in the state machine. Applying, querying and capturing then throw
- * until a restore succeeds.
+ * <p>The state may be inconsistent after {@link FatalApplyException}, an {@link
+ * InvariantViolation}, or a {@link #restore} that fails in the state machine. Applying, querying
+ * and capturing then throw until a restore succeeds.
  */
 public final class Applier {
   /** The result of looking up a retried command. */
-  public enum Repetition {
+  public enum RetryStatus {
     /** The command was already executed, and its original response was sent again. */
     ANSWERED,
     /** The command has not been executed in the entries applied so far. */
@@ -66,7 +66,7 @@ public final class Applier {
   private final SessionLimits limits;
   private final CommandExecutor commands;
   private final boolean autoUpgrade;
-  private final StateMachineCalls calls;
+  private final StateMachineInvoker calls;
   private final ResultHistory history = new ResultHistory();
 
   /** Null if results are not verified. */
@@ -96,7 +96,7 @@ public final class Applier {
   public Applier(
       GroupId group, StateMachine stateMachine, SessionLimits limits, ApplyOptions options) {
     this.autoUpgrade = options.autoUpgrade();
-    this.calls = new StateMachineCalls(stateMachine, limits.resultBytesMax(), options.skipped());
+    this.calls = new StateMachineInvoker(stateMachine, limits.resultBytesMax(), options.skipped());
     this.hasher = options.verifyResults() ? new ResultHasher(history, stateMachine) : null;
     this.group = group;
     this.stateMachine = stateMachine;
@@ -105,7 +105,7 @@ public final class Applier {
   }
 
   /** Receives exactly one response for each command of an entry, in order. */
-  public interface Replies {
+  public interface ReplyHandler {
     /**
      * Reports the result of a command.
      *
@@ -120,12 +120,12 @@ public final class Applier {
   }
 
   /** Observes the execution of session commands. Duplicates are not reported. */
-  public interface Witness {
+  public interface ExecutionListener {
     /** Called before the state machine executes a command. */
-    void begins(Nonce nonce, long session, long sequence);
+    void beforeExecute(Nonce nonce, long session, long sequence);
 
     /** Called after the state machine returns or throws. */
-    void ended(long index, long epoch, boolean failed);
+    void afterExecute(long index, long epoch, boolean failed);
   }
 
   /** Returns the last applied slot, initially 0. */
@@ -186,7 +186,7 @@ public final class Applier {
   }
 
   /** Returns true if the last applied entry requests a snapshot. */
-  public boolean asksForCheckpoint() {
+  public boolean isCheckpointRequested() {
     return commands.checkpoint;
   }
 
@@ -224,7 +224,7 @@ public final class Applier {
   }
 
   /** Returns the message for a command that was submitted under an earlier epoch. */
-  public static String epochOver(long wanted, long epoch) {
+  public static String epochMismatchMessage(long wanted, long epoch) {
     return "the command requires epoch " + wanted + ", but the current epoch is " + epoch;
   }
 
@@ -233,15 +233,16 @@ public final class Applier {
    *
    * @param replies receives the responses, or null if no caller is waiting on this replica
    * @throws InvariantViolation if the entry is out of order or damaged
-   * @throws CannotApply if the state machine cannot apply one of the commands
+   * @throws FatalApplyException if the state machine cannot apply one of the commands
    */
-  public void apply(Entry entry, @Nullable Replies replies) {
+  public void apply(Entry entry, @Nullable ReplyHandler replies) {
     apply(entry, replies, null);
   }
 
   /** Applies the next entry, and reports its commands to the listener if there is one. */
-  public void apply(Entry entry, @Nullable Replies replies, @Nullable Witness present) {
-    ensureWhole();
+  public void apply(
+      Entry entry, @Nullable ReplyHandler replies, @Nullable ExecutionListener listener) {
+    checkConsistent();
     broken = true;
     verify(entry);
     if (hasher != null) {
@@ -251,10 +252,10 @@ public final class Applier {
       // A forced recovery cut the history here. Watchers may have seen events that are now undone.
       events.restart(entry.firstIndex() - 1);
     }
-    commands.apply(entry, replies, present);
+    commands.apply(entry, replies, listener);
     switch (entry.kind()) {
       case COMMANDS -> {}
-      case TAKEOVER -> sessions().grace(entry.timeNanos());
+      case TAKEOVER -> sessions().renewAll(entry.timeNanos());
       case CONFIGURATION -> configuration = entry.body();
     }
     appliedSlot = entry.slot();
@@ -274,35 +275,35 @@ public final class Applier {
    *
    * @param timeNanos the approximate consensus time
    */
-  public Repetition answerAgain(
+  public RetryStatus answerRetry(
       long session, long sequence, long timeNanos, ReplySink sink, long tag) {
-    ensureWhole();
-    return commands.answerAgain(session, sequence, timeNanos, sink, tag);
+    checkConsistent();
+    return commands.answerRetry(session, sequence, timeNanos, sink, tag);
   }
 
   /**
    * Queries the state machine.
    *
-   * @throws QueryFailed if the state machine throws
+   * @throws QueryFailedException if the state machine throws
    */
   public byte[] query(byte[] query, QueryContext now) {
-    ensureWhole();
+    checkConsistent();
     return calls.query(query, now);
   }
 
   /**
    * Captures the current state. The cost is mainly that of {@link StateMachine#capture}.
    *
-   * @throws StateNotSaved if the state cannot be captured; the applier remains usable
+   * @throws SnapshotFailedException if the state cannot be captured; the applier remains usable
    */
-  public Capture capture() {
-    ensureWhole();
+  public CapturedSnapshot capture() {
+    checkConsistent();
     SnapshotSource source;
-    int format = SavedParts.snapshotVersion(stateMachine, version(), autoUpgrade);
+    int format = SnapshotLoader.snapshotVersion(stateMachine, version(), autoUpgrade);
     try {
       source = Objects.requireNonNull(stateMachine.capture(), "capture() returned null");
     } catch (Throwable e) {
-      throw new StateNotSaved(stateMachine.name(), e);
+      throw new SnapshotFailedException(stateMachine.name(), e);
     }
     SnapshotHeader header =
         new SnapshotHeader(
@@ -316,7 +317,7 @@ public final class Applier {
             timeFloorNanos,
             configuration);
     history.pin();
-    return new Capture(header, sessions().freeze(), source, outbox().freeze());
+    return new CapturedSnapshot(header, sessions().freeze(), source, outbox().freeze());
   }
 
   /**
@@ -324,16 +325,17 @@ public final class Applier {
    * the header and the sessions are verified.
    *
    * @throws CorruptSnapshot if the content is damaged or does not match {@code ref}
-   * @throws SnapshotMismatch if it belongs to another group or state machine, or to a newer release
+   * @throws SnapshotMismatchException if it belongs to another group or state machine, or to a
+   *     newer release
    * @throws IOException if reading fails, or the state machine cannot restore its state
    */
   public void restore(SnapshotRef ref, InputStream in) throws IOException {
     SnapshotInput snapshot = new SnapshotInput(in);
     SnapshotHeader header = snapshot.header();
-    SavedParts.verifyOwner(header, group, stateMachine);
+    SnapshotLoader.verifyOwner(header, group, stateMachine);
     header.verify(ref);
-    SessionTable restored = SavedParts.sessions(snapshot, limits);
-    SavedParts.verifyVersion(restored, stateMachine);
+    SessionTable restored = SnapshotLoader.sessions(snapshot, limits);
+    SnapshotLoader.verifyVersion(restored, stateMachine);
     broken = true;
     try (InputStream section = snapshot.section(SnapshotSection.STATE)) {
       stateMachine.restore(section, header.version());
@@ -341,12 +343,12 @@ public final class Applier {
       throw new IOException(
           "state machine " + header.stateMachine() + " could not restore " + ref + ": " + e, e);
     }
-    Outbox asked = SavedParts.outbox(snapshot);
+    Outbox restoredOutbox = SnapshotLoader.outbox(snapshot);
     snapshot.finish();
-    commands.restore(restored, asked);
+    commands.restore(restored, restoredOutbox);
     events.restart(header.lastIndex());
     history.restart(
-        new Position(
+        new AppliedPosition(
             header.slot(), header.epoch(), header.hash(), header.lastIndex(), Digest.NONE));
     appliedSlot = header.slot();
     appliedEpoch = header.epoch();
@@ -358,7 +360,7 @@ public final class Applier {
     broken = false;
   }
 
-  private void ensureWhole() {
+  private void checkConsistent() {
     Check.that(
         !broken,
         "the state after slot %s is inconsistent because an apply or restore failed",
@@ -379,7 +381,7 @@ public final class Applier {
         appliedEpoch);
     Check.that(
         entry.firstIndex() == appliedIndex + 1
-            || Numbering.isJump(appliedIndex, entry.firstIndex()),
+            || RecoveryNumbering.isJump(appliedIndex, entry.firstIndex()),
         "%s does not follow index %s",
         entry,
         appliedIndex);

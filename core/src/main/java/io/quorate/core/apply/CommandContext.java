@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The context of the current command. An applier reuses one instance for all commands. */
 final class CommandContext implements ApplyContext {
-  private static final long A_SECOND = 1_000_000_000;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final long groupSeed;
   private final EventRing events;
@@ -23,7 +23,7 @@ final class CommandContext implements ApplyContext {
   private long epoch;
   private long timeNanos;
   private int version;
-  private int asked;
+  private int nextOrdinal;
   private @Nullable SeededRandom random;
 
   CommandContext(GroupId group, Outbox outbox, EventRing events) {
@@ -33,16 +33,16 @@ final class CommandContext implements ApplyContext {
   }
 
   /** Switches to the outbox of a restored snapshot. */
-  void use(Outbox restored) {
+  void setOutbox(Outbox restored) {
     outbox = restored;
   }
 
-  void move(long newIndex, long newEpoch, long newTimeNanos, int newVersion) {
+  void reset(long newIndex, long newEpoch, long newTimeNanos, int newVersion) {
     version = newVersion;
     index = newIndex;
     epoch = newEpoch;
     timeNanos = newTimeNanos;
-    asked = 0;
+    nextOrdinal = 0;
     random = null;
   }
 
@@ -84,7 +84,8 @@ final class CommandContext implements ApplyContext {
   /** Converts to nanoseconds since 1970, saturating on overflow. */
   private static long nanos(Instant due) {
     try {
-      return Math.addExact(Math.multiplyExact(due.getEpochSecond(), A_SECOND), due.getNano());
+      return Math.addExact(
+          Math.multiplyExact(due.getEpochSecond(), NANOS_PER_SECOND), due.getNano());
     } catch (ArithmeticException e) {
       return due.getEpochSecond() < 0 ? Long.MIN_VALUE : Long.MAX_VALUE;
     }
@@ -106,6 +107,6 @@ final class CommandContext implements ApplyContext {
   }
 
   private Origin origin() {
-    return new Origin(index, asked++);
+    return new Origin(index, nextOrdinal++);
   }
 }

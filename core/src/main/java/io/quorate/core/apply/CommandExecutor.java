@@ -3,9 +3,9 @@
 package io.quorate.core.apply;
 
 import io.quorate.api.GroupId;
-import io.quorate.core.apply.Applier.Repetition;
-import io.quorate.core.apply.Applier.Replies;
-import io.quorate.core.apply.Applier.Witness;
+import io.quorate.core.apply.Applier.ExecutionListener;
+import io.quorate.core.apply.Applier.ReplyHandler;
+import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.check.Check;
 import io.quorate.core.events.EventRing;
 import io.quorate.core.log.Bytes;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class CommandExecutor {
   private static final byte[] NOTHING = {};
 
-  private final StateMachineCalls calls;
+  private final StateMachineInvoker calls;
   private final CommandContext context;
   private final @Nullable ResultHasher hasher;
   private final Slab.Cursor cursor = new Slab.Cursor();
@@ -46,8 +46,8 @@ final class CommandExecutor {
   boolean checkpoint;
   boolean onlyInternal;
   @Nullable ResultRecord loggedResults;
-  private @Nullable Replies replies;
-  private @Nullable Witness witness;
+  private @Nullable ReplyHandler replies;
+  private @Nullable ExecutionListener listener;
   private long epoch;
 
   // These describe the current command.
@@ -57,7 +57,7 @@ final class CommandExecutor {
 
   CommandExecutor(
       GroupId group,
-      StateMachineCalls calls,
+      StateMachineInvoker calls,
       SessionLimits limits,
       EventRing events,
       @Nullable ResultHasher hasher) {
@@ -71,20 +71,20 @@ final class CommandExecutor {
   void restore(SessionTable restored, Outbox restoredOutbox) {
     sessions = restored;
     outbox = restoredOutbox;
-    context.use(outbox);
+    context.setOutbox(outbox);
     checkpoint = false;
   }
 
-  /** See {@link Applier#answerAgain}. */
-  Repetition answerAgain(long session, long sequence, long timeNanos, ReplySink sink, long tag) {
-    SessionTable.Verdict verdict = sessions.repetition(session, sequence);
+  /** See {@link Applier#answerRetry}. */
+  RetryStatus answerRetry(long session, long sequence, long timeNanos, ReplySink sink, long tag) {
+    SessionTable.Verdict verdict = sessions.lookUpDuplicate(session, sequence);
     if (verdict == SessionTable.Verdict.EXECUTE) {
-      return Repetition.UNKNOWN;
+      return RetryStatus.UNKNOWN;
     }
     // A session that is close to expiry needs the retry in the log, as a keep-alive.
     if (verdict == SessionTable.Verdict.SESSION_EXPIRED
         || sessions.keepAliveDue(session, timeNanos)) {
-      return Repetition.TO_BE_LOGGED;
+      return RetryStatus.TO_BE_LOGGED;
     }
     deduplicated++;
     if (verdict == SessionTable.Verdict.REPEATED_RESULT) {
@@ -92,13 +92,13 @@ final class CommandExecutor {
     } else {
       sink.refused(tag, refusalOf(verdict, session, sequence));
     }
-    return Repetition.ANSWERED;
+    return RetryStatus.ANSWERED;
   }
 
   /** Applies the commands of an entry, if it has any. */
-  void apply(Entry entry, @Nullable Replies replies, @Nullable Witness witness) {
+  void apply(Entry entry, @Nullable ReplyHandler replies, @Nullable ExecutionListener listener) {
     this.replies = replies;
-    this.witness = witness;
+    this.listener = listener;
     epoch = entry.epoch();
     checkpoint = false;
     onlyInternal = entry.count() > 0;
@@ -145,7 +145,7 @@ final class CommandExecutor {
         if (cursor.sequence() == epoch) {
           applyPlain();
         } else {
-          refuse(RefusalCode.EPOCH_OVER, Applier.epochOver(cursor.sequence(), epoch));
+          refuse(RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(cursor.sequence(), epoch));
         }
       }
     }
@@ -167,15 +167,15 @@ final class CommandExecutor {
         sessions.begin(cursor.session(), cursor.sequence(), cursor.acknowledgedBelow(), timeNanos);
     switch (verdict) {
       case EXECUTE -> {
-        Witness present = witness;
-        if (present != null) {
+        ExecutionListener currentListener = listener;
+        if (currentListener != null) {
           long session = cursor.session();
-          present.begins(sessions.nonce(session), session, cursor.sequence());
+          currentListener.beforeExecute(sessions.nonce(session), session, cursor.sequence());
         }
         byte[] result = execute(cursor.payload());
         String text = calls.failure();
-        if (present != null) {
-          present.ended(index, epoch, text != null);
+        if (currentListener != null) {
+          currentListener.afterExecute(index, epoch, text != null);
         }
         if (text == null) {
           sessions.executed(index, epoch, result);
@@ -208,7 +208,7 @@ final class CommandExecutor {
   }
 
   private byte[] execute(byte[] command) {
-    context.move(index, epoch, timeNanos, sessions.version());
+    context.reset(index, epoch, timeNanos, sessions.version());
     byte[] result = calls.apply(command, context, cursor);
     if (hasher != null) {
       hasher.add(index, calls.failure() == null ? result : null);
@@ -228,7 +228,7 @@ final class CommandExecutor {
     int versionBefore = sessions.version();
     long session = sessions.open(request, index, epoch, timeNanos);
     if (sessions.version() > versionBefore) {
-      context.move(index, epoch, timeNanos, sessions.version());
+      context.reset(index, epoch, timeNanos, sessions.version());
       calls.upgrade(versionBefore, context);
     }
     if (session == 0) {
@@ -275,7 +275,7 @@ final class CommandExecutor {
   }
 
   private void refuseMalformed(IllegalArgumentException e) {
-    refuse(RefusalCode.COMMAND_FAILED, StateMachineCalls.textOf(e));
+    refuse(RefusalCode.COMMAND_FAILED, StateMachineInvoker.textOf(e));
   }
 
   private void refuse(RefusalCode code, String text) {

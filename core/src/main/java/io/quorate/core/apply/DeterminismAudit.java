@@ -33,8 +33,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The audit detects dependence on the clock, randomness, object identity or hash table order,
  * and state that is missing from snapshots. Enum constants and classes keep their identity within a
  * JVM. To detect dependence on the order of a {@code HashMap} with enum keys, {@link #of} therefore
- * applies some commands a third time with {@linkplain FreshClasses reloaded classes}. This requires
- * a no-argument constructor, and enums from the same jar or directory as the state machine.
+ * applies some commands a third time with {@linkplain ReloadingClassLoader reloaded classes}. This
+ * requires a no-argument constructor, and enums from the same jar or directory as the state
+ * machine.
  *
  * <p>The audit does not detect values that are constant within a JVM but differ between machines:
  * the environment, locale, time zone, the order of {@code Set.of}, and the order of a {@code
@@ -50,7 +51,7 @@ public final class DeterminismAudit implements StateMachine {
 
   private final StateMachine audited;
   private final Supplier<? extends StateMachine> copies;
-  private final boolean anew;
+  private final boolean reloadClasses;
   private long applied;
 
   /**
@@ -65,10 +66,10 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   private DeterminismAudit(
-      StateMachine audited, Supplier<? extends StateMachine> copies, boolean anew) {
+      StateMachine audited, Supplier<? extends StateMachine> copies, boolean reloadClasses) {
     this.audited = audited;
     this.copies = copies;
-    this.anew = anew;
+    this.reloadClasses = reloadClasses;
   }
 
   /** Returns an audit of a state machine created by the supplier. */
@@ -137,25 +138,25 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   /** A call that changes the state. */
-  private interface Step {
+  private interface StateChange {
     byte[] run(StateMachine machine, ApplyContext context);
   }
 
   /** A snapshot and the version of its format. */
-  private record Saved(byte[] state, int version) {}
+  private record SavedState(byte[] state, int version) {}
 
-  private byte[] audit(Step command, ApplyContext context) {
-    Replayed replayed = new Replayed(context);
-    Saved before = new Saved(stateOf(audited), audited.snapshotVersion());
+  private byte[] audit(StateChange command, ApplyContext context) {
+    ReplayableContext replayed = new ReplayableContext(context);
+    SavedState before = new SavedState(stateOf(audited), audited.snapshotVersion());
     Outcome first = outcome(audited, command, replayed);
     byte[] after = stateOf(audited);
     byte[] digest = digestOf(audited);
     repeat(copies.get(), before, command, replayed, first, after, digest);
     applied++;
-    if (anew && Long.bitCount(applied) == 1) {
+    if (reloadClasses && Long.bitCount(applied) == 1) {
       // With few keys, two iteration orders may happen to match, so check repeatedly. Reloading is
       // slow, so do it only at powers of two.
-      StateMachine other = FreshClasses.another(audited);
+      StateMachine other = ReloadingClassLoader.newInstanceOf(audited);
       if (other != null) {
         repeat(other, before, command, replayed, first, after, digest);
       }
@@ -168,9 +169,9 @@ public final class DeterminismAudit implements StateMachine {
 
   private void repeat(
       StateMachine copy,
-      Saved before,
-      Step command,
-      Replayed context,
+      SavedState before,
+      StateChange command,
+      ReplayableContext context,
       Outcome first,
       byte[] after,
       byte[] digest) {
@@ -232,7 +233,7 @@ public final class DeterminismAudit implements StateMachine {
     }
   }
 
-  private static Outcome outcome(StateMachine machine, Step command, ApplyContext context) {
+  private static Outcome outcome(StateMachine machine, StateChange command, ApplyContext context) {
     try {
       return new Outcome(command.run(machine, context), null);
     } catch (RuntimeException e) {
@@ -250,7 +251,7 @@ public final class DeterminismAudit implements StateMachine {
     return out.toByteArray();
   }
 
-  private static void restore(StateMachine machine, Saved saved) {
+  private static void restore(StateMachine machine, SavedState saved) {
     try {
       machine.restore(new ByteArrayInputStream(saved.state()), saved.version());
     } catch (IOException | RuntimeException e) {
@@ -283,10 +284,10 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   /** A context that behaves the same in every run of a command, including its random numbers. */
-  private static final class Replayed implements ApplyContext {
+  private static final class ReplayableContext implements ApplyContext {
     private final ApplyContext context;
     private @Nullable SeededRandom seeded;
-    private @Nullable Recording recording;
+    private @Nullable RecordingRandom recording;
     private @Nullable RandomGenerator current;
 
     /** The timer, side effect and event requests of the current run. */
@@ -298,7 +299,7 @@ public final class DeterminismAudit implements StateMachine {
     /** The exceptions of rejected requests, by ordinal. */
     private final Map<Integer, RuntimeException> refused = new TreeMap<>();
 
-    Replayed(ApplyContext context) {
+    ReplayableContext(ApplyContext context) {
       this.context = context;
     }
 
@@ -319,12 +320,12 @@ public final class DeterminismAudit implements StateMachine {
     }
 
     /** Records a request. The first run forwards it, and later runs get the same outcome. */
-    private void ask(String request, Runnable passOn) {
+    private void recordRequest(String request, Runnable forward) {
       int ordinal = requests.size();
       requests.add(request);
       if (first == null) {
         try {
-          passOn.run();
+          forward.run();
         } catch (RuntimeException e) {
           refused.put(ordinal, e);
         }
@@ -337,7 +338,7 @@ public final class DeterminismAudit implements StateMachine {
 
     @Override
     public void schedule(String name, Instant due, byte[] command) {
-      ask(
+      recordRequest(
           "schedule " + name + " " + due + " " + HexFormat.of().formatHex(command),
           () -> context.schedule(name, due, command));
     }
@@ -345,19 +346,20 @@ public final class DeterminismAudit implements StateMachine {
     @Override
     public boolean cancel(String name) {
       int ordinal = (int) requests.stream().filter(each -> each.startsWith("cancel ")).count();
-      ask("cancel " + name, () -> cancelled.add(context.cancel(name)));
+      recordRequest("cancel " + name, () -> cancelled.add(context.cancel(name)));
       return ordinal < cancelled.size() && cancelled.get(ordinal);
     }
 
     @Override
     public void publish(byte[] event) {
-      ask("publish " + HexFormat.of().formatHex(event), () -> context.publish(event));
+      recordRequest("publish " + HexFormat.of().formatHex(event), () -> context.publish(event));
     }
 
     @Override
     public void emit(Effect effect) {
       String payload = HexFormat.of().formatHex(effect.payload());
-      ask("emit " + effect.type() + " " + effect.key() + " " + payload, () -> context.emit(effect));
+      recordRequest(
+          "emit " + effect.type() + " " + effect.key() + " " + payload, () -> context.emit(effect));
     }
 
     @Override
@@ -382,12 +384,12 @@ public final class DeterminismAudit implements StateMachine {
 
     @Override
     public RandomGenerator random() {
-      RandomGenerator drawing = current;
-      if (drawing == null) {
-        drawing = begin();
-        current = drawing;
+      RandomGenerator generator = current;
+      if (generator == null) {
+        generator = begin();
+        current = generator;
       }
-      return drawing;
+      return generator;
     }
 
     /**
@@ -398,31 +400,31 @@ public final class DeterminismAudit implements StateMachine {
         if (context.random() instanceof SeededRandom original) {
           seeded = original;
         } else {
-          recording = new Recording(context.random());
+          recording = new RecordingRandom(context.random());
         }
       }
-      return seeded != null ? seeded.copy() : Objects.requireNonNull(recording).fromTheStart();
+      return seeded != null ? seeded.copy() : Objects.requireNonNull(recording).replay();
     }
   }
 
   /**
    * Records and replays a generator that cannot be copied, such as one from a test's own context.
    */
-  private static final class Recording {
+  private static final class RecordingRandom {
     private final RandomGenerator source;
-    private final List<Long> drawn = new ArrayList<>();
+    private final List<Long> values = new ArrayList<>();
 
-    Recording(RandomGenerator source) {
+    RecordingRandom(RandomGenerator source) {
       this.source = source;
     }
 
-    RandomGenerator fromTheStart() {
+    RandomGenerator replay() {
       int[] next = new int[1];
       return () -> {
-        if (next[0] == drawn.size()) {
-          drawn.add(source.nextLong());
+        if (next[0] == values.size()) {
+          values.add(source.nextLong());
         }
-        return drawn.get(next[0]++);
+        return values.get(next[0]++);
       };
     }
   }

@@ -8,7 +8,7 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
-import io.quorate.core.session.IdentityRows;
+import io.quorate.core.session.GroupIdRows;
 import io.quorate.core.session.VersionRows;
 import java.util.Locale;
 
@@ -46,7 +46,7 @@ public record LoggedCommand(
     if (kind == CommandKind.OPEN_SESSION && VersionRows.isProposal(payload, 0, payload.length)) {
       return "activation";
     }
-    if (kind == CommandKind.OPEN_SESSION && IdentityRows.isProposal(payload, 0, payload.length)) {
+    if (kind == CommandKind.OPEN_SESSION && GroupIdRows.isProposal(payload, 0, payload.length)) {
       return "group id";
     }
     return kind.isUserCommand()

@@ -15,14 +15,14 @@ package io.quorate.core.batch;
  */
 final class AdmittedSequences {
   static final int ROWS_MAX = 4096;
-  private static final int ROWS_AT_FIRST = 16;
+  private static final int INITIAL_ROWS = 16;
   private static final int STRIDE = 4;
   private static final int SESSION = 0;
   private static final int FROM = 1;
   private static final int THROUGH = 2;
   private static final int GENERATION = 3;
 
-  private long[] rows = new long[ROWS_AT_FIRST * STRIDE];
+  private long[] rows = new long[INITIAL_ROWS * STRIDE];
   private long generation = 1;
 
   /** Records an admission. Returns false if the command is a known duplicate. */

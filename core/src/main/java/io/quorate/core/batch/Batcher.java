@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * {@code SlabBenchmark.append} with {@code -prof gc}.
  */
 public final class Batcher {
-  private final Admission admission;
+  private final AdmissionLimiter admission;
   private final int batchBytesMax;
   private final int batchCommandsMax;
   private final LongSupplier monotonicNanos;
@@ -35,7 +35,7 @@ public final class Batcher {
 
   /** Creates a batcher without an admission limit or a clock. */
   public Batcher(int batchBytesMax, int batchCommandsMax) {
-    this(new Admission(Long.MAX_VALUE), batchBytesMax, batchCommandsMax, () -> 0);
+    this(new AdmissionLimiter(Long.MAX_VALUE), batchBytesMax, batchCommandsMax, () -> 0);
   }
 
   /**
@@ -44,14 +44,17 @@ public final class Batcher {
    * @param monotonicNanos read once for each batch
    */
   public Batcher(
-      Admission admission, int batchBytesMax, int batchCommandsMax, LongSupplier monotonicNanos) {
+      AdmissionLimiter admission,
+      int batchBytesMax,
+      int batchCommandsMax,
+      LongSupplier monotonicNanos) {
     this.admission = admission;
     this.monotonicNanos = monotonicNanos;
     this.batchBytesMax = batchBytesMax;
     this.batchCommandsMax = batchCommandsMax;
   }
 
-  public Admission admission() {
+  public AdmissionLimiter admission() {
     return admission;
   }
 

@@ -63,16 +63,16 @@ public record SettingChecks(String section) {
   /**
    * Checks a randomized election timeout against its adaptive limit and the heartbeat interval.
    *
-   * @param rivals the protocol's word for replicas that try to become the leader
+   * @param candidatesName the protocol's word for replicas that try to become the leader
    */
   public void electionTimeout(
-      Duration min, Duration max, Duration limit, Duration heartbeat, String rivals) {
+      Duration min, Duration max, Duration limit, Duration heartbeat, String candidatesName) {
     String range = millis(min) + " .. " + millis(max);
     require(
         max.compareTo(min) > 0,
         "election-timeout",
         "must be a range, so that "
-            + rivals
+            + candidatesName
             + " do not repeatedly time out together; was "
             + range);
     adaptiveLimit(limit, "election-timeout-max", max, "upper election-timeout");

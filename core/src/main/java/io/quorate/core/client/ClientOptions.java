@@ -86,8 +86,8 @@ public record ClientOptions(
   }
 
   /** Returns a copy with the given tracer. */
-  public ClientOptions withTracer(CommandTracer told) {
+  public ClientOptions withTracer(CommandTracer newTracer) {
     return new ClientOptions(
-        timeout, attemptTimeout, retryMin, retryMax, windowMax, callbacks, told);
+        timeout, attemptTimeout, retryMin, retryMax, windowMax, callbacks, newTracer);
   }
 }

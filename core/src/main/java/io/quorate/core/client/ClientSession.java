@@ -78,7 +78,7 @@ final class ClientSession implements Session {
   private final ResendTimer timer;
 
   private @Nullable Attempt attempt;
-  private long aliveNanos;
+  private long lastActivityNanos;
   private Future<?> keepAliveCall = CompletableFuture.completedFuture(null);
   private boolean closed;
   private @Nullable Refusal expired;
@@ -86,7 +86,7 @@ final class ClientSession implements Session {
   ClientSession(
       LogClient client,
       @Nullable OpenSession opening,
-      OpenSession.Opened opened,
+      OpenSession.OpenResult opened,
       long nextSequence,
       Clock clock,
       ClientOptions options,
@@ -101,7 +101,7 @@ final class ClientSession implements Session {
     this.backoff = new Backoff(options.retryMin(), options.retryMax(), random);
     this.window = new SendWindow(nextSequence, options.windowMax(), this::trace);
     this.timer = new ResendTimer(window, client.attemptTimeoutNanos(), client.quietNanos());
-    this.aliveNanos = clock.now().monotonicNanos();
+    this.lastActivityNanos = clock.now().monotonicNanos();
   }
 
   @Override
@@ -129,9 +129,9 @@ final class ClientSession implements Session {
     boolean wake;
     Attempt sentTo;
     synchronized (this) {
-      ConsensusException over = over();
-      if (over != null) {
-        return CompletableFuture.failedFuture(over);
+      ConsensusException closedError = closedError();
+      if (closedError != null) {
+        return CompletableFuture.failedFuture(closedError);
       }
       if (window.size() >= options.windowMax()) {
         return CompletableFuture.failedFuture(
@@ -165,10 +165,10 @@ final class ClientSession implements Session {
     }
     boolean wake = false;
     Attempt sentTo = null;
-    ConsensusException over;
+    ConsensusException closedError;
     synchronized (this) {
-      over = over();
-      if (over == null) {
+      closedError = closedError();
+      if (closedError == null) {
         wake = timer.onSubmit(now, deadline);
         window.addAll(calls);
         sentTo = sendWaiting(now);
@@ -180,7 +180,7 @@ final class ClientSession implements Session {
     }
     List<CompletableFuture<Receipt>> answers = new ArrayList<>(calls.size());
     for (SessionCall call : calls) {
-      answers.add(over == null ? call.answer : CompletableFuture.failedFuture(over));
+      answers.add(closedError == null ? call.answer : CompletableFuture.failedFuture(closedError));
     }
     return answers;
   }
@@ -232,10 +232,10 @@ final class ClientSession implements Session {
   }
 
   /** Returns why the session accepts no more commands, or null if it does. */
-  private @Nullable ConsensusException over() {
+  private @Nullable ConsensusException closedError() {
     Refusal gone = expired;
     if (gone != null) {
-      return Errors.ofCommand(gone);
+      return ClientErrors.ofCommand(gone);
     }
     return closed ? new Closed("session " + id + " is closed") : null;
   }
@@ -250,7 +250,7 @@ final class ClientSession implements Session {
         && opened != null
         && tracer.traces(opened.nonce(), call.sequence)) {
       Command command = new Command(opened.nonce(), id, call.sequence);
-      call.answer.whenLeft(tracer.submitted(client.group(), command, caller)::ended);
+      call.answer.onOutcome(tracer.submitted(client.group(), command, caller)::ended);
     }
   }
 
@@ -270,7 +270,7 @@ final class ClientSession implements Session {
     SessionCall call;
     // A resend may be scheduled by an immediate refusal, which later calls would get too.
     while (!timer.isScheduled() && (call = window.nextToSend()) != null) {
-      aliveNanos = nowNanos;
+      lastActivityNanos = nowNanos;
       sentTo = currentAttempt();
       send(sentTo, call);
     }
@@ -363,12 +363,12 @@ final class ClientSession implements Session {
     }
     switch (refusal.code()) {
       case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> {
-        answered(sequence, null, Errors.ofCommand(refusal));
+        answered(sequence, null, ClientErrors.ofCommand(refusal));
       }
       case TOO_LARGE, UNSUPPORTED, EPOCH_OVER -> onRejected(from, sequence, refusal);
       case SESSION_EXPIRED -> end(refusal);
       case NOT_LEADER, NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED ->
-          leave(from, refusal);
+          failOver(from, refusal);
       case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT -> resendAfter(from, Backoff::next);
     }
   }
@@ -397,7 +397,7 @@ final class ClientSession implements Session {
     if (call == null) {
       resendAfter(from, unused -> 0);
     } else if (failure == null) {
-      leave(from, refusal);
+      failOver(from, refusal);
     } else {
       complete(call, sentTo, null, failure);
       resendAfter(from, unused -> 0);
@@ -405,14 +405,14 @@ final class ClientSession implements Session {
   }
 
   /** Sends the window to another replica. */
-  private void leave(Attempt from, Refusal refusal) {
+  private void failOver(Attempt from, Refusal refusal) {
     boolean current;
     synchronized (this) {
       current = from == attempt;
     }
-    boolean known = current && client.route().leave(from.node, refusal);
-    boolean atOnce = known && refusal.code() == RefusalCode.NOT_LEADER;
-    resendAfter(from, atOnce ? unused -> 0 : Backoff::whileNobodyLeads);
+    boolean known = current && client.route().failOver(from.node, refusal);
+    boolean immediately = known && refusal.code() == RefusalCode.NOT_LEADER;
+    resendAfter(from, immediately ? unused -> 0 : Backoff::nextDuringElection);
   }
 
   private void resendAfter(Attempt from, ToLongFunction<Backoff> pause) {
@@ -437,7 +437,8 @@ final class ClientSession implements Session {
     }
     String inFlight = "session " + id + " expired while the command was in flight";
     for (SessionCall call : calls) {
-      call.answer.failed(call.mayApply() ? new Indeterminate(inFlight) : Errors.ofCommand(refusal));
+      call.answer.failed(
+          call.mayApply() ? new Indeterminate(inFlight) : ClientErrors.ofCommand(refusal));
     }
   }
 
@@ -463,7 +464,7 @@ final class ClientSession implements Session {
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {
-        client.route().leave(current.node, (NodeId) null);
+        client.route().failOver(current.node, (NodeId) null);
       }
       if (timer.takeResend(nanos)) {
         attempt = null;
@@ -471,15 +472,15 @@ final class ClientSession implements Session {
         sendWaiting(nanos);
       }
       long deadline = window.collectOverdue(nanos, late, unnumbered);
-      if (aliveNanos + keepAliveNanos <= nanos) {
-        aliveNanos = nanos;
+      if (lastActivityNanos + keepAliveNanos <= nanos) {
+        lastActivityNanos = nanos;
         keepAlive = keepAliveCall.isDone(); // one in flight is retried until it is answered
       }
-      due = timer.nextTurn(nanos, hadCalls, Math.min(deadline, aliveNanos + keepAliveNanos));
+      due = timer.nextTurn(nanos, hadCalls, Math.min(deadline, lastActivityNanos + keepAliveNanos));
     }
     flush();
     if (silentNode != null) {
-      client.askWhoLeads(silentNode, id, nanos);
+      client.probeForLeader(silentNode, id, nanos);
     }
     if (keepAlive) {
       keepAliveCall = client.keepAlive(openedIn, id);
@@ -487,7 +488,7 @@ final class ClientSession implements Session {
     late.forEach(this::expire);
     for (SessionCall call : unnumbered) {
       call.answer.failed(
-          Errors.ofCommand(
+          ClientErrors.ofCommand(
               Refusal.of(
                   RefusalCode.OVERLOADED,
                   "timed out before sending, while waiting for earlier commands")));
@@ -528,7 +529,7 @@ final class ClientSession implements Session {
     return expired != null || (closed && window.size() == 0);
   }
 
-  void giveUp(String why) {
+  void abort(String why) {
     List<SessionCall> calls;
     synchronized (this) {
       closed = true;
@@ -546,7 +547,7 @@ final class ClientSession implements Session {
         return;
       }
     }
-    giveUp("session " + id + " was closed");
+    abort("session " + id + " was closed");
     client.closeInGroup(openedIn, id);
   }
 }

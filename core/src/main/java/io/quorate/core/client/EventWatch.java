@@ -10,7 +10,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
-import io.quorate.core.log.Numbering;
+import io.quorate.core.log.RecoveryNumbering;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
@@ -42,46 +42,47 @@ final class EventWatch implements Watch {
   private final Clock clock;
   private final long attemptNanos;
   private final Backoff backoff;
-  private final ReentrantLock taking = new ReentrantLock();
-  private final Semaphore news = new Semaphore(0);
-  private final AtomicReference<@Nullable ConsensusException> over = new AtomicReference<>();
+  private final ReentrantLock consumerLock = new ReentrantLock();
+  private final Semaphore wakeups = new Semaphore(0);
+  private final AtomicReference<@Nullable ConsensusException> terminalError =
+      new AtomicReference<>();
 
   // Guarded by the lock.
-  private final ArrayDeque<Event> taken = new ArrayDeque<>();
+  private final ArrayDeque<Event> buffered = new ArrayDeque<>();
   private Origin next;
   private NodeId replica;
-  private @Nullable Question question;
+  private @Nullable PollRequest pending;
   private long pauseUntilNanos;
 
   /**
    * The replicas that could not provide the requested events since the last successful response.
    */
-  private final Set<NodeId> without = new HashSet<>();
+  private final Set<NodeId> replicasMissingEvents = new HashSet<>();
 
-  private long withoutSinceNanos;
+  private long missingSinceNanos;
   private long firstIndex = Long.MAX_VALUE;
   private String unsupported = "";
 
   /** One request to one replica. */
-  private final class Question implements ReplySink {
+  private final class PollRequest implements ReplySink {
     private final long deadlineNanos;
     private volatile byte @Nullable [] answer;
     private volatile @Nullable Refusal refusal;
 
-    Question(long deadlineNanos) {
+    PollRequest(long deadlineNanos) {
       this.deadlineNanos = deadlineNanos;
     }
 
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       answer = result;
-      news.release();
+      wakeups.release();
     }
 
     @Override
     public void refused(long tag, Refusal why) {
       refusal = why;
-      news.release();
+      wakeups.release();
     }
 
     @Override
@@ -108,7 +109,7 @@ final class EventWatch implements Watch {
   @Override
   public Event next() throws InterruptedException {
     while (true) {
-      Event event = next(LogClient.LONGEST);
+      Event event = next(LogClient.MAX_TIMEOUT);
       if (event != null) {
         return event;
       }
@@ -118,17 +119,17 @@ final class EventWatch implements Watch {
   @Override
   public @Nullable Event next(Duration timeout) throws InterruptedException {
     long deadline = clock.now().monotonicNanos() + Math.max(0, LogClient.bounded(timeout));
-    if (!taking.tryLock(Math.max(0, LogClient.bounded(timeout)), TimeUnit.NANOSECONDS)) {
+    if (!consumerLock.tryLock(Math.max(0, LogClient.bounded(timeout)), TimeUnit.NANOSECONDS)) {
       return null;
     }
     try {
       while (true) {
-        news.drainPermits(); // Drain before checking, so that no wakeup is lost.
-        ConsensusException end = over.get();
+        wakeups.drainPermits(); // Drain before checking, so that no wakeup is lost.
+        ConsensusException end = terminalError.get();
         if (end != null) {
           throw end;
         }
-        Event event = taken.poll();
+        Event event = buffered.poll();
         if (event != null) {
           return event;
         }
@@ -138,55 +139,56 @@ final class EventWatch implements Watch {
           if (now >= deadline) {
             return null;
           }
-          boolean unused = news.tryAcquire(Math.min(again, deadline) - now, TimeUnit.NANOSECONDS);
+          boolean unused =
+              wakeups.tryAcquire(Math.min(again, deadline) - now, TimeUnit.NANOSECONDS);
         }
       }
     } finally {
-      taking.unlock();
+      consumerLock.unlock();
     }
   }
 
   /** Handles a response or sends a request. Returns when to run again if nothing arrives. */
   private long proceed(long now) {
-    Question asked = question;
-    if (asked == null) {
+    PollRequest request = pending;
+    if (request == null) {
       if (now < pauseUntilNanos) {
         return pauseUntilNanos;
       }
-      return ask(now);
+      return sendRequest(now);
     }
-    byte[] answer = asked.answer;
-    Refusal refusal = asked.refusal;
+    byte[] answer = request.answer;
+    Refusal refusal = request.refusal;
     if (answer != null) {
-      question = null;
-      take(answer, now);
+      pending = null;
+      onResponse(answer, now);
     } else if (refusal != null) {
-      question = null;
+      pending = null;
       refused(refusal, now);
-    } else if (now < asked.deadlineNanos) {
-      return asked.deadlineNanos;
+    } else if (now < request.deadlineNanos) {
+      return request.deadlineNanos;
     } else {
-      question = null;
-      leave(now);
+      pending = null;
+      failOver(now);
     }
     return now;
   }
 
-  private long ask(long now) {
-    Question asked = new Question(now + attemptNanos);
-    question = asked;
+  private long sendRequest(long now) {
+    PollRequest request = new PollRequest(now + attemptNanos);
+    pending = request;
     try {
       Gateway gateway = directory.gateway(replica);
       byte[] query = new EventPage.Query(next, attemptNanos / 2).encode();
-      gateway.ask(Gateway.Subject.EVENTS, query, asked, 0);
+      gateway.ask(Gateway.Subject.EVENTS, query, request, 0);
       gateway.flush();
     } catch (RuntimeException | Error e) { // For example, out of memory.
-      asked.refused(0, Refusal.of(RefusalCode.NOT_READY, "failed to send the request: " + e));
+      request.refused(0, Refusal.of(RefusalCode.NOT_READY, "failed to send the request: " + e));
     }
-    return asked.deadlineNanos;
+    return request.deadlineNanos;
   }
 
-  private void take(byte[] answer, long now) {
+  private void onResponse(byte[] answer, long now) {
     EventPage page;
     try {
       page = EventPage.decode(answer);
@@ -196,34 +198,34 @@ final class EventWatch implements Watch {
     }
     if (page.gone()) {
       firstIndex = Math.min(firstIndex, page.next().index());
-      isWithout(now);
+      onEventsMissing(now);
       return;
     }
     next = page.next();
-    taken.addAll(page.events());
+    buffered.addAll(page.events());
     backoff.reset();
-    without.clear();
+    replicasMissingEvents.clear();
     firstIndex = Long.MAX_VALUE;
   }
 
   private void refused(Refusal why, long now) {
     if (why.code() == RefusalCode.UNSUPPORTED) {
       unsupported = why.text();
-      isWithout(now);
+      onEventsMissing(now);
       return;
     }
     if (why.code() == RefusalCode.NOT_READY) {
       directory.unreachable(replica);
     }
-    leave(now);
+    failOver(now);
   }
 
-  private void isWithout(long now) {
-    if (without.isEmpty()) {
-      withoutSinceNanos = now;
+  private void onEventsMissing(long now) {
+    if (replicasMissingEvents.isEmpty()) {
+      missingSinceNanos = now;
     }
-    without.add(replica);
-    leave(now);
+    replicasMissingEvents.add(replica);
+    failOver(now);
   }
 
   /**
@@ -231,19 +233,19 @@ final class EventWatch implements Watch {
    * their last restart, so the watch fails only if none has the requested ones. Unreachable
    * replicas get two attempt timeouts to respond.
    */
-  private void leave(long now) {
+  private void failOver(long now) {
     List<NodeId> nodes = directory.nodes();
     replica = nodes.get((nodes.indexOf(replica) + 1) % nodes.size());
     pauseUntilNanos = now + backoff.next();
-    if (without.containsAll(nodes)
-        || !without.isEmpty() && now - withoutSinceNanos > 2 * attemptNanos) {
+    if (replicasMissingEvents.containsAll(nodes)
+        || !replicasMissingEvents.isEmpty() && now - missingSinceNanos > 2 * attemptNanos) {
       end(firstIndex == Long.MAX_VALUE ? new ReadRefused(unsupported) : gone());
     }
   }
 
   private EventsGone gone() {
     String what =
-        Numbering.isJump(next.index() - 1, firstIndex)
+        RecoveryNumbering.isJump(next.index() - 1, firstIndex)
             ? "a restore or forced recovery truncated the history, and events before index "
                 + firstIndex
                 + " may have been undone"
@@ -258,8 +260,8 @@ final class EventWatch implements Watch {
 
   /** Ends the watch if it is still open, and wakes the consumer. */
   void end(ConsensusException why) {
-    boolean unused = over.compareAndSet(null, why);
-    news.release();
+    boolean unused = terminalError.compareAndSet(null, why);
+    wakeups.release();
   }
 
   @Override

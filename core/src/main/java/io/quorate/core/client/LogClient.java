@@ -45,46 +45,46 @@ import org.jspecify.annotations.Nullable;
  * reports unknown outcomes to the caller. It is thread-safe, and its timers run as one actor.
  */
 public final class LogClient implements ReplicatedLog, Actor {
-  private static final long PATROL_NANOS = 50_000_000;
+  private static final long TIMEOUT_CHECK_NANOS = 50_000_000;
 
   /** An effectively infinite timeout that can be added to a timestamp without overflow. */
-  static final Duration LONGEST = Duration.ofDays(36_500);
+  static final Duration MAX_TIMEOUT = Duration.ofDays(36_500);
 
   /**
    * The minimum queue size at which completed calls are purged. The threshold grows to twice the
    * number of pending calls.
    */
-  private static final int ENDED_MAX = 64;
+  private static final int PURGE_THRESHOLD = 64;
 
-  private record Retry(long dueNanos, long order, OneShot<?> call) {}
+  private record Retry(long dueNanos, long order, RetryingCall<?> call) {}
 
-  private record Expected(OneShot<?> call, long attempt, long dueNanos) {}
+  private record PendingAttempt(RetryingCall<?> call, long attempt, long dueNanos) {}
 
   private final GatewayDirectory directory;
   private final Clock clock;
   private final ClientOptions options;
   private final long timeoutNanos;
   private final RandomGenerator random;
-  private final Route route;
-  private final Inquiry inquiry;
+  private final LeaderTracker route;
+  private final LeaderProbe leaderProbe;
   private final Object lock = new Object();
   private final PriorityQueue<Retry> retries =
       new PriorityQueue<>((a, b) ->
           a.dueNanos != b.dueNanos
               ? Long.compare(a.dueNanos, b.dueNanos)
               : Long.compare(a.order, b.order));
-  private final ArrayDeque<Expected> expected = new ArrayDeque<>();
+  private final ArrayDeque<PendingAttempt> expected = new ArrayDeque<>();
 
   /** Calls ordered by deadline. Completed ones are removed lazily. */
-  private final PriorityQueue<OneShot<?>> open =
+  private final PriorityQueue<RetryingCall<?>> open =
       new PriorityQueue<>((a, b) -> Long.compare(a.deadlineNanos(), b.deadlineNanos()));
 
-  private int openMax = ENDED_MAX;
+  private int openMax = PURGE_THRESHOLD;
   private final List<ClientSession> sessions = new ArrayList<>();
   private final Set<EventWatch> watches = new HashSet<>();
   private long order;
   private int nearest;
-  private long inquiredNanos = Long.MIN_VALUE / 2;
+  private long lastProbeNanos = Long.MIN_VALUE / 2;
   private boolean closed;
   private @Nullable String failed;
   private volatile ActorHost.@Nullable Handle handle;
@@ -96,8 +96,8 @@ public final class LogClient implements ReplicatedLog, Actor {
     this.options = options;
     this.timeoutNanos = bounded(options.timeout());
     this.random = random;
-    this.route = new Route(directory);
-    this.inquiry = new Inquiry(route, this::leaveSilent);
+    this.route = new LeaderTracker(directory);
+    this.leaderProbe = new LeaderProbe(route, this::redirectCalls);
   }
 
   /**
@@ -129,7 +129,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   static long bounded(Duration time) {
-    return time.compareTo(LONGEST) < 0 ? time.toNanos() : LONGEST.toNanos();
+    return time.compareTo(MAX_TIMEOUT) < 0 ? time.toNanos() : MAX_TIMEOUT.toNanos();
   }
 
   long timeoutNanos() {
@@ -154,14 +154,14 @@ public final class LogClient implements ReplicatedLog, Actor {
     byte[] payload = OpenSession.request(nonce, sessionOptions);
     return call(
         submission(CommandKind.OPEN_SESSION, payload),
-        OneShot.Kind.COMMAND,
+        RetryingCall.Kind.COMMAND,
         receipt -> {
-          OpenSession.Opened opened = OpenSession.decodeResult(receipt.result());
+          OpenSession.OpenResult opened = OpenSession.decodeResult(receipt.result());
           return adopt(
               new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
         },
         // Close the session if the caller has stopped waiting, or it would be kept alive forever.
-        new Answer<>(options.callbacks(), Session::close),
+        new ResponseFuture<>(options.callbacks(), Session::close),
         nanos);
   }
 
@@ -174,20 +174,20 @@ public final class LogClient implements ReplicatedLog, Actor {
    * @param nextSequence the sequence number of the next command
    */
   public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
-    return adopt(null, new OpenSession.Opened(id, expireAfter.toNanos()), nextSequence);
+    return adopt(null, new OpenSession.OpenResult(id, expireAfter.toNanos()), nextSequence);
   }
 
   private Session adopt(
-      @Nullable OpenSession opening, OpenSession.Opened opened, long nextSequence) {
+      @Nullable OpenSession opening, OpenSession.OpenResult opened, long nextSequence) {
     ClientSession session =
         new ClientSession(this, opening, opened, nextSequence, clock, options, split());
-    String over;
+    String closedReason;
     synchronized (lock) {
       sessions.add(session);
-      over = over();
+      closedReason = closedReason();
     }
-    if (over != null) {
-      session.giveUp(over); // The client closed while the session was being opened.
+    if (closedReason != null) {
+      session.abort(closedReason); // The client closed while the session was being opened.
     }
     wake();
     return session;
@@ -205,26 +205,27 @@ public final class LogClient implements ReplicatedLog, Actor {
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
     Ticket kept = Ticket.decode(ticket);
     long until = clock.now().monotonicNanos() + timeoutNanos;
-    Answer<Receipt> answer = new Answer<>(options.callbacks());
+    ResponseFuture<Receipt> answer = new ResponseFuture<>(options.callbacks());
     // Reopen the session to look it up by nonce. If the group was recreated, the same id could
     // belong to another client's session.
-    CompletableFuture<OpenSession.Opened> unused =
+    CompletableFuture<OpenSession.OpenResult> unused =
         call(
                 submission(CommandKind.OPEN_SESSION, kept.opening().request()),
-                OneShot.Kind.COMMAND,
+                RetryingCall.Kind.COMMAND,
                 receipt -> OpenSession.decodeResult(receipt.result()),
-                new Answer<>(ClientOptions.DIRECT),
+                new ResponseFuture<>(ClientOptions.DIRECT),
                 timeoutNanos)
             .whenComplete((found, failure) -> {
               if (failure != null) {
-                answer.failed(Errors.unknown(String.valueOf(failure.getMessage())));
+                answer.failed(ClientErrors.unknown(String.valueOf(failure.getMessage())));
               } else if (found.session() != kept.session()) {
                 closeInGroup(found.group(), found.session());
                 answer.failed(
-                    Errors.unknown("session " + kept.session() + " has expired or was closed"));
+                    ClientErrors.unknown(
+                        "session " + kept.session() + " has expired or was closed"));
               } else {
-                sendAgain(
-                    new Repetition(kept, found.group()),
+                resubmit(
+                    new TicketRetry(kept, found.group()),
                     until - clock.now().monotonicNanos(),
                     answer);
               }
@@ -232,16 +233,16 @@ public final class LogClient implements ReplicatedLog, Actor {
     return answer;
   }
 
-  private void sendAgain(Repetition repetition, long nanos, Answer<Receipt> answer) {
+  private void resubmit(TicketRetry repetition, long nanos, ResponseFuture<Receipt> answer) {
     if (answer.isOver()) {
       return; // cancelled
     }
     CompletableFuture<Receipt> unused =
         call(
                 repetition,
-                OneShot.Kind.REPETITION,
+                RetryingCall.Kind.TICKET_RETRY,
                 Function.identity(),
-                new Answer<>(ClientOptions.DIRECT),
+                new ResponseFuture<>(ClientOptions.DIRECT),
                 nanos)
             .whenComplete((receipt, failure) -> {
               if (failure == null) {
@@ -265,9 +266,9 @@ public final class LogClient implements ReplicatedLog, Actor {
   private CompletableFuture<Receipt> submitIdempotent(byte[] command, long nanos) {
     return call(
         submission(CommandKind.PLAIN, Objects.requireNonNull(command, "command")),
-        OneShot.Kind.COMMAND,
+        RetryingCall.Kind.COMMAND,
         Function.identity(),
-        new Answer<>(options.callbacks()),
+        new ResponseFuture<>(options.callbacks()),
         nanos);
   }
 
@@ -278,9 +279,9 @@ public final class LogClient implements ReplicatedLog, Actor {
         (gateway, sink, tag) ->
             gateway.submit(
                 CommandKind.UNDER_EPOCH, 0, epoch, 0, command, 0, command.length, sink, tag),
-        OneShot.Kind.COMMAND_ONCE,
+        RetryingCall.Kind.COMMAND_ONCE,
         Function.identity(),
-        new Answer<>(options.callbacks()),
+        new ResponseFuture<>(options.callbacks()),
         timeoutNanos);
   }
 
@@ -288,9 +289,9 @@ public final class LogClient implements ReplicatedLog, Actor {
   public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
     return call(
         (gateway, sink, tag) -> gateway.ask(subject, question, sink, tag),
-        OneShot.Kind.READ,
+        RetryingCall.Kind.READ,
         Receipt::result,
-        new Answer<>(options.callbacks()),
+        new ResponseFuture<>(options.callbacks()),
         timeoutNanos);
   }
 
@@ -301,9 +302,9 @@ public final class LogClient implements ReplicatedLog, Actor {
   public CompletableFuture<Boolean> settle(Settlement settlement) {
     return call(
         submission(CommandKind.EFFECT, settlement.encode()),
-        OneShot.Kind.COMMAND,
+        RetryingCall.Kind.COMMAND,
         receipt -> receipt.result().length == 1 && receipt.result()[0] == 1,
-        new Answer<>(options.callbacks()),
+        new ResponseFuture<>(options.callbacks()),
         timeoutNanos);
   }
 
@@ -314,13 +315,13 @@ public final class LogClient implements ReplicatedLog, Actor {
         (gateway, sink, tag) ->
             gateway.submit(
                 openedIn, CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, sink, tag),
-        OneShot.Kind.COMMAND,
+        RetryingCall.Kind.COMMAND,
         Function.identity(),
-        new Answer<>(ClientOptions.DIRECT),
+        new ResponseFuture<>(ClientOptions.DIRECT),
         timeoutNanos);
   }
 
-  private static OneShot.Request submission(CommandKind kind, byte[] payload) {
+  private static RetryingCall.Request submission(CommandKind kind, byte[] payload) {
     return (gateway, sink, tag) ->
         gateway.submit(kind, 0, 0, 0, payload, 0, payload.length, sink, tag);
   }
@@ -344,9 +345,9 @@ public final class LogClient implements ReplicatedLog, Actor {
             || consistency instanceof ReadConsistency.Bounded;
     return call(
         (gateway, sink, tag) -> gateway.read(consistency, query, sink, tag),
-        anyReplica ? OneShot.Kind.READ_ANYWHERE : OneShot.Kind.READ,
+        anyReplica ? RetryingCall.Kind.READ_ANYWHERE : RetryingCall.Kind.READ,
         Receipt::result,
-        new Answer<>(options.callbacks()),
+        new ResponseFuture<>(options.callbacks()),
         nanos);
   }
 
@@ -362,11 +363,11 @@ public final class LogClient implements ReplicatedLog, Actor {
         new EventWatch(
             this, directory, clock, options, newBackoff(), new Origin(fromIndex, fromOrdinal));
     synchronized (lock) {
-      String over = over();
-      if (over == null) {
+      String closedReason = closedReason();
+      if (closedReason == null) {
         watches.add(watch);
       } else {
-        watch.end(new Closed(over));
+        watch.end(new Closed(closedReason));
       }
     }
     return watch;
@@ -379,33 +380,34 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   private <T> CompletableFuture<T> call(
-      OneShot.Request request,
-      OneShot.Kind kind,
+      RetryingCall.Request request,
+      RetryingCall.Kind kind,
       Function<Receipt, T> result,
-      Answer<T> answer,
+      ResponseFuture<T> answer,
       long nanos) {
     long now = clock.now().monotonicNanos();
-    OneShot<T> call = new OneShot<>(this, request, kind, result, answer, now + nanos, newBackoff());
+    RetryingCall<T> call =
+        new RetryingCall<>(this, request, kind, result, answer, now + nanos, newBackoff());
     synchronized (lock) {
-      String over = over();
-      if (over != null) {
-        return CompletableFuture.failedFuture(new Closed(over));
+      String closedReason = closedReason();
+      if (closedReason != null) {
+        return CompletableFuture.failedFuture(new Closed(closedReason));
       }
       if (open.size() >= openMax) {
-        open.removeIf(OneShot::isOver);
-        openMax = Math.max(ENDED_MAX, open.size() * 2);
+        open.removeIf(RetryingCall::isDone);
+        openMax = Math.max(PURGE_THRESHOLD, open.size() * 2);
       }
       open.add(call);
     }
     call.send(now);
-    if (nanos < PATROL_NANOS) {
+    if (nanos < TIMEOUT_CHECK_NANOS) {
       wake();
     }
     return answer;
   }
 
   /** Returns why the client accepts no more calls, or null if it does. */
-  private @Nullable String over() {
+  private @Nullable String closedReason() {
     return closed ? "the client is closed" : failed;
   }
 
@@ -429,14 +431,14 @@ public final class LogClient implements ReplicatedLog, Actor {
     if (own != null) {
       own.close();
     }
-    giveUpAll("the client was closed");
+    abortAll("the client was closed");
     directory.close();
   }
 
   @Override
   public long turn(Now now) {
-    List<OneShot<?>> due = new ArrayList<>();
-    List<Expected> silent = new ArrayList<>();
+    List<RetryingCall<?>> due = new ArrayList<>();
+    List<PendingAttempt> silent = new ArrayList<>();
     List<ClientSession> live;
     synchronized (lock) {
       while (!retries.isEmpty() && retries.peek().dueNanos <= now.monotonicNanos()) {
@@ -450,10 +452,10 @@ public final class LogClient implements ReplicatedLog, Actor {
     if (!live.isEmpty()) {
       directory.lookAround();
     }
-    for (Expected each : silent) {
-      each.call.onSilence(each.attempt);
+    for (PendingAttempt each : silent) {
+      each.call.onAttemptTimeout(each.attempt);
     }
-    for (OneShot<?> call : due) {
+    for (RetryingCall<?> call : due) {
       if (!call.expire(now.monotonicNanos())) {
         call.send(now.monotonicNanos());
       }
@@ -467,7 +469,7 @@ public final class LogClient implements ReplicatedLog, Actor {
         ended.add(session);
       }
     }
-    return Math.min(next, endLateCalls(now, ended));
+    return Math.min(next, expireCalls(now, ended));
   }
 
   /** Runs a session's turn, isolating the other sessions from its failures. */
@@ -475,17 +477,17 @@ public final class LogClient implements ReplicatedLog, Actor {
     try {
       return session.turn(now);
     } catch (Throwable e) { // For example, out of memory.
-      session.giveUp("the session failed: " + e);
+      session.abort("the session failed: " + e);
       return Long.MAX_VALUE;
     }
   }
 
-  private long endLateCalls(Now now, List<ClientSession> ended) {
-    List<OneShot<?>> late = new ArrayList<>();
+  private long expireCalls(Now now, List<ClientSession> ended) {
+    List<RetryingCall<?>> late = new ArrayList<>();
     long next = Long.MAX_VALUE;
     synchronized (lock) {
-      for (OneShot<?> first = open.peek();
-          first != null && (first.isOver() || first.deadlineNanos() <= now.monotonicNanos());
+      for (RetryingCall<?> first = open.peek();
+          first != null && (first.isDone() || first.deadlineNanos() <= now.monotonicNanos());
           first = open.peek()) {
         late.add(open.remove());
       }
@@ -494,11 +496,11 @@ public final class LogClient implements ReplicatedLog, Actor {
         next = retries.peek().dueNanos;
       }
       if (!open.isEmpty()) {
-        long patrol = now.monotonicNanos() + PATROL_NANOS;
+        long patrol = now.monotonicNanos() + TIMEOUT_CHECK_NANOS;
         next = Math.min(next, Math.min(patrol, open.peek().deadlineNanos()));
       }
     }
-    for (OneShot<?> call : late) { // Outside the lock, because callbacks may run here.
+    for (RetryingCall<?> call : late) { // Outside the lock, because callbacks may run here.
       boolean unused = call.expire(now.monotonicNanos());
     }
     return next;
@@ -510,28 +512,28 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
-  void askWhoLeads(NodeId silent, long session, long nowNanos) {
+  void probeForLeader(NodeId silent, long session, long nowNanos) {
     synchronized (lock) {
-      if (nowNanos - inquiredNanos < quietNanos()) {
+      if (nowNanos - lastProbeNanos < quietNanos()) {
         return;
       }
-      inquiredNanos = nowNanos;
+      lastProbeNanos = nowNanos;
     }
-    inquiry.begin(silent, session);
+    leaderProbe.begin(silent, session);
   }
 
   /** Redirects the calls that wait for an unresponsive replica, after another leader was found. */
-  private void leaveSilent(NodeId silent) {
-    List<Expected> waiting;
+  private void redirectCalls(NodeId silent) {
+    List<PendingAttempt> waiting;
     synchronized (lock) {
       waiting = expected.stream().filter(each -> each.call.waitsFor(silent)).toList();
       expected.removeAll(waiting);
     }
-    waiting.forEach(each -> each.call.onSilence(each.attempt));
+    waiting.forEach(each -> each.call.onAttemptTimeout(each.attempt));
     wake();
   }
 
-  Route route() {
+  LeaderTracker route() {
     return route;
   }
 
@@ -554,7 +556,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     }
   }
 
-  boolean leaveNearest(NodeId asked) {
+  boolean rotateNearest(NodeId asked) {
     synchronized (lock) {
       if (asked.equals(nearest())) {
         nearest++;
@@ -567,25 +569,26 @@ public final class LogClient implements ReplicatedLog, Actor {
     return options.attemptTimeout().toNanos();
   }
 
-  void expectAnswer(OneShot<?> call, long attempt, long nowNanos) {
+  void expectAnswer(RetryingCall<?> call, long attempt, long nowNanos) {
     boolean first;
     synchronized (lock) {
       // Drop completed calls from the front, so that the queues hold mostly calls in flight.
-      while (!expected.isEmpty() && expected.peek().call.isOver()) {
+      while (!expected.isEmpty() && expected.peek().call.isDone()) {
         expected.remove();
       }
-      while (!open.isEmpty() && open.peek().isOver()) {
+      while (!open.isEmpty() && open.peek().isDone()) {
         open.remove();
       }
       first = expected.isEmpty();
-      expected.add(new Expected(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
+      expected.add(
+          new PendingAttempt(call, attempt, nowNanos + options.attemptTimeout().toNanos()));
     }
     if (first) {
       wake();
     }
   }
 
-  void retryLater(OneShot<?> call, long pauseNanos) {
+  void retryLater(RetryingCall<?> call, long pauseNanos) {
     synchronized (lock) {
       retries.add(new Retry(clock.now().monotonicNanos() + pauseNanos, order++, call));
     }
@@ -610,11 +613,11 @@ public final class LogClient implements ReplicatedLog, Actor {
     synchronized (lock) {
       failed = why;
     }
-    giveUpAll(why);
+    abortAll(why);
   }
 
-  private void giveUpAll(String why) {
-    List<OneShot<?>> calls;
+  private void abortAll(String why) {
+    List<RetryingCall<?>> calls;
     List<ClientSession> live;
     List<EventWatch> watching;
     synchronized (lock) {
@@ -625,12 +628,12 @@ public final class LogClient implements ReplicatedLog, Actor {
       live = List.copyOf(sessions);
       sessions.clear();
     }
-    for (OneShot<?> call : calls) {
-      call.giveUp(why);
+    for (RetryingCall<?> call : calls) {
+      call.abort(why);
     }
     watching.forEach(watch -> watch.end(new Closed(why)));
     for (ClientSession session : live) {
-      session.giveUp(why);
+      session.abort(why);
     }
   }
 }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SessionCall {
   byte[] command;
-  final Answer<Receipt> answer;
+  final ResponseFuture<Receipt> answer;
   final long deadlineNanos;
 
   /** The tracer's context of the caller; null if there is no tracer. */
@@ -53,7 +53,7 @@ final class SessionCall {
   SessionCall(byte[] command, ClientOptions options, long deadlineNanos) {
     CommandTracer tracer = options.tracer();
     this.command = command;
-    this.answer = new Answer<>(options.callbacks());
+    this.answer = new ResponseFuture<>(options.callbacks());
     this.deadlineNanos = deadlineNanos;
     this.caller = tracer == null ? null : tracer.caller();
   }
@@ -71,15 +71,17 @@ final class SessionCall {
   /** Returns the error for a refusal that ends the call. */
   ConsensusException errorOf(Refusal refusal) {
     if (!mayApply()) {
-      return Errors.ofCommand(refusal);
+      return ClientErrors.ofCommand(refusal);
     }
-    return openSends > 0 ? Errors.afterOpenAttempt(refusal) : Errors.withTicket(refusal);
+    return openSends > 0
+        ? ClientErrors.afterOpenAttempt(refusal)
+        : ClientErrors.withTicket(refusal);
   }
 
   /** Returns the error for a call that cannot wait any longer. */
   ConsensusException verdict(RefusalCode ofUnsent, String why) {
     Refusal refusal = last;
-    return Errors.ofCommand(
+    return ClientErrors.ofCommand(
         Refusal.of(
             mayApply() ? RefusalCode.INDETERMINATE : ofUnsent,
             why + (refusal == null ? "" : "; last error: " + refusal.text())));

@@ -17,7 +17,7 @@ import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.log.LogTail;
 import io.quorate.core.log.LogView;
-import io.quorate.core.log.Repairs;
+import io.quorate.core.log.PendingRepairs;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.log.WriteQueue;
 import io.quorate.core.protocol.Effects;
@@ -39,7 +39,7 @@ public final class EntryLog {
   private final EpochRuns epochs = new EpochRuns(LogBase.EMPTY);
   private final ConfigurationHistory configurations;
   private final WriteQueue writes = new WriteQueue();
-  private final Repairs repairs = new Repairs();
+  private final PendingRepairs repairs = new PendingRepairs();
 
   private LogBase base = LogBase.EMPTY;
   private @Nullable SnapshotRef newestSnapshot;
@@ -58,12 +58,12 @@ public final class EntryLog {
   /**
    * Creates an empty log.
    *
-   * @param founders the initial members, used until the log or a snapshot has a configuration
+   * @param initialMembers the initial members, used until the log or a snapshot has a configuration
    * @param windowBytesMax how many bytes of the tail to keep in memory
    */
-  public EntryLog(Configuration founders, long windowBytesMax) {
+  public EntryLog(Configuration initialMembers, long windowBytesMax) {
     this.tail = new LogTail(LogBase.EMPTY, windowBytesMax);
-    this.configurations = new ConfigurationHistory(founders);
+    this.configurations = new ConfigurationHistory(initialMembers);
   }
 
   /**
@@ -90,7 +90,7 @@ public final class EntryLog {
       beginBehind(snapshot);
     }
     committedBefore = state.committed();
-    writes.restoreNote(everCommitted());
+    writes.restoreCommitMarker(everCommitted());
   }
 
   /**
@@ -241,7 +241,7 @@ public final class EntryLog {
 
   /** Replaces a damaged entry. Returns false if this is not the entry that was damaged. */
   public boolean repair(Entry entry) {
-    boolean wasDamaged = repairs.putBack(entry);
+    boolean wasDamaged = repairs.enqueue(entry);
     if (wasDamaged && entry.kind() == EntryKind.CONFIGURATION) {
       configurations.putBack(entry);
     }
@@ -405,7 +405,7 @@ public final class EntryLog {
    * @param hardState the protocol's hard state, or null if it is unchanged
    */
   public void flush(byte @Nullable [] hardState, Now now, Effects out) {
-    boolean note = writes.noteIsDue(commit, now.monotonicNanos());
+    boolean note = writes.isCommitMarkerDue(commit, now.monotonicNanos());
     if (hardState == null && !changed() && releases.isEmpty() && !note) {
       return;
     }

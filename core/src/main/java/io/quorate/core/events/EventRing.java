@@ -47,7 +47,7 @@ public final class EventRing {
     }
     int ordinal = first < next && at(next - 1).index() == index ? at(next - 1).ordinal() + 1 : 0;
     if (next - first == events.length) {
-      makeRoom();
+      ensureCapacity();
     }
     events[slot(next++)] = new Event(index, ordinal, payload.clone());
     bytes += payload.length;
@@ -57,7 +57,7 @@ public final class EventRing {
     }
   }
 
-  private void makeRoom() {
+  private void ensureCapacity() {
     if (events.length == EVENTS_MAX) {
       dropOldest();
       return;

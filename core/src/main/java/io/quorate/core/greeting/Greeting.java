@@ -2,8 +2,8 @@
 
 package io.quorate.core.greeting;
 
-import io.quorate.core.group.Announcement;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.StateMachineInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,7 +25,7 @@ public record Greeting(
     @Nullable Met receiver,
     Admission admission,
     GroupIdentity identity,
-    Announcement stateMachine) {
+    StateMachineInfo stateMachine) {
   /** The handshake of a sender without any stored history. */
   public static final Greeting NOTHING = new Greeting(Starts.NONE, false, 0, null);
 
@@ -37,7 +37,7 @@ public record Greeting(
       @Nullable Met receiver,
       Admission admission,
       GroupIdentity identity) {
-    this(starts, recovering, lastSlot, receiver, admission, identity, Announcement.NONE);
+    this(starts, recovering, lastSlot, receiver, admission, identity, StateMachineInfo.NONE);
   }
 
   /** Creates the handshake of a sender that does not know its group id. */
@@ -56,7 +56,7 @@ public record Greeting(
   }
 
   /** Returns a copy with a description of the state machine. */
-  public Greeting with(Announcement announcement) {
+  public Greeting with(StateMachineInfo announcement) {
     return new Greeting(starts, recovering, lastSlot, receiver, admission, identity, announcement);
   }
 }

@@ -5,7 +5,7 @@
  *
  * <p>Start with {@link io.quorate.core.group.Configuration}. {@link
  * io.quorate.core.group.MemberChange} describes an operator's request, and {@link
- * io.quorate.core.group.ChangeRules} validates it.
+ * io.quorate.core.group.MembershipChangeRules} validates it.
  */
 @NullMarked
 package io.quorate.core.group;

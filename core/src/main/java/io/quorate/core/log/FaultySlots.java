@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class FaultySlots {
   private final TreeMap<Long, FaultySlot> faulty = new TreeMap<>();
-  private final TreeMap<Long, Long> mending = new TreeMap<>();
+  private final TreeMap<Long, Long> repairing = new TreeMap<>();
   private long repaired;
 
   /** Creates an empty set. */
@@ -33,9 +33,9 @@ public final class FaultySlots {
   }
 
   /** Returns true if an entry with the same slot and hash is faulty on this replica. */
-  public boolean has(FaultySlot told) {
-    FaultySlot known = faulty.get(told.slot());
-    return known != null && known.hash().equals(told.hash());
+  public boolean has(FaultySlot reported) {
+    FaultySlot known = faulty.get(reported.slot());
+    return known != null && known.hash().equals(reported.hash());
   }
 
   /** Returns true if no slot is faulty. */
@@ -65,14 +65,14 @@ public final class FaultySlots {
     return first == null ? Long.MAX_VALUE : first;
   }
 
-  /** Returns the lowest faulty slots that have no repair in progress, up to {@code most}. */
-  public List<FaultySlot> toMend(int most) {
+  /** Returns the lowest faulty slots that have no repair in progress, up to {@code limit}. */
+  public List<FaultySlot> toMend(int limit) {
     List<FaultySlot> found = new ArrayList<>();
     for (FaultySlot slot : faulty.values()) {
-      if (found.size() == most) {
+      if (found.size() == limit) {
         break;
       }
-      if (!mending.containsKey(slot.slot())) {
+      if (!repairing.containsKey(slot.slot())) {
         found.add(slot);
       }
     }
@@ -86,20 +86,20 @@ public final class FaultySlots {
 
   /** Returns true if a repair of the slot is in progress. */
   public boolean isBeingMended(long slot) {
-    return mending.containsKey(slot);
+    return repairing.containsKey(slot);
   }
 
   /** Marks a slot as being repaired by a write whose token is not yet known. */
   public void mend(long slot) {
-    mending.put(slot, Long.MAX_VALUE);
+    repairing.put(slot, Long.MAX_VALUE);
   }
 
   /** Assigns the write token to all repairs that have none. */
   public void written(long token) {
-    if (mending.isEmpty()) {
+    if (repairing.isEmpty()) {
       return;
     }
-    for (Map.Entry<Long, Long> each : mending.entrySet()) {
+    for (Map.Entry<Long, Long> each : repairing.entrySet()) {
       if (each.getValue() == Long.MAX_VALUE) {
         each.setValue(token);
       }
@@ -108,18 +108,18 @@ public final class FaultySlots {
 
   /** Completes the repairs written up to {@code token}. Returns true if there were any. */
   public boolean persisted(long token) {
-    if (mending.isEmpty()) {
+    if (repairing.isEmpty()) {
       return false;
     }
     int before = faulty.size();
     List<Long> done = new ArrayList<>();
-    mending.forEach((slot, by) -> {
+    repairing.forEach((slot, by) -> {
       if (by <= token) {
         done.add(slot);
       }
     });
     for (long slot : done) {
-      mending.remove(slot);
+      repairing.remove(slot);
       faulty.remove(slot);
     }
     repaired += before - faulty.size();
@@ -129,12 +129,12 @@ public final class FaultySlots {
   /** Removes {@code slot} and all later slots. */
   public void truncateFrom(long slot) {
     faulty.tailMap(slot, true).clear();
-    mending.tailMap(slot, true).clear();
+    repairing.tailMap(slot, true).clear();
   }
 
   /** Removes all slots up to and including {@code slot}. */
   public void dropThrough(long slot) {
     faulty.headMap(slot, true).clear();
-    mending.headMap(slot, true).clear();
+    repairing.headMap(slot, true).clear();
   }
 }

@@ -107,11 +107,11 @@ public final class Slab {
       }
       at = next;
       Check.that(at + RECORD_HEADER_BYTES <= bytes.length, "record header extends beyond the slab");
-      int room = bytes.length - at - RECORD_HEADER_BYTES;
+      int remaining = bytes.length - at - RECORD_HEADER_BYTES;
       int length = payloadBytes();
       // Compare with the remaining bytes, because offset + length could overflow.
       Check.that(
-          length >= 0 && length <= room, "record of %s bytes extends beyond the slab", length);
+          length >= 0 && length <= remaining, "record of %s bytes extends beyond the slab", length);
       next = at + RECORD_HEADER_BYTES + length;
       return true;
     }

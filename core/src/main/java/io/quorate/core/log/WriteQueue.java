@@ -10,25 +10,25 @@ import org.jspecify.annotations.Nullable;
 /** Tracks the writes in flight, in order, with the last slot that each makes durable. */
 public final class WriteQueue {
   /** How long after the last write the commit marker is written on its own. */
-  private static final long NOTE_AFTER_NANOS = 50_000_000;
+  private static final long COMMIT_MARKER_DELAY_NANOS = 50_000_000;
 
-  private static final class Pending {
+  private static final class PendingWrite {
     private final long token;
     private final long sinceNanos;
     private long lastSlot;
 
-    Pending(long token, long lastSlot, long sinceNanos) {
+    PendingWrite(long token, long lastSlot, long sinceNanos) {
       this.token = token;
       this.lastSlot = lastSlot;
       this.sinceNanos = sinceNanos;
     }
   }
 
-  private final ArrayDeque<Pending> pending = new ArrayDeque<>();
+  private final ArrayDeque<PendingWrite> pending = new ArrayDeque<>();
   private long lastToken;
   private long doneToken;
   private long hardStateToken;
-  private long noted;
+  private long commitMarker;
   private long lastNanos;
 
   /** Creates an empty queue. */
@@ -51,21 +51,23 @@ public final class WriteQueue {
     DurableWrite next =
         new DurableWrite(lastToken, hardState, repair, truncateFrom, base, append, committed);
     if (!next.isNote()) { // Nothing waits for a commit marker.
-      pending.addLast(new Pending(lastToken, lastSlot, nowNanos));
+      pending.addLast(new PendingWrite(lastToken, lastSlot, nowNanos));
     }
-    noted = committed;
+    commitMarker = committed;
     lastNanos = nowNanos;
     return next;
   }
 
   /** Restores the commit marker found on disk. */
-  public void restoreNote(long committed) {
-    noted = committed;
+  public void restoreCommitMarker(long committed) {
+    commitMarker = committed;
   }
 
   /** Returns true if the commit marker needs a write of its own. Normally other writes carry it. */
-  public boolean noteIsDue(long committed, long nowNanos) {
-    return committed > noted && pending.isEmpty() && nowNanos - lastNanos >= NOTE_AFTER_NANOS;
+  public boolean isCommitMarkerDue(long committed, long nowNanos) {
+    return committed > commitMarker
+        && pending.isEmpty()
+        && nowNanos - lastNanos >= COMMIT_MARKER_DELAY_NANOS;
   }
 
   /**
@@ -73,7 +75,7 @@ public final class WriteQueue {
    * durable.
    */
   public void truncateFrom(long slot) {
-    for (Pending write : pending) {
+    for (PendingWrite write : pending) {
       write.lastSlot = Math.min(write.lastSlot, slot - 1);
     }
   }

@@ -34,22 +34,22 @@ public final class RoleHistory {
   private final List<Moment> moments = new ArrayList<>();
   private final SortedMap<String, Long> elections = new TreeMap<>();
   private @Nullable NodeId leader;
-  private boolean over;
+  private boolean stopped;
 
   /** Creates an empty history. */
   public RoleHistory() {}
 
   /** Records a change of role, epoch or leader. Duplicates are ignored. */
   public synchronized void changed(RoleChange change, long wallMillis) {
-    if (over) {
+    if (stopped) {
       return;
     }
     NodeId before = leader;
     leader = change.leader();
     if (before != null && !before.equals(leader)) {
       String kind = kind(change.reason());
-      boolean room = elections.containsKey(kind) || elections.size() < REASONS_MAX;
-      String counted = room ? kind : OTHER;
+      boolean hasCapacity = elections.containsKey(kind) || elections.size() < REASONS_MAX;
+      String counted = hasCapacity ? kind : OTHER;
       elections.put(counted, elections.getOrDefault(counted, 0L) + 1);
     }
     int last = moments.size() - 1;
@@ -67,7 +67,7 @@ public final class RoleHistory {
   public synchronized void ended(Role role, String reason, long wallMillis) {
     long epoch = moments.isEmpty() ? 0 : moments.get(moments.size() - 1).change().epoch();
     add(new Moment(wallMillis, new RoleChange(role, epoch, null, reason)));
-    over = true;
+    stopped = true;
   }
 
   private void add(Moment moment) {

@@ -25,7 +25,7 @@ public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean mo
    *
    * @param deadOnly whether to return only dead letters
    */
-  public record Query(Origin after, boolean deadOnly) implements Question {
+  public record Query(Origin after, boolean deadOnly) implements OutboxQuery {
     /** Encodes this request. */
     public byte[] encode() {
       return after.writeTo(new ByteWriter()).putByte(deadOnly ? 1 : 0).toBytes();

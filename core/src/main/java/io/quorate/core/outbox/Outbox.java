@@ -45,23 +45,24 @@ public final class Outbox {
 
   /** See {@link io.quorate.api.statemachine.ApplyContext#schedule}. */
   public void schedule(Origin origin, String name, long dueNanos, byte[] command) {
-    timers.put(new Timer(whole(name), origin, dueNanos, command.clone()));
+    timers.put(new Timer(normalize(name), origin, dueNanos, command.clone()));
   }
 
   /** See {@link io.quorate.api.statemachine.ApplyContext#cancel}. */
   public boolean cancel(String name) {
-    return timers.cancel(whole(name));
+    return timers.cancel(normalize(name));
   }
 
   /** See {@link io.quorate.api.statemachine.ApplyContext#emit}. */
   public void emit(Origin origin, long timeNanos, Effect effect) {
-    Effect own = new Effect(whole(effect.type()), whole(effect.key()), effect.payload().clone());
+    Effect own =
+        new Effect(normalize(effect.type()), normalize(effect.key()), effect.payload().clone());
     effects.add(WaitingEffect.of(origin, timeNanos, own));
     effectChanges++;
   }
 
   /** Replaces unpaired surrogates, so that the text is the same after a snapshot is restored. */
-  private static String whole(String text) {
+  private static String normalize(String text) {
     return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
   }
 

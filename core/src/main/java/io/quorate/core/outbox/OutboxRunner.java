@@ -34,36 +34,36 @@ import org.jspecify.annotations.Nullable;
  * and the fencing token let receivers handle that.
  */
 public final class OutboxRunner implements Actor {
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /** The replica operations that the runner uses. */
   public interface Replica {
     /** Runs a query as a linearizable read. */
-    void ask(Question question, ReplySink sink, long tag);
+    void ask(OutboxQuery question, ReplySink sink, long tag);
 
     /** Submits a command to the log. */
     void submit(CommandKind kind, byte[] payload, ReplySink sink, long tag);
   }
 
-  private sealed interface Report {
+  private sealed interface Completion {
     /** An attempt ended. */
-    record Ended(Origin origin, long epoch, Settlement settlement) implements Report {}
+    record AttemptEnded(Origin origin, long epoch, Settlement settlement) implements Completion {}
 
     /** The outcome of an attempt was applied, or must be resubmitted. */
-    record Settled(Origin origin, long epoch, boolean applied) implements Report {}
+    record OutcomeLogged(Origin origin, long epoch, boolean applied) implements Completion {}
 
     /** The read completed. The answer is null if it failed. */
-    record Asked(long epoch, @Nullable DueEffects answer) implements Report {}
+    record QueryCompleted(long epoch, @Nullable DueEffectsQuery answer) implements Completion {}
   }
 
   /** An effect that is being attempted, or whose outcome is not applied yet. */
-  private static final class Busy {
+  private static final class InFlightEffect {
     final String type;
     EffectHost.@Nullable Running attempt;
     @Nullable Settlement settlement;
-    boolean saying;
+    boolean submitting;
 
-    Busy(String type) {
+    InFlightEffect(String type) {
       this.type = type;
     }
   }
@@ -74,15 +74,15 @@ public final class OutboxRunner implements Actor {
   private final Supplier<RoleChange> role;
   private final LongSupplier changes;
   private final int answerBytesMax;
-  private final MpscUnboundedAtomicArrayQueue<Report> reports =
+  private final MpscUnboundedAtomicArrayQueue<Completion> reports =
       new MpscUnboundedAtomicArrayQueue<>(64);
-  private final TreeMap<Origin, Busy> busy = new TreeMap<>();
+  private final TreeMap<Origin, InFlightEffect> inFlight = new TreeMap<>();
 
   private long epoch = -1;
-  private boolean asking;
+  private boolean querying;
   private long changesSeen = -1;
   private long moreAtNanos = Long.MAX_VALUE;
-  private long sayAgainNanos = Long.MAX_VALUE;
+  private long resubmitNanos = Long.MAX_VALUE;
   private ActorHost.@Nullable Handle handle;
 
   /**
@@ -121,7 +121,7 @@ public final class OutboxRunner implements Actor {
     }
   }
 
-  private void report(Report report) {
+  private void report(Completion report) {
     reports.add(report);
     wake();
   }
@@ -129,52 +129,52 @@ public final class OutboxRunner implements Actor {
   @Override
   public long turn(Now now) {
     long nowNanos = now.monotonicNanos();
-    RoleChange present = role.get();
-    boolean leads = present.role() == Role.LEADER;
-    if (!leads || present.epoch() != epoch) {
+    RoleChange current = role.get();
+    boolean leads = current.role() == Role.LEADER;
+    if (!leads || current.epoch() != epoch) {
       stop();
-      epoch = leads ? present.epoch() : -1;
+      epoch = leads ? current.epoch() : -1;
       changesSeen = -1;
     }
-    for (Report report = reports.poll(); report != null; report = reports.poll()) {
-      take(report, nowNanos);
+    for (Completion report = reports.poll(); report != null; report = reports.poll()) {
+      onCompletion(report, nowNanos);
     }
     if (!leads) {
       return Long.MAX_VALUE;
     }
-    if (sayAgainNanos <= nowNanos) {
-      sayAgainNanos = Long.MAX_VALUE;
-      busy.forEach(this::say);
+    if (resubmitNanos <= nowNanos) {
+      resubmitNanos = Long.MAX_VALUE;
+      inFlight.forEach(this::submitOutcome);
     }
-    if (!asking && (changes.getAsLong() != changesSeen || moreAtNanos <= nowNanos)) {
+    if (!querying && (changes.getAsLong() != changesSeen || moreAtNanos <= nowNanos)) {
       ask();
     }
-    return Math.min(sayAgainNanos, asking ? Long.MAX_VALUE : moreAtNanos);
+    return Math.min(resubmitNanos, querying ? Long.MAX_VALUE : moreAtNanos);
   }
 
-  private void take(Report report, long nowNanos) {
+  private void onCompletion(Completion report, long nowNanos) {
     switch (report) {
-      case Report.Ended ended -> {
-        Busy effect = ended.epoch == epoch ? busy.get(ended.origin) : null;
+      case Completion.AttemptEnded ended -> {
+        InFlightEffect effect = ended.epoch == epoch ? inFlight.get(ended.origin) : null;
         if (effect != null) {
           effect.attempt = null;
           effect.settlement = ended.settlement;
-          say(ended.origin, effect);
+          submitOutcome(ended.origin, effect);
         }
       }
-      case Report.Settled settled -> {
-        Busy effect = settled.epoch == epoch ? busy.get(settled.origin) : null;
+      case Completion.OutcomeLogged settled -> {
+        InFlightEffect effect = settled.epoch == epoch ? inFlight.get(settled.origin) : null;
         if (effect != null && settled.applied) {
-          busy.remove(settled.origin);
+          inFlight.remove(settled.origin);
         } else if (effect != null) {
-          effect.saying = false;
-          sayAgainNanos = nowNanos + LOOK_AGAIN_NANOS;
+          effect.submitting = false;
+          resubmitNanos = nowNanos + RETRY_NANOS;
         }
       }
-      case Report.Asked asked -> {
-        asking = false;
+      case Completion.QueryCompleted asked -> {
+        querying = false;
         if (asked.answer == null) {
-          moreAtNanos = nowNanos + LOOK_AGAIN_NANOS;
+          moreAtNanos = nowNanos + RETRY_NANOS;
         } else if (asked.epoch == epoch) {
           attempt(asked.answer, nowNanos);
         }
@@ -183,22 +183,23 @@ public final class OutboxRunner implements Actor {
   }
 
   /** Submits the outcome of an attempt to the log. Duplicates have no effect. */
-  private void say(Origin origin, Busy effect) {
+  private void submitOutcome(Origin origin, InFlightEffect effect) {
     Settlement settlement = effect.settlement;
-    if (settlement == null || effect.saying) {
+    if (settlement == null || effect.submitting) {
       return;
     }
-    effect.saying = true;
-    long under = epoch;
+    effect.submitting = true;
+    long leaderEpoch = epoch;
     replica.submit(
         CommandKind.EFFECT,
         settlement.encode(),
-        new Answer(applied -> report(new Report.Settled(origin, under, applied))),
+        new ListenerSink(
+            applied -> report(new Completion.OutcomeLogged(origin, leaderEpoch, applied))),
         0);
   }
 
   private void ask() {
-    Map<String, Integer> attempted = busyByType();
+    Map<String, Integer> attempted = inFlightByType();
     Map<String, Integer> wanted = new TreeMap<>();
     host.types()
         .forEach((type, options) -> {
@@ -212,13 +213,15 @@ public final class OutboxRunner implements Actor {
     if (wanted.isEmpty()) {
       return; // A completed attempt triggers the next query.
     }
-    asking = true;
-    DueEffects question = new DueEffects(wanted);
-    long under = epoch;
+    querying = true;
+    DueEffectsQuery question = new DueEffectsQuery(wanted);
+    long leaderEpoch = epoch;
     replica.ask(
         question,
-        new Answer(answered ->
-            report(new Report.Asked(under, answered && leads(under) ? question : null))),
+        new ListenerSink(answered ->
+            report(
+                new Completion.QueryCompleted(
+                    leaderEpoch, answered && leads(leaderEpoch) ? question : null))),
         0);
   }
 
@@ -226,28 +229,28 @@ public final class OutboxRunner implements Actor {
    * Returns true if this replica leads in the epoch. A read confirms that epoch only if this holds
    * both before and after it.
    */
-  private boolean leads(long under) {
-    RoleChange present = role.get();
-    return present.role() == Role.LEADER && present.epoch() == under;
+  private boolean leads(long leaderEpoch) {
+    RoleChange current = role.get();
+    return current.role() == Role.LEADER && current.epoch() == leaderEpoch;
   }
 
-  private Map<String, Integer> busyByType() {
+  private Map<String, Integer> inFlightByType() {
     Map<String, Integer> byType = new TreeMap<>();
-    for (Busy effect : busy.values()) {
+    for (InFlightEffect effect : inFlight.values()) {
       byType.merge(effect.type, 1, Integer::sum);
     }
     return byType;
   }
 
-  private void attempt(DueEffects answer, long nowNanos) {
+  private void attempt(DueEffectsQuery answer, long nowNanos) {
     if (answer.moreInNanos != Long.MAX_VALUE) {
       moreAtNanos = nowNanos + answer.moreInNanos;
     }
-    Map<String, Integer> attempted = busyByType();
+    Map<String, Integer> attempted = inFlightByType();
     for (WaitingEffect effect : answer.due) {
       String type = effect.effect().type();
       EffectOptions options = host.types().get(type);
-      if (options == null || busy.containsKey(effect.origin())) {
+      if (options == null || inFlight.containsKey(effect.origin())) {
         continue;
       }
       if (attempted.merge(type, 1, Integer::sum) <= options.atOnce()) {
@@ -262,9 +265,9 @@ public final class OutboxRunner implements Actor {
     boolean last = number >= options.attempts();
     Attempt attempt =
         new Attempt(effect.idempotencyKey(group), epoch, number, last, options.timeout());
-    Busy begun = new Busy(effect.effect().type());
-    busy.put(origin, begun);
-    long under = epoch;
+    InFlightEffect begun = new InFlightEffect(effect.effect().type());
+    inFlight.put(origin, begun);
+    long leaderEpoch = epoch;
     begun.attempt =
         host.begin(
             begun.type,
@@ -279,29 +282,31 @@ public final class OutboxRunner implements Actor {
                           .formatted(answer.length, answerBytesMax),
                       false);
                 } else {
-                  report(new Report.Ended(origin, under, new Settlement.Done(origin, answer)));
+                  report(
+                      new Completion.AttemptEnded(
+                          origin, leaderEpoch, new Settlement.Done(origin, answer)));
                 }
               }
 
               @Override
-              public void failed(String trouble, boolean forGood) {
+              public void failed(String trouble, boolean permanent) {
                 Settlement settlement =
-                    last || forGood
+                    last || permanent
                         ? new Settlement.Died(origin, number, trouble)
                         : new Settlement.Failed(
                             origin, number, options.pauseAfter(number).toNanos(), trouble);
-                report(new Report.Ended(origin, under, settlement));
+                report(new Completion.AttemptEnded(origin, leaderEpoch, settlement));
               }
             });
   }
 
   /** Cancels all attempts because this replica is no longer the leader. */
   public void stop() {
-    List<Busy> stopped = new ArrayList<>(busy.values());
-    busy.clear();
-    sayAgainNanos = Long.MAX_VALUE;
+    List<InFlightEffect> stopped = new ArrayList<>(inFlight.values());
+    inFlight.clear();
+    resubmitNanos = Long.MAX_VALUE;
     moreAtNanos = Long.MAX_VALUE;
-    for (Busy effect : stopped) {
+    for (InFlightEffect effect : stopped) {
       if (effect.attempt != null) {
         effect.attempt.stop();
       }
@@ -313,7 +318,7 @@ public final class OutboxRunner implements Actor {
     void ended(boolean withResult);
   }
 
-  private record Answer(Listener listener) implements ReplySink {
+  private record ListenerSink(Listener listener) implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       listener.ended(true);

@@ -44,12 +44,13 @@ public sealed interface Settlement {
 
   /** Returns true if the payload is an operator's action. */
   static boolean isOperators(byte[] payload, int offset, int length) {
-    return length > 0 && (payload[offset] == Numbers.AGAIN || payload[offset] == Numbers.DROPPED);
+    return length > 0
+        && (payload[offset] == TypeCodes.AGAIN || payload[offset] == TypeCodes.DROPPED);
   }
 
   /** Encodes the type byte, the origin and the type's own fields. */
   default byte[] encode() {
-    ByteWriter out = origin().writeTo(new ByteWriter().putByte(Numbers.of(this)));
+    ByteWriter out = origin().writeTo(new ByteWriter().putByte(TypeCodes.of(this)));
     return switch (this) {
       case Done done ->
           done.answer() == null ? out.toBytes() : out.putBytes(done.answer()).toBytes();
@@ -75,12 +76,12 @@ public sealed interface Settlement {
     Origin origin = Origin.read(in);
     Settlement settlement =
         switch (number) {
-          case Numbers.DONE -> new Done(origin, null);
-          case Numbers.ANSWERED -> new Done(origin, in.getBytes());
-          case Numbers.FAILED -> new Failed(origin, in.getInt(), in.getLong(), in.getText());
-          case Numbers.DIED -> new Died(origin, in.getInt(), in.getText());
-          case Numbers.AGAIN -> new Again(origin);
-          case Numbers.DROPPED -> new Dropped(origin);
+          case TypeCodes.DONE -> new Done(origin, null);
+          case TypeCodes.ANSWERED -> new Done(origin, in.getBytes());
+          case TypeCodes.FAILED -> new Failed(origin, in.getInt(), in.getLong(), in.getText());
+          case TypeCodes.DIED -> new Died(origin, in.getInt(), in.getText());
+          case TypeCodes.AGAIN -> new Again(origin);
+          case TypeCodes.DROPPED -> new Dropped(origin);
           default -> throw new IllegalArgumentException("unknown effect outcome type " + number);
         };
     in.end();
@@ -88,12 +89,12 @@ public sealed interface Settlement {
   }
 
   private static String shortened(String text) {
-    int most = WaitingEffect.TROUBLE_CHARS_MAX;
-    return text.length() <= most ? text : text.substring(0, most);
+    int limit = WaitingEffect.TROUBLE_CHARS_MAX;
+    return text.length() <= limit ? text : text.substring(0, limit);
   }
 
   /** The type bytes, which are part of the log format. */
-  final class Numbers {
+  final class TypeCodes {
     private static final byte DONE = 1;
     private static final byte ANSWERED = 2;
     private static final byte FAILED = 3;
@@ -101,7 +102,7 @@ public sealed interface Settlement {
     private static final byte AGAIN = 5;
     private static final byte DROPPED = 6;
 
-    private Numbers() {}
+    private TypeCodes() {}
 
     private static byte of(Settlement settlement) {
       return switch (settlement) {

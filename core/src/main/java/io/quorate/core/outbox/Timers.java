@@ -50,11 +50,11 @@ public final class Timers {
     return found != null && Timer.ORDER.compare(found, like) == 0 ? found : null;
   }
 
-  /** Returns firings for up to {@code most} due timers, in order. */
-  public List<Firing> due(long timeNanos, int most) {
+  /** Returns firings for up to {@code limit} due timers, in order. */
+  public List<Firing> due(long timeNanos, int limit) {
     List<Firing> due = new ArrayList<>();
     for (Timer timer : byTime) {
-      if (timer.dueNanos() > timeNanos || due.size() == most) {
+      if (timer.dueNanos() > timeNanos || due.size() == limit) {
         break;
       }
       due.add(new Firing(timer.dueNanos(), timer.origin()));

@@ -23,8 +23,9 @@ public final class WaitingEffects {
   /** The maximum number of effects, including dead letters. */
   static final int MAX = 1_000_000;
 
-  private record Line(String type, String key) {
-    static final Comparator<Line> ORDER = Comparator.comparing(Line::type).thenComparing(Line::key);
+  private record QueueKey(String type, String key) {
+    static final Comparator<QueueKey> ORDER =
+        Comparator.comparing(QueueKey::type).thenComparing(QueueKey::key);
   }
 
   private static final Comparator<WaitingEffect> BY_TIME =
@@ -32,7 +33,7 @@ public final class WaitingEffects {
 
   private final TreeMap<Origin, WaitingEffect> all = new TreeMap<>();
   private final TreeSet<Origin> alive = new TreeSet<>();
-  private final TreeMap<Line, TreeSet<Origin>> lines = new TreeMap<>(Line.ORDER);
+  private final TreeMap<QueueKey, TreeSet<Origin>> queues = new TreeMap<>(QueueKey.ORDER);
   private final TreeMap<String, TreeSet<WaitingEffect>> ready = new TreeMap<>();
 
   /** Adds an effect, which must not be present. */
@@ -43,7 +44,7 @@ public final class WaitingEffects {
     Check.that(all.put(effect.origin(), effect) == null, "duplicate effect id");
     if (!effect.dead()) {
       alive.add(effect.origin());
-      enter(effect);
+      enqueue(effect);
     }
   }
 
@@ -56,7 +57,7 @@ public final class WaitingEffects {
   void remove(WaitingEffect effect) {
     all.remove(effect.origin());
     if (alive.remove(effect.origin())) {
-      leave(effect);
+      dequeue(effect);
     }
   }
 
@@ -66,14 +67,14 @@ public final class WaitingEffects {
     add(next);
   }
 
-  private void enter(WaitingEffect effect) {
+  private void enqueue(WaitingEffect effect) {
     String key = effect.effect().key();
     if (key.isEmpty()) {
       ready(effect).add(effect);
       return;
     }
-    Line line = new Line(effect.effect().type(), key);
-    TreeSet<Origin> waiting = lines.computeIfAbsent(line, none -> new TreeSet<>());
+    QueueKey queueKey = new QueueKey(effect.effect().type(), key);
+    TreeSet<Origin> waiting = queues.computeIfAbsent(queueKey, none -> new TreeSet<>());
     Origin first = waiting.isEmpty() ? null : waiting.first();
     waiting.add(effect.origin());
     if (waiting.first().equals(effect.origin())) {
@@ -84,20 +85,20 @@ public final class WaitingEffects {
     }
   }
 
-  private void leave(WaitingEffect effect) {
+  private void dequeue(WaitingEffect effect) {
     String key = effect.effect().key();
     if (key.isEmpty()) {
       unready(effect);
       return;
     }
-    Line line = new Line(effect.effect().type(), key);
-    TreeSet<Origin> waiting = there(lines.get(line));
+    QueueKey queueKey = new QueueKey(effect.effect().type(), key);
+    TreeSet<Origin> waiting = checkPresent(queues.get(queueKey));
     boolean first = waiting.first().equals(effect.origin());
     waiting.remove(effect.origin());
     if (first) {
       unready(effect);
       if (waiting.isEmpty()) {
-        lines.remove(line);
+        queues.remove(queueKey);
       } else {
         WaitingEffect next = existing(waiting.first());
         ready(next).add(next);
@@ -118,10 +119,10 @@ public final class WaitingEffects {
   }
 
   private WaitingEffect existing(Origin origin) {
-    return there(all.get(origin));
+    return checkPresent(all.get(origin));
   }
 
-  private static <T> T there(@Nullable T part) {
+  private static <T> T checkPresent(@Nullable T part) {
     if (part == null) {
       throw new InvariantViolation("an effect queue refers to a removed effect");
     }
@@ -129,14 +130,14 @@ public final class WaitingEffects {
   }
 
   /**
-   * Returns up to {@code most} effects of a type that may be attempted now, ordered by due time.
+   * Returns up to {@code limit} effects of a type that may be attempted now, ordered by due time.
    */
-  public List<WaitingEffect> due(String type, long timeNanos, int most) {
+  public List<WaitingEffect> due(String type, long timeNanos, int limit) {
     List<WaitingEffect> due = new ArrayList<>();
     TreeSet<WaitingEffect> ofType = ready.get(type);
     if (ofType != null) {
       for (WaitingEffect effect : ofType) {
-        if (effect.notBeforeNanos() > timeNanos || due.size() == most) {
+        if (effect.notBeforeNanos() > timeNanos || due.size() == limit) {
           break;
         }
         due.add(effect);

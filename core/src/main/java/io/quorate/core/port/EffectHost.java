@@ -28,8 +28,8 @@ public interface EffectHost {
     /** Reports success. The answer is a state machine command, or null. */
     void done(byte @Nullable [] answer);
 
-    /** Reports a failure. If {@code forGood} is true, the effect must not be retried. */
-    void failed(String trouble, boolean forGood);
+    /** Reports a failure. If {@code permanent} is true, the effect must not be retried. */
+    void failed(String trouble, boolean permanent);
   }
 
   /** An attempt in progress. */

@@ -78,7 +78,7 @@ public interface Gateway {
     EVENTS(2),
     /** The group's membership; see {@code core.group.GroupView}. */
     MEMBERS(3),
-    /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotLoan}. */
+    /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotDownload}. */
     SNAPSHOTS(4),
     /** Activates a version of the state machine; see {@code core.version.UpgradeRequest}. */
     UPGRADE(5);

@@ -29,9 +29,9 @@ public final class ObjectCounters {
 
   /** Returns the current values of all non-zero counters. */
   public SortedMap<String, Long> snapshot() {
-    SortedMap<String, Long> picture = new TreeMap<>();
-    counts.forEach((name, count) -> picture.put(name, count.sum()));
-    return picture;
+    SortedMap<String, Long> values = new TreeMap<>();
+    counts.forEach((name, count) -> values.put(name, count.sum()));
+    return values;
   }
 
   /** Returns the first part of a counter's name. */

@@ -16,24 +16,24 @@ import io.quorate.core.protocol.Now;
  * <p>The timeout is never shorter than configured, because leases and votes rely on that.
  */
 public final class AdaptiveTimeout {
-  private static final long DELAYS_BORNE = 3;
+  private static final long DELAY_MULTIPLIER = 3;
   private static final long SECOND = 1_000_000_000;
 
   /** The number of seconds after which a recorded delay has fully decayed. */
-  private static final long FORGOTTEN_AFTER = 900;
+  private static final long DECAY_SECONDS = 900;
 
   /**
    * The warm-up period after the first heartbeat. Delays in this period come from class loading, so
    * they are discarded after a second period of the same length.
    */
-  private static final long START_NANOS = 3 * SECOND;
+  private static final long WARMUP_NANOS = 3 * SECOND;
 
   private final long minNanos;
-  private final long mostNanos;
+  private final long limitNanos;
   private final double spread;
   private final long intervalNanos;
   private long lateNanos;
-  private long fadedNanos;
+  private long lastDecayNanos;
   private boolean begun;
   private long begunNanos;
   private long longestSinceStartNanos;
@@ -43,13 +43,13 @@ public final class AdaptiveTimeout {
    *
    * @param minNanos the lower bound of the randomized timeout
    * @param maxNanos its upper bound while heartbeats are on time
-   * @param mostNanos the limit to which the upper bound may grow
+   * @param limitNanos the limit to which the upper bound may grow
    * @param intervalNanos the expected heartbeat interval
    */
-  public AdaptiveTimeout(long minNanos, long maxNanos, long mostNanos, long intervalNanos) {
+  public AdaptiveTimeout(long minNanos, long maxNanos, long limitNanos, long intervalNanos) {
     this.minNanos = minNanos;
     this.spread = (double) maxNanos / minNanos;
-    this.mostNanos = mostNanos;
+    this.limitNanos = limitNanos;
     this.intervalNanos = intervalNanos;
   }
 
@@ -57,18 +57,18 @@ public final class AdaptiveTimeout {
    * Records the time between two heartbeats. The first call always assumes a delay, because
    * processes are slow just after startup.
    */
-  public void heard(long apartNanos, Now now) {
-    long late = apartNanos - intervalNanos;
+  public void recordHeartbeat(long gapNanos, Now now) {
+    long late = gapNanos - intervalNanos;
     if (!begun) {
       begun = true;
       begunNanos = now.monotonicNanos();
-      late = Math.max(late, (2 * minNanos - intervalNanos) / DELAYS_BORNE);
-    } else if (now.monotonicNanos() - begunNanos >= START_NANOS) {
+      late = Math.max(late, (2 * minNanos - intervalNanos) / DELAY_MULTIPLIER);
+    } else if (now.monotonicNanos() - begunNanos >= WARMUP_NANOS) {
       longestSinceStartNanos = Math.max(longestSinceStartNanos, late);
     }
     if (late > lateNanos) {
       lateNanos = late;
-      fadedNanos = now.monotonicNanos();
+      lastDecayNanos = now.monotonicNanos();
     }
   }
 
@@ -76,15 +76,15 @@ public final class AdaptiveTimeout {
    * Returns true if this replica handled the timer due at {@code dueNanos} too late to trust it.
    * The expected messages may have arrived and still be unread.
    */
-  public boolean overslept(long dueNanos, Now now) {
+  public boolean isTimerLate(long dueNanos, Now now) {
     return now.monotonicNanos() - dueNanos > intervalNanos / 2;
   }
 
   /** Returns the current lower bound of the timeout. */
   public long minNanos(Now now) {
-    fade(now.monotonicNanos());
-    long wanted = intervalNanos + DELAYS_BORNE * lateNanos;
-    return Math.max(minNanos, Math.min((long) (mostNanos / spread), wanted));
+    decay(now.monotonicNanos());
+    long wanted = intervalNanos + DELAY_MULTIPLIER * lateNanos;
+    return Math.max(minNanos, Math.min((long) (limitNanos / spread), wanted));
   }
 
   /** Returns the current upper bound of the timeout. */
@@ -93,8 +93,8 @@ public final class AdaptiveTimeout {
   }
 
   /** Returns the limit to which the upper bound may grow. */
-  public long mostNanos() {
-    return mostNanos;
+  public long limitNanos() {
+    return limitNanos;
   }
 
   /** Describes the current timeout and the reason for any increase. */
@@ -107,18 +107,18 @@ public final class AdaptiveTimeout {
         : range + " (heartbeats were up to " + lateNanos / 1_000_000 + " ms late)";
   }
 
-  private void fade(long nowNanos) {
-    long seconds = (nowNanos - fadedNanos) / SECOND;
-    if (seconds >= FORGOTTEN_AFTER) {
+  private void decay(long nowNanos) {
+    long seconds = (nowNanos - lastDecayNanos) / SECOND;
+    if (seconds >= DECAY_SECONDS) {
       lateNanos = 0;
-      fadedNanos = nowNanos;
+      lastDecayNanos = nowNanos;
     } else if (seconds > 0) {
       for (long i = 0; i < seconds; i++) {
         lateNanos -= lateNanos >> 5;
       }
-      fadedNanos += seconds * SECOND;
+      lastDecayNanos += seconds * SECOND;
     }
-    if (nowNanos - begunNanos >= 2 * START_NANOS) {
+    if (nowNanos - begunNanos >= 2 * WARMUP_NANOS) {
       lateNanos = Math.min(lateNanos, longestSinceStartNanos);
     }
   }

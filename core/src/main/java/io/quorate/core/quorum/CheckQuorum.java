@@ -9,20 +9,20 @@ import io.quorate.core.protocol.Now;
  * waiting. Each leadership has its own instance.
  */
 final class CheckQuorum {
-  private final AdaptiveTimeout patience;
+  private final AdaptiveTimeout timeout;
   private final long sinceNanos;
   private long heardNanos;
   private long excusedNanos = Long.MIN_VALUE;
 
   /** Starts the check. Voters get the maximum timeout for their first response. */
-  CheckQuorum(AdaptiveTimeout patience, Now now) {
-    this.patience = patience;
+  CheckQuorum(AdaptiveTimeout timeout, Now now) {
+    this.timeout = timeout;
     this.sinceNanos = now.monotonicNanos();
     this.heardNanos = now.monotonicNanos();
   }
 
   /** Ignores silence up to this time, because the group was idle. See {@link Quiescence}. */
-  void excuse(long untilNanos) {
+  void ignoreSilenceUntil(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {
       heardNanos = untilNanos;
       excusedNanos = untilNanos;
@@ -36,13 +36,13 @@ final class CheckQuorum {
    *     leadership if none has
    * @param dueNanos when this check was due; if it runs late, responses may still be unread
    */
-  boolean isTooLong(long quorumHeardNanos, long dueNanos, Now now) {
+  boolean hasTimedOut(long quorumHeardNanos, long dueNanos, Now now) {
     if (quorumHeardNanos > heardNanos) {
-      patience.heard(quorumHeardNanos - heardNanos, now);
+      timeout.recordHeartbeat(quorumHeardNanos - heardNanos, now);
       heardNanos = quorumHeardNanos;
     }
-    boolean excused = heardNanos == sinceNanos || patience.overslept(dueNanos, now);
-    long bearable = excused ? patience.mostNanos() : patience.maxNanos(now);
-    return now.monotonicNanos() - Math.max(quorumHeardNanos, excusedNanos) >= bearable;
+    boolean excused = heardNanos == sinceNanos || timeout.isTimerLate(dueNanos, now);
+    long timeoutNanos = excused ? timeout.limitNanos() : timeout.maxNanos(now);
+    return now.monotonicNanos() - Math.max(quorumHeardNanos, excusedNanos) >= timeoutNanos;
   }
 }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** A leader's record of one follower. Each protocol adds its own replication state. */
 public abstract class Follower {
   private final NodeId node;
-  private final CatchUp catchUp = new CatchUp();
+  private final CatchUpRetention catchUp = new CatchUpRetention();
   private long round;
   private long contactNanos;
   private @Nullable SnapshotTransfer transfer;
@@ -77,9 +77,9 @@ public abstract class Follower {
   }
 
   /** Classifies a chunk from disk. It may belong to a finished transfer or an earlier epoch. */
-  public final SnapshotTransfer.Read onChunkRead(Event.SnapshotChunk chunk, Now now) {
+  public final SnapshotTransfer.ChunkStatus onChunkRead(Event.SnapshotChunk chunk, Now now) {
     return transfer == null || !transfer.snapshot().equals(chunk.snapshot())
-        ? SnapshotTransfer.Read.NOT_AWAITED
+        ? SnapshotTransfer.ChunkStatus.NOT_AWAITED
         : transfer.onRead(chunk.offset(), chunk.bytes(), now);
   }
 

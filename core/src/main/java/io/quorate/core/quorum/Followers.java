@@ -29,7 +29,7 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
   private final NodeId self;
   private final long timeoutNanos;
   private final Quiescence quiescence;
-  private final FullDisks fullDisks;
+  private final FullDiskTracker fullDisks;
   private final List<F> followers = new ArrayList<>();
 
   Followers(
@@ -43,7 +43,7 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
     this.self = self;
     this.timeoutNanos = timeoutNanos;
     this.quiescence = quiescence;
-    this.fullDisks = new FullDisks(self);
+    this.fullDisks = new FullDiskTracker(self);
   }
 
   /** Tracks exactly the other members of a configuration, and returns those that are new. */
@@ -128,16 +128,16 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
    * must receive the log before it reports on its disk.
    */
   public void reportDisk(NodeId member, boolean full, Now now) {
-    if (fullDisks.hear(member, full)) {
+    if (fullDisks.update(member, full)) {
       countDisks(now);
     }
   }
 
   /** Records the state of the leader's own disk. Returns true if another replica should lead. */
   boolean checkDisks(boolean ownDiskFull, Now now) {
-    fullDisks.hear(self, ownDiskFull);
+    fullDisks.update(self, ownDiskFull);
     countDisks(now);
-    return fullDisks.yields();
+    return fullDisks.shouldTransferLeadership();
   }
 
   private void countDisks(Now now) {
@@ -151,11 +151,11 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
 
   /** Returns true if a follower gets no entries: its disk is full and the others can commit. */
   public boolean isPaused(F follower) {
-    return fullDisks.spares(follower.node());
+    return fullDisks.shouldPause(follower.node());
   }
 
-  String withoutRoom() {
-    return fullDisks.withoutRoom();
+  String diskFullReason() {
+    return fullDisks.diskFullReason();
   }
 
   /** Returns the followers that still vote after the membership change in progress, if any. */

@@ -23,34 +23,34 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForwardedReads {
   /** Sends the protocol's read index request. */
-  public interface Question {
+  public interface RequestSender {
     /** Sends a request to the leader. */
-    void ask(NodeId leader, long requestId, Effects out);
+    void sendRequest(NodeId leader, long requestId, Effects out);
   }
 
-  private record Waiting(long readId, long untilNanos) {}
+  private record PendingRead(long readId, long untilNanos) {}
 
-  private final Question question;
-  private final long patienceNanos;
+  private final RequestSender sender;
+  private final long timeoutNanos;
   private final long repeatNanos;
-  private List<Waiting> queued = new ArrayList<>();
-  private List<Waiting> asked = new ArrayList<>();
+  private List<PendingRead> queued = new ArrayList<>();
+  private List<PendingRead> inFlight = new ArrayList<>();
   private long requestId;
   private long repeatAtNanos;
 
   /**
    * Creates an empty queue.
    *
-   * @param question sends requests to the leader
-   * @param patienceNanos the timeout of a read
+   * @param sender sends requests to the leader
+   * @param timeoutNanos the timeout of a read
    * @param repeatNanos the retry interval
    * @param firstRequestId a random id, so that replies to requests from before a restart do not
    *     match
    */
   public ForwardedReads(
-      Question question, long patienceNanos, long repeatNanos, long firstRequestId) {
-    this.question = question;
-    this.patienceNanos = patienceNanos;
+      RequestSender sender, long timeoutNanos, long repeatNanos, long firstRequestId) {
+    this.sender = sender;
+    this.timeoutNanos = timeoutNanos;
     this.repeatNanos = repeatNanos;
     this.requestId = firstRequestId;
   }
@@ -85,23 +85,23 @@ public final class ForwardedReads {
   }
 
   private void add(long readId, NodeId leader, Now now, Effects out) {
-    queued.add(new Waiting(readId, now.monotonicNanos() + patienceNanos));
-    if (asked.isEmpty()) {
-      askNext(leader, now, out);
+    queued.add(new PendingRead(readId, now.monotonicNanos() + timeoutNanos));
+    if (inFlight.isEmpty()) {
+      sendNextRequest(leader, now, out);
     }
   }
 
-  private void askNext(NodeId leader, Now now, Effects out) {
-    List<Waiting> empty = asked;
-    asked = queued;
+  private void sendNextRequest(NodeId leader, Now now, Effects out) {
+    List<PendingRead> empty = inFlight;
+    inFlight = queued;
     queued = empty;
-    ask(leader, now, out);
+    sendRequest(leader, now, out);
   }
 
-  private void ask(NodeId leader, Now now, Effects out) {
+  private void sendRequest(NodeId leader, Now now, Effects out) {
     requestId++;
     repeatAtNanos = now.monotonicNanos() + repeatNanos;
-    question.ask(leader, requestId, out);
+    sender.sendRequest(leader, requestId, out);
   }
 
   /**
@@ -110,22 +110,22 @@ public final class ForwardedReads {
    * @return false if the reply belongs to a request that has since been retried or abandoned
    */
   public boolean onReply(NodeId from, long answered, long slot, Now now, Effects out) {
-    if (asked.isEmpty() || answered != requestId) {
+    if (inFlight.isEmpty() || answered != requestId) {
       return false;
     }
-    for (Waiting read : asked) {
+    for (PendingRead read : inFlight) {
       out.answer(read.readId, slot);
     }
-    asked.clear();
+    inFlight.clear();
     if (!queued.isEmpty()) {
-      askNext(from, now, out);
+      sendNextRequest(from, now, out);
     }
     return true;
   }
 
   /** Rejects reads that have timed out, and retries the request if that is due. */
   public void tick(@Nullable NodeId leader, Now now, Effects out) {
-    refuseLate(asked, now, out);
+    refuseLate(inFlight, now, out);
     refuseLate(queued, now, out);
     if (now.monotonicNanos() < repeatAtNanos) {
       return;
@@ -134,14 +134,14 @@ public final class ForwardedReads {
     if (leader == null) {
       return;
     }
-    if (!asked.isEmpty()) {
-      ask(leader, now, out);
+    if (!inFlight.isEmpty()) {
+      sendRequest(leader, now, out);
     } else if (!queued.isEmpty()) {
-      askNext(leader, now, out);
+      sendNextRequest(leader, now, out);
     }
   }
 
-  private static void refuseLate(List<Waiting> reads, Now now, Effects out) {
+  private static void refuseLate(List<PendingRead> reads, Now now, Effects out) {
     int kept = 0;
     while (kept < reads.size() && reads.get(kept).untilNanos <= now.monotonicNanos()) {
       out.rejectRead(
@@ -154,12 +154,12 @@ public final class ForwardedReads {
 
   /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no read is waiting. */
   public long deadlineNanos() {
-    if (asked.isEmpty() && queued.isEmpty()) {
+    if (inFlight.isEmpty() && queued.isEmpty()) {
       return Long.MAX_VALUE;
     }
     long first = repeatAtNanos;
-    if (!asked.isEmpty()) {
-      first = Math.min(first, asked.get(0).untilNanos);
+    if (!inFlight.isEmpty()) {
+      first = Math.min(first, inFlight.get(0).untilNanos);
     }
     if (!queued.isEmpty()) {
       first = Math.min(first, queued.get(0).untilNanos);
@@ -172,8 +172,8 @@ public final class ForwardedReads {
     Refusal why =
         Refusal.of(
             RefusalCode.NOT_READY, "this replica has just become the leader; retry the read");
-    for (List<Waiting> reads : List.of(asked, queued)) {
-      for (Waiting read : reads) {
+    for (List<PendingRead> reads : List.of(inFlight, queued)) {
+      for (PendingRead read : reads) {
         out.rejectRead(read.readId, why);
       }
       reads.clear();

@@ -15,7 +15,7 @@ public final class Heartbeats {
   private final LeaderProtocol protocol;
   private final Followers<?> followers;
   private final Quiescence quiescence;
-  private final ReadRounds rounds;
+  private final ReadIndexTracker rounds;
   private final CheckQuorum checkQuorum;
   private final long intervalNanos;
   private long deadlineNanos;
@@ -30,7 +30,7 @@ public final class Heartbeats {
     this.protocol = protocol;
     this.followers = followers;
     this.quiescence = quiescence;
-    this.rounds = new ReadRounds(protocol::answerRead, settings.leaseNanos());
+    this.rounds = new ReadIndexTracker(protocol::answerRead, settings.leaseNanos());
     this.checkQuorum = new CheckQuorum(timeout, now);
     this.intervalNanos = settings.heartbeatNanos();
     this.deadlineNanos = now.monotonicNanos() + intervalNanos;
@@ -92,7 +92,7 @@ public final class Heartbeats {
 
   /** Queues a read that a follower has forwarded. */
   public void onForwardedRead(NodeId from, long requestId, Now now, Effects out) {
-    rounds.addAsked(from, requestId);
+    rounds.addForwarded(from, requestId);
     startRoundForReads(now, out);
   }
 
@@ -103,8 +103,8 @@ public final class Heartbeats {
           Follower follower = followers.find(voter);
           return follower == null ? now.monotonicNanos() : follower.contactNanos();
         });
-    checkQuorum.excuse(quiescence.pausedUntilNanos());
-    return checkQuorum.isTooLong(heardNanos, deadlineNanos, now);
+    checkQuorum.ignoreSilenceUntil(quiescence.pausedUntilNanos());
+    return checkQuorum.hasTimedOut(heardNanos, deadlineNanos, now);
   }
 
   /** Sets the next deadline, and returns the pause. A pause needs all live followers up to date. */
@@ -125,7 +125,7 @@ public final class Heartbeats {
     deadlineNanos = Math.min(deadlineNanos, now.monotonicNanos() + intervalNanos);
   }
 
-  ReadRounds rounds() {
+  ReadIndexTracker rounds() {
     return rounds;
   }
 }

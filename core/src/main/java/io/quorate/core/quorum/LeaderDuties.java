@@ -4,8 +4,8 @@ package io.quorate.core.quorum;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRequest;
-import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
@@ -30,7 +30,7 @@ public final class LeaderDuties<F extends Follower> {
   private final LeaderSettings settings;
   private final Followers<F> followers;
   private final Heartbeats heartbeats;
-  private final ReadRounds rounds;
+  private final ReadIndexTracker rounds;
   private final LeadershipTransfer transfer;
   private final MembershipChange members;
   private long uncommittedBytes;
@@ -143,7 +143,7 @@ public final class LeaderDuties<F extends Follower> {
     if (next == null) {
       return;
     }
-    if (ChangeRules.settled(next).isVoter(self)) {
+    if (MembershipChangeRules.leaveJoint(next).isVoter(self)) {
       protocol.configure(next, now, out);
     } else {
       // A leader that is being removed lets its successor finish the change.
@@ -167,7 +167,7 @@ public final class LeaderDuties<F extends Follower> {
   /** Transfers leadership because this replica needs a snapshot, which only a leader sends. */
   public void yieldTo(NodeId successor, Now now, Effects out) {
     if (!transfer.isRunning() && followers.find(successor) != null) {
-      startTransfer(successor, LeadershipTransfer.UNASKED, now, out);
+      startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);
     }
   }
 
@@ -191,7 +191,7 @@ public final class LeaderDuties<F extends Follower> {
     NodeId awaited = transfer.awaited();
     F target = awaited == null ? null : followers.find(awaited);
     if (target != null && target.match() == log.last()) {
-      transfer.tell();
+      transfer.markNotified();
       rounds.forfeitLease();
       protocol.transferTo(target.node(), out);
     }
@@ -209,10 +209,10 @@ public final class LeaderDuties<F extends Follower> {
    * @return true if the abandoned transfer had been started because of the leader's disk
    */
   public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
-    boolean failed = transfer.endIfLate(now, out);
+    boolean failed = transfer.abortIfTimedOut(now, out);
     boolean othersHaveSpace = followers.checkDisks(diskFull, now);
     if ((diskStalled || othersHaveSpace) && !transfer.isRunning()) {
-      transferToBest(LeadershipTransfer.UNASKED, now, out);
+      transferToBest(LeadershipTransfer.AUTOMATIC, now, out);
     }
     return failed;
   }

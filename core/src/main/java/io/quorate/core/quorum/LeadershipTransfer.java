@@ -21,27 +21,27 @@ final class LeadershipTransfer {
    * The request id of a transfer that the leader starts because of its own disk. No operator is
    * waiting.
    */
-  static final long UNASKED = -1;
+  static final long AUTOMATIC = -1;
 
   /** The request id of a transfer by a leader that is being removed. It is retried if it fails. */
   static final long LEAVING = -2;
 
   private final String rule;
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private @Nullable NodeId target;
   private long requestId;
   private long untilNanos;
-  private boolean told;
+  private boolean notified;
 
   /**
    * Creates an instance with no transfer in progress.
    *
    * @param rule the protocol's name for leadership transfer in traces
-   * @param patienceNanos the timeout of a transfer
+   * @param timeoutNanos the timeout of a transfer
    */
-  LeadershipTransfer(String rule, long patienceNanos) {
+  LeadershipTransfer(String rule, long timeoutNanos) {
     this.rule = rule;
-    this.patienceNanos = patienceNanos;
+    this.timeoutNanos = timeoutNanos;
   }
 
   /** Returns true during a transfer, when nothing may be proposed. */
@@ -95,33 +95,33 @@ final class LeadershipTransfer {
   /**
    * Starts a transfer.
    *
-   * @param request the operator's request id, {@link #UNASKED} or {@link #LEAVING}
+   * @param request the operator's request id, {@link #AUTOMATIC} or {@link #LEAVING}
    */
   void begin(NodeId to, long request, Now now, Effects out) {
     Check.that(target == null, "a leadership transfer is already in progress");
     target = to;
     requestId = request;
-    untilNanos = now.monotonicNanos() + patienceNanos;
-    told = false;
+    untilNanos = now.monotonicNanos() + timeoutNanos;
+    notified = false;
     out.trace(new Trace.Noted(rule, "transferring leadership to " + to));
   }
 
   /** Returns the target if it has not yet been asked to take over, otherwise null. */
   @Nullable NodeId awaited() {
-    return told ? null : target;
+    return notified ? null : target;
   }
 
   /** Records that the target has caught up and is being asked to take over. */
-  void tell() {
+  void markNotified() {
     Check.that(
-        target != null && !told,
+        target != null && !notified,
         "the leadership transfer has no target, or the target was already notified");
-    told = true;
+    notified = true;
   }
 
   /** Returns the target if it has been asked to take over, otherwise null. */
   @Nullable NodeId successor() {
-    return told ? target : null;
+    return notified ? target : null;
   }
 
   /**
@@ -129,20 +129,20 @@ final class LeadershipTransfer {
    *
    * @return true if it was abandoned and had been started because of the leader's disk
    */
-  boolean endIfLate(Now now, Effects out) {
+  boolean abortIfTimedOut(Now now, Effects out) {
     NodeId late = target;
     if (late == null || now.monotonicNanos() < untilNanos) {
       return false;
     }
     // A target that was asked to take over may still do so.
-    RefusalCode code = told ? RefusalCode.INDETERMINATE : RefusalCode.NOT_READY;
+    RefusalCode code = notified ? RefusalCode.INDETERMINATE : RefusalCode.NOT_READY;
     target = null;
-    told = false;
+    notified = false;
     out.trace(new Trace.Noted(rule, "leadership transfer to " + late + " timed out"));
     if (requestId >= 0) {
       out.adminDone(requestId, Refusal.of(code, "leadership transfer to " + late + " timed out"));
     }
-    return requestId == UNASKED;
+    return requestId == AUTOMATIC;
   }
 
   /** Ends the transfer and answers any waiting operator when the leader steps down. */
@@ -150,12 +150,12 @@ final class LeadershipTransfer {
     if (target != null && requestId >= 0) {
       out.adminDone(
           requestId,
-          told
+          notified
               ? null
               : Refusal.of(
                   RefusalCode.NOT_READY, "leadership was lost before the transfer completed"));
     }
     target = null;
-    told = false;
+    notified = false;
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * runs in every role. The protocol decides when an entry that no replica has can be discarded.
  */
 public final class LogRepair {
-  private static final int SLOTS_AT_ONCE_MAX = 64;
+  private static final int SLOTS_PER_REQUEST_MAX = 64;
 
   /** Builds the protocol's repair messages. */
   public interface Messages {
@@ -62,7 +62,7 @@ public final class LogRepair {
   /** Starts to repair the slots. Halts the replica and returns false if it is the only voter. */
   public boolean start(List<FaultySlot> slots, Now now, Effects out) {
     boolean alone = log.configurations().current().quorumHolds(state.self()::equals);
-    if (Defects.haltsAlone(slots, alone, out)) {
+    if (FatalLogChecks.haltIfUnrepairable(slots, alone, out)) {
       return false;
     }
     slots.forEach(log::markFaulty);
@@ -82,7 +82,7 @@ public final class LogRepair {
       return false;
     }
     deadlineNanos = now.monotonicNanos() + timeoutNanos;
-    List<FaultySlot> wanted = log.faulty().toMend(SLOTS_AT_ONCE_MAX);
+    List<FaultySlot> wanted = log.faulty().toMend(SLOTS_PER_REQUEST_MAX);
     List<NodeId> others = new ArrayList<>(log.configurations().current().voters());
     others.remove(state.self());
     if (wanted.isEmpty() || others.isEmpty()) {

@@ -4,9 +4,9 @@ package io.quorate.core.quorum;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.ChangeRequest;
-import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.ConfigurationHistory;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * configuration.
  */
 final class MembershipChange {
-  private static final long NOBODY = -1;
+  private static final long NO_REQUEST = -1;
 
   /** The leader's view of its log and its followers. */
   interface LeaderContext {
@@ -43,7 +43,7 @@ final class MembershipChange {
 
   private final LeaderContext leader;
   private final long lagMax;
-  private long asked = NOBODY;
+  private long pendingRequestId = NO_REQUEST;
 
   /**
    * Creates an instance for one leadership.
@@ -78,15 +78,15 @@ final class MembershipChange {
               + ". Review it and try again");
     }
     String objection =
-        ChangeRules.objection(
+        MembershipChangeRules.rejectionReason(
             current, wanted.change(), wanted.forced(), node -> leader.isAlive(node, now));
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 
   /** Returns the first configuration of a change. The operator is answered once it is committed. */
   Configuration begin(long requestId, ChangeRequest wanted) {
-    asked = requestId;
-    return ChangeRules.begun(leader.configurations().current(), wanted.change());
+    pendingRequestId = requestId;
+    return MembershipChangeRules.firstStep(leader.configurations().current(), wanted.change());
   }
 
   private boolean isCommitted() {
@@ -100,8 +100,8 @@ final class MembershipChange {
     }
     Configuration current = leader.configurations().current();
     return current.isJoint()
-        ? ChangeRules.settled(current)
-        : ChangeRules.next(current, node -> hasCaughtUp(node, now));
+        ? MembershipChangeRules.leaveJoint(current)
+        : MembershipChangeRules.next(current, node -> hasCaughtUp(node, now));
   }
 
   /**
@@ -117,9 +117,9 @@ final class MembershipChange {
 
   /** Answers the operator if the change is committed. */
   void answer(Effects out) {
-    if (asked != NOBODY && isCommitted()) {
-      out.adminDone(asked, null);
-      asked = NOBODY;
+    if (pendingRequestId != NO_REQUEST && isCommitted()) {
+      out.adminDone(pendingRequestId, null);
+      pendingRequestId = NO_REQUEST;
     }
   }
 
@@ -128,13 +128,13 @@ final class MembershipChange {
    * commit it.
    */
   void end(Effects out) {
-    if (asked != NOBODY) {
+    if (pendingRequestId != NO_REQUEST) {
       out.adminDone(
-          asked,
+          pendingRequestId,
           Refusal.of(
               RefusalCode.INDETERMINATE,
               "leadership was lost before the change was committed; see quorate admin members"));
-      asked = NOBODY;
+      pendingRequestId = NO_REQUEST;
     }
   }
 }

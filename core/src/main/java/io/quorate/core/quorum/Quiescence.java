@@ -18,13 +18,13 @@ public final class Quiescence {
   public static final Duration NONE = Duration.ZERO;
 
   /** The longest pause that consensus time and client timeouts tolerate. */
-  public static final Duration LONGEST = Duration.ofSeconds(5);
+  public static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   private static final int QUIET_INTERVALS = 20;
 
   private final long pauseNanos;
   private final long quietNanos;
-  private long newsNanos;
+  private long lastActivityNanos;
   private long pausedSinceNanos;
   private long pausedUntilNanos;
 
@@ -37,14 +37,14 @@ public final class Quiescence {
   public Quiescence(long pauseNanos, long intervalNanos, Now now) {
     this.pauseNanos = pauseNanos;
     this.quietNanos = QUIET_INTERVALS * intervalNanos;
-    this.newsNanos = now.monotonicNanos();
+    this.lastActivityNanos = now.monotonicNanos();
     this.pausedSinceNanos = now.monotonicNanos();
     this.pausedUntilNanos = now.monotonicNanos();
   }
 
   /** Records activity and ends the current pause. */
   public void end(Now now) {
-    newsNanos = now.monotonicNanos();
+    lastActivityNanos = now.monotonicNanos();
     pausedUntilNanos = Math.min(pausedUntilNanos, now.monotonicNanos());
   }
 
@@ -59,7 +59,7 @@ public final class Quiescence {
       end(now);
     }
     long nowNanos = now.monotonicNanos();
-    if (pauseNanos == 0 || nowNanos - newsNanos < quietNanos) {
+    if (pauseNanos == 0 || nowNanos - lastActivityNanos < quietNanos) {
       return 0;
     }
     pausedSinceNanos = nowNanos;

@@ -169,8 +169,8 @@ public final class RequestRouter {
   }
 
   /** Implements {@code ReplicaCore.withoutRoom}. */
-  public String withoutRoom() {
-    return leader == null ? "" : leader.followers().withoutRoom();
+  public String diskFullReason() {
+    return leader == null ? "" : leader.followers().diskFullReason();
   }
 
   /** Builds the replica's status. The common details are added to the protocol's map. */

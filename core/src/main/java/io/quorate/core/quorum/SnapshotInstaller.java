@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
-import io.quorate.core.protocol.Forgotten;
+import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import java.util.function.BiConsumer;
@@ -22,7 +22,7 @@ public final class SnapshotInstaller {
      * Restarts the log after a snapshot. Keeps the entries if they include the snapshot's last
      * entry.
      */
-    void beginBehind(SnapshotRef snapshot);
+    void resetToSnapshot(SnapshotRef snapshot);
   }
 
   private final String rule;
@@ -41,7 +41,7 @@ public final class SnapshotInstaller {
       String rule,
       Log log,
       VolatileState state,
-      SnapshotReceiver.Acks acks,
+      SnapshotReceiver.AckSender acks,
       BiConsumer<NodeId, SnapshotRef> onInstalled) {
     this.rule = rule;
     this.log = log;
@@ -60,7 +60,7 @@ public final class SnapshotInstaller {
       NodeId from, SnapshotRef snapshot, long offset, byte[] bytes, long applied, Effects out) {
     if (log.contradicts(snapshot.slot(), snapshot.epoch())) {
       long ownEpoch = log.entries().epochAt(snapshot.slot());
-      out.standAside(Forgotten.at(snapshot.slot(), ownEpoch, from, "a snapshot"));
+      out.standAside(LostWritesMessage.at(snapshot.slot(), ownEpoch, from, "a snapshot"));
       return false;
     }
     if (commitIfCovered(snapshot, applied, out)) {
@@ -91,7 +91,7 @@ public final class SnapshotInstaller {
     if (!commitIfCovered(snapshot, applied, out)) {
       out.trace(new Trace.Noted(rule, "the log now starts after " + snapshot));
       if (snapshot.slot() > log.commit()) {
-        log.beginBehind(snapshot);
+        log.resetToSnapshot(snapshot);
       }
       if (snapshot.slot() > log.base().slot()) {
         log.compactThrough(snapshot);

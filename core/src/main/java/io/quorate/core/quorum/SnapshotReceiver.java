@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SnapshotReceiver {
   /** Sends the protocol's acknowledgement of a chunk. */
-  public interface Acks {
+  public interface AckSender {
     /**
      * Acknowledges all bytes before {@code nextOffset} and requests the chunk that starts there.
      */
@@ -25,7 +25,7 @@ public final class SnapshotReceiver {
   }
 
   private final String rule;
-  private final Acks acks;
+  private final AckSender acks;
   private @Nullable SnapshotRef receiving;
   private long nextOffset;
   private boolean writing;
@@ -35,7 +35,7 @@ public final class SnapshotReceiver {
    *
    * @param rule the protocol's name for snapshots in traces
    */
-  public SnapshotReceiver(String rule, Acks acks) {
+  public SnapshotReceiver(String rule, AckSender acks) {
     this.rule = rule;
     this.acks = acks;
   }

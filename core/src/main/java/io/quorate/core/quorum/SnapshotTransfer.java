@@ -41,7 +41,7 @@ public final class SnapshotTransfer {
   }
 
   /** The outcome of reading a chunk. */
-  public enum Read {
+  public enum ChunkStatus {
     /** The chunk is unexpected or outdated, and must be ignored. */
     NOT_AWAITED,
     /** The snapshot no longer exists. */
@@ -51,13 +51,13 @@ public final class SnapshotTransfer {
   }
 
   /** Classifies a chunk that was read from disk. */
-  public Read onRead(long readOffset, byte[] bytes, Now now) {
+  public ChunkStatus onRead(long readOffset, byte[] bytes, Now now) {
     if (!reading || readOffset != offset) {
-      return Read.NOT_AWAITED;
+      return ChunkStatus.NOT_AWAITED;
     }
     reading = false;
     sinceNanos = now.monotonicNanos();
-    return bytes.length == 0 ? Read.GONE : Read.NEXT;
+    return bytes.length == 0 ? ChunkStatus.GONE : ChunkStatus.NEXT;
   }
 
   /**
@@ -78,9 +78,9 @@ public final class SnapshotTransfer {
     return true;
   }
 
-  /** Sends the current chunk again if it was not acknowledged for {@code patienceNanos}. */
-  public void tick(long patienceNanos, Now now, Effects out) {
-    if (!reading && now.monotonicNanos() - sinceNanos >= patienceNanos) {
+  /** Sends the current chunk again if it was not acknowledged for {@code timeoutNanos}. */
+  public void tick(long timeoutNanos, Now now, Effects out) {
+    if (!reading && now.monotonicNanos() - sinceNanos >= timeoutNanos) {
       read(now, out);
     }
   }

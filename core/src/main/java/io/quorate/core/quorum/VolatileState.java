@@ -69,7 +69,7 @@ public abstract class VolatileState {
   }
 
   /** Forgets the last contact with a leader that may be gone, so that others can be elected. */
-  public final void missLeader() {
+  public final void clearLeaderContact() {
     leaderContactNanos = NEVER;
   }
 

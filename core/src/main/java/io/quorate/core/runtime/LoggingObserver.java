@@ -17,40 +17,40 @@ import org.slf4j.LoggerFactory;
  * Logs role changes at info level, halts at error level, and everything else at debug or trace
  * level.
  */
-public final class LoggingObserver implements Observer {
+public final class LoggingObserver implements ReplicaObserver {
   private static final Logger LOG = LoggerFactory.getLogger("io.quorate.replica");
 
-  private final String who;
+  private final String replicaName;
 
   /** The last role change that was logged. Confined to the replica loop. */
-  private @Nullable RoleChange said;
+  private @Nullable RoleChange lastLogged;
 
   /** Creates an observer that includes the replica's name in each line. */
   public LoggingObserver(GroupId group, NodeId self) {
-    who = group + "/" + self;
+    replicaName = group + "/" + self;
   }
 
   @Override
   public void onRole(RoleChange change) {
-    RoleChange before = said;
+    RoleChange before = lastLogged;
     if (before != null
         && before.role() == change.role()
         && before.epoch() == change.epoch()
         && Objects.equals(before.leader(), change.leader())) {
-      LOG.debug("{} is still {}: {}", who, change.role(), change.reason());
+      LOG.debug("{} is still {}: {}", replicaName, change.role(), change.reason());
       return; // A candidate without a quorum would otherwise flood the log.
     }
-    said = change;
+    lastLogged = change;
     Object leader = change.leader() == null ? "unknown" : change.leader();
     LOG.atInfo()
         .addKeyValue("event", "role")
-        .addKeyValue("replica", who)
+        .addKeyValue("replica", replicaName)
         .addKeyValue("role", change.role())
         .addKeyValue("epoch", change.epoch())
         .addKeyValue("leader", leader)
         .addKeyValue("reason", change.reason())
         .setMessage("{} is {} in epoch {}, leader {}: {}")
-        .addArgument(who)
+        .addArgument(replicaName)
         .addArgument(change.role())
         .addArgument(change.epoch())
         .addArgument(leader)
@@ -60,26 +60,26 @@ public final class LoggingObserver implements Observer {
 
   @Override
   public void onCommit(long slot) {
-    LOG.trace("{} committed {}", who, slot);
+    LOG.trace("{} committed {}", replicaName, slot);
   }
 
   @Override
   public void onApplied(Entry entry, Outbox outbox) {
-    LOG.trace("{} applied {}", who, entry);
+    LOG.trace("{} applied {}", replicaName, entry);
   }
 
   @Override
   public void onTrace(Trace trace) {
-    LOG.debug("{} {}", who, trace);
+    LOG.debug("{} {}", replicaName, trace);
   }
 
   @Override
   public void onHalt(String reason) {
-    LOG.error("{} halted: {}", who, reason);
+    LOG.error("{} halted: {}", replicaName, reason);
   }
 
   @Override
-  public void onStandAside(String reason) {
-    LOG.error("{} is excluded from its group: {}", who, reason);
+  public void onExcluded(String reason) {
+    LOG.error("{} is excluded from its group: {}", replicaName, reason);
   }
 }

@@ -43,7 +43,7 @@ public record RuntimeLimits(
     Duration sessionExpireAfter,
     Duration scrubEvery) {
 
-  private static final Duration AN_HOUR = Duration.ofHours(1);
+  private static final Duration ONE_HOUR = Duration.ofHours(1);
 
   /**
    * The defaults: 1 MiB commands and batches, 64 MiB in flight, a snapshot every 256 MiB, two
@@ -63,7 +63,7 @@ public record RuntimeLimits(
           2,
           16L << 20,
           100_000,
-          AN_HOUR,
+          ONE_HOUR,
           Duration.ZERO);
 
   /** Creates limits with a one-hour session timeout and no scrubbing. */
@@ -93,7 +93,7 @@ public record RuntimeLimits(
         snapshotsKept,
         tailBytesMax,
         sessionsMax,
-        AN_HOUR,
+        ONE_HOUR,
         Duration.ZERO);
   }
 

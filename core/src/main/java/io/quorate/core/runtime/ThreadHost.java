@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ThreadHost implements ActorHost {
   /** Limits inline turns, so that the calling thread can return to its own work. */
-  private static final int LENT_TURNS_MAX = 2;
+  private static final int INLINE_TURNS_MAX = 2;
 
   /**
    * The idle time before a thread exits. Restarting one takes about 0.1 ms, which is negligible at
@@ -50,13 +50,13 @@ public final class ThreadHost implements ActorHost {
 
   @Override
   public Handle host(String name, Actor actor, FailureHandler onFailure) {
-    Turner turner = new Turner(name, clock, lingerNanos, actor, onFailure);
+    ActorRunner turner = new ActorRunner(name, clock, lingerNanos, actor, onFailure);
     turner.begin();
     return turner;
   }
 
   /** A shared timer thread that restarts actor threads for distant deadlines. */
-  private static final class Alarms {
+  private static final class WakeupTimer {
     private static final ScheduledThreadPoolExecutor INSTANCE =
         new ScheduledThreadPoolExecutor(
             1,
@@ -85,7 +85,7 @@ public final class ThreadHost implements ActorHost {
    * other's write. Both try to clear the flag with a compare-and-set. If the dedicated thread wins,
    * it keeps running; if the waker wins, it starts a new thread.
    */
-  private static final class Turner implements Runnable, Handle {
+  private static final class ActorRunner implements Runnable, Handle {
     private static final int OWNED = 1;
     private static final int WOKEN = 2;
     private static final VarHandle STATE;
@@ -94,8 +94,8 @@ public final class ThreadHost implements ActorHost {
     static {
       try {
         MethodHandles.Lookup lookup = MethodHandles.lookup();
-        STATE = lookup.findVarHandle(Turner.class, "state", int.class);
-        RETIRED = lookup.findVarHandle(Turner.class, "retired", boolean.class);
+        STATE = lookup.findVarHandle(ActorRunner.class, "state", int.class);
+        RETIRED = lookup.findVarHandle(ActorRunner.class, "retired", boolean.class);
       } catch (ReflectiveOperationException e) {
         throw new ExceptionInInitializerError(e);
       }
@@ -108,7 +108,7 @@ public final class ThreadHost implements ActorHost {
     private final FailureHandler onFailure;
 
     /** Reaches zero when the actor has stopped. */
-    private final CountDownLatch over = new CountDownLatch(1);
+    private final CountDownLatch stopped = new CountDownLatch(1);
 
     @SuppressWarnings("UnusedVariable") // Accessed through STATE.
     private volatile int state = OWNED; // The dedicated thread is the first owner.
@@ -134,7 +134,7 @@ public final class ThreadHost implements ActorHost {
     private long lastTurnNanos;
 
     /** The thread that is running a turn. Only that thread can rely on the value. */
-    private @Nullable Thread turning;
+    private @Nullable Thread runningThread;
 
     private volatile Thread thread = Thread.currentThread();
 
@@ -143,7 +143,7 @@ public final class ThreadHost implements ActorHost {
      */
     private @Nullable Future<?> alarm;
 
-    Turner(String name, Clock clock, long lingerNanos, Actor actor, FailureHandler onFailure) {
+    ActorRunner(String name, Clock clock, long lingerNanos, Actor actor, FailureHandler onFailure) {
       this.name = name;
       this.clock = clock;
       this.lingerNanos = lingerNanos;
@@ -165,9 +165,9 @@ public final class ThreadHost implements ActorHost {
         boolean own = handed || STATE.compareAndSet(this, 0, OWNED);
         if (own) {
           handed = false;
-          if (closed || !turns(Integer.MAX_VALUE)) {
+          if (closed || !runTurns(Integer.MAX_VALUE)) {
             setAlarm(Long.MAX_VALUE);
-            over.countDown();
+            stopped.countDown();
             return; // Ownership is never released, so no further turn can run.
           }
         }
@@ -182,26 +182,26 @@ public final class ThreadHost implements ActorHost {
      *
      * @return false if the actor has stopped, in which case ownership is not released
      */
-    private boolean turns(int most) {
+    private boolean runTurns(int limit) {
       try {
         for (int given = 0; ; given++) {
-          if (closed || given == most) {
+          if (closed || given == limit) {
             handed = true; // The dedicated thread continues or exits.
-            rouse();
+            wakeThread();
             return !closed;
           }
           // Clear WOKEN before reading the queues, so that later input sets it again.
           STATE.setVolatile(this, OWNED);
-          turning = Thread.currentThread();
+          runningThread = Thread.currentThread();
           actor.gather();
           Now now = clock.now();
           lastTurnNanos = now.monotonicNanos();
           long due = actor.turn(now);
-          turning = null;
+          runningThread = null;
           dueNanos = due;
           if (due > now.monotonicNanos() && STATE.compareAndSet(this, OWNED, 0)) {
             if (due < asleepUntilNanos) {
-              rouse();
+              wakeThread();
             }
             return true;
           }
@@ -212,20 +212,20 @@ public final class ThreadHost implements ActorHost {
           onFailure.onFailure(failure);
         } finally { // Otherwise close() would wait forever.
           handed = true;
-          rouse();
+          wakeThread();
         }
         return false;
       }
     }
 
     /** Wakes the dedicated thread, or starts a new one if it has exited. */
-    private void rouse() {
+    private void wakeThread() {
       if (retired && RETIRED.compareAndSet(this, true, false)) {
         try {
           begin();
         } catch (OutOfMemoryError failure) { // The system cannot create more threads.
           closed = true;
-          over.countDown();
+          stopped.countDown();
           onFailure.onFailure(failure);
         }
       } else {
@@ -240,7 +240,7 @@ public final class ThreadHost implements ActorHost {
      */
     private boolean sleep(long untilNanos) {
       asleepUntilNanos = untilNanos;
-      if (!isWanted(untilNanos)) {
+      if (!hasWork(untilNanos)) {
         if (untilNanos == Long.MAX_VALUE) {
           LockSupport.parkNanos(this, lingerNanos);
         } else {
@@ -249,7 +249,7 @@ public final class ThreadHost implements ActorHost {
             LockSupport.parkNanos(this, Math.min(wait, lingerNanos));
           }
         }
-        if (!isWanted(untilNanos) && isLongIdle(untilNanos) && retires(untilNanos)) {
+        if (!hasWork(untilNanos) && isLongIdle(untilNanos) && tryRetire(untilNanos)) {
           return false; // asleepUntilNanos stays set, because other threads still read it.
         }
       }
@@ -261,7 +261,7 @@ public final class ThreadHost implements ActorHost {
      * Returns true if the actor was closed, ownership was handed over, or an owner set an earlier
      * deadline before it could see that this thread is parking.
      */
-    private boolean isWanted(long untilNanos) {
+    private boolean hasWork(long untilNanos) {
       boolean missed = (int) STATE.getVolatile(this) == 0 && dueNanos < untilNanos;
       return missed || handed || closed;
     }
@@ -279,11 +279,11 @@ public final class ThreadHost implements ActorHost {
      * Announces that the dedicated thread is exiting. Returns false if it must stay because work
      * arrived.
      */
-    private boolean retires(long untilNanos) {
+    private boolean tryRetire(long untilNanos) {
       setAlarm(untilNanos);
       retired = true;
       // If this thread was paused, the alarm may have fired before the flag was set.
-      boolean wanted = isWanted(untilNanos) || clock.now().monotonicNanos() >= untilNanos;
+      boolean wanted = hasWork(untilNanos) || clock.now().monotonicNanos() >= untilNanos;
       return !(wanted && RETIRED.compareAndSet(this, true, false));
     }
 
@@ -295,7 +295,7 @@ public final class ThreadHost implements ActorHost {
       alarm =
           atNanos == Long.MAX_VALUE
               ? null
-              : Alarms.after(atNanos - clock.now().monotonicNanos(), this::rouse);
+              : WakeupTimer.after(atNanos - clock.now().monotonicNanos(), this::wakeThread);
     }
 
     @Override
@@ -305,14 +305,14 @@ public final class ThreadHost implements ActorHost {
       // the input.
       if (((int) STATE.getAndBitwiseOr(this, OWNED | WOKEN) & OWNED) == 0) {
         handed = true;
-        rouse();
+        wakeThread();
       }
     }
 
     @Override
     public void wakeHere() {
       if (((int) STATE.getAndBitwiseOr(this, OWNED | WOKEN) & OWNED) == 0) {
-        boolean unused = turns(LENT_TURNS_MAX);
+        boolean unused = runTurns(INLINE_TURNS_MAX);
       }
     }
 
@@ -325,16 +325,16 @@ public final class ThreadHost implements ActorHost {
     public boolean close(Duration timeout) {
       closed = true;
       wake();
-      rouse();
+      wakeThread();
       Thread current = Thread.currentThread();
-      if (current.equals(thread) || current.equals(turning)) {
+      if (current.equals(thread) || current.equals(runningThread)) {
         return true;
       }
       boolean interrupted = false;
       try {
         while (true) {
           try {
-            return over.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            return stopped.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
           } catch (InterruptedException e) {
             interrupted = true;
           }

@@ -51,9 +51,9 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
    * @param ttlNanos the inactivity timeout, chosen by the client or by the group
    * @param group the id of the group that opened it
    */
-  public record Opened(long session, long ttlNanos, GroupIdentity group) {
+  public record OpenResult(long session, long ttlNanos, GroupIdentity group) {
     /** Creates the result of a replica that does not report the group id. */
-    public Opened(long session, long ttlNanos) {
+    public OpenResult(long session, long ttlNanos) {
       this(session, ttlNanos, GroupIdentity.UNKNOWN);
     }
   }
@@ -82,7 +82,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   }
 
   /** Returns true if a request selects the group's default timeout. */
-  public static boolean leavesExpiryOpen(byte[] payload, int offset, int payloadBytes) {
+  public static boolean usesDefaultExpiry(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == BYTES && Bytes.getLong(payload, offset + TTL_AT) == 0;
   }
 
@@ -128,13 +128,13 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
   }
 
   /** Decodes the result of opening a session. */
-  public static Opened decodeResult(byte[] result) {
+  public static OpenResult decodeResult(byte[] result) {
     boolean hasGroup = result.length == RESULT_BYTES + Long.BYTES;
     if (result.length != RESULT_BYTES && !hasGroup) {
       throw new IllegalArgumentException(
           "open-session result has " + result.length + " bytes, expected " + RESULT_BYTES);
     }
-    return new Opened(
+    return new OpenResult(
         Bytes.getLong(result, 0),
         Bytes.getLong(result, Long.BYTES),
         new GroupIdentity(hasGroup ? Bytes.getLong(result, RESULT_BYTES) : 0));

@@ -11,7 +11,7 @@ final class Session {
   final Nonce nonce;
   final SessionOptions.Order order;
   final long ttlNanos;
-  final Window window;
+  final ResultCache window;
 
   /** The table generation in which this row is writable. Rows of older generations are frozen. */
   final int generation;
@@ -26,7 +26,7 @@ final class Session {
       SessionOptions.Order order,
       long ttlNanos,
       long lastActiveNanos,
-      Window window,
+      ResultCache window,
       int generation) {
     this.id = id;
     this.openedEpoch = openedEpoch;

@@ -4,7 +4,7 @@ package io.quorate.core.session;
 
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
-import io.quorate.core.session.Window.Kept;
+import io.quorate.core.session.ResultCache.EntryState;
 import java.util.Arrays;
 
 /**
@@ -42,11 +42,11 @@ final class SessionCodec {
    * @param withTexts false leaves out the texts of failures, which may differ between JVMs
    */
   static byte[] encode(Session session, boolean withTexts) {
-    Window window = session.window;
+    ResultCache window = session.window;
     int count = 0;
     int length = HEADER_BYTES;
     for (long s = window.acknowledgedBelow(); s <= window.highest(); s++) {
-      if (window.kept(s) != Kept.NOTHING) {
+      if (window.kept(s) != EntryState.NOTHING) {
         count++;
         length += ENTRY_BYTES + resultOf(window, s, withTexts).length;
       }
@@ -57,7 +57,7 @@ final class SessionCodec {
     out.putLong(window.acknowledgedBelow()).putLong(window.highest());
     out.putInt(OpenSession.orderNumber(session.order)).putInt(count);
     for (long s = window.acknowledgedBelow(); s <= window.highest(); s++) {
-      if (window.kept(s) != Kept.NOTHING) {
+      if (window.kept(s) != EntryState.NOTHING) {
         out.putLong(s).putLong(window.index(s)).putLong(window.epoch(s));
         out.putInt(window.kept(s).number()).putBytes(resultOf(window, s, withTexts));
       }
@@ -74,7 +74,8 @@ final class SessionCodec {
     require(highest - acknowledgedBelow < 1 << 30, "the window is too wide");
     long id = Bytes.getLong(bytes, 0);
     require(id >= 1, "invalid session id " + id);
-    Window window = new Window(acknowledgedBelow, Math.min(highest, acknowledgedBelow - 1));
+    ResultCache window =
+        new ResultCache(acknowledgedBelow, Math.min(highest, acknowledgedBelow - 1));
     int at = HEADER_BYTES;
     long before = acknowledgedBelow - 1;
     for (int i = Bytes.getInt(bytes, 68); i > 0; i--) {
@@ -107,16 +108,16 @@ final class SessionCodec {
         generation);
   }
 
-  private static byte[] resultOf(Window window, long sequence, boolean withTexts) {
-    boolean empty = !withTexts && window.kept(sequence) == Kept.FAILURE;
+  private static byte[] resultOf(ResultCache window, long sequence, boolean withTexts) {
+    boolean empty = !withTexts && window.kept(sequence) == EntryState.FAILURE;
     return empty ? new byte[0] : window.result(sequence);
   }
 
-  private static Kept keptOf(int number) {
+  private static EntryState keptOf(int number) {
     return switch (number) {
-      case 1 -> Kept.RESULT;
-      case 2 -> Kept.FAILURE;
-      case 3 -> Kept.FACT;
+      case 1 -> EntryState.RESULT;
+      case 2 -> EntryState.FAILURE;
+      case 3 -> EntryState.RESULT_DROPPED;
       default -> throw new IllegalArgumentException("unknown cached outcome type " + number);
     };
   }

@@ -5,7 +5,7 @@ package io.quorate.core.session;
 import io.quorate.core.check.Check;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.ChainHash;
-import io.quorate.core.session.Window.Kept;
+import io.quorate.core.session.ResultCache.EntryState;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Collection;
@@ -78,7 +78,7 @@ public final class SessionTable {
   /** Rows of older generations belong to a {@link FrozenSessions} and are copied before a write. */
   private int generation;
 
-  private IdentityRows identity = IdentityRows.NONE;
+  private GroupIdRows identity = GroupIdRows.NONE;
   private int version = VersionRows.INITIAL;
   private int versionRows;
 
@@ -104,7 +104,7 @@ public final class SessionTable {
   }
 
   /** Returns the rows that hold the group id; the same instance until they change. */
-  public IdentityRows identity() {
+  public GroupIdRows identity() {
     return identity;
   }
 
@@ -136,7 +136,7 @@ public final class SessionTable {
             request.order(),
             request.ttlNanos(),
             timeNanos,
-            new Window(1, 0),
+            new ResultCache(1, 0),
             generation));
     return index;
   }
@@ -167,14 +167,14 @@ public final class SessionTable {
       return Verdict.SESSION_EXPIRED;
     }
     Session row = writable(position);
-    Window window = row.window;
+    ResultCache window = row.window;
     row.touch(timeNanos);
     window.acknowledge(Math.min(acknowledgedBelow, sequence));
     if (sequence < window.acknowledgedBelow()) {
       return Verdict.STALE_SEQUENCE;
     }
-    Kept kept = window.kept(sequence);
-    if (kept != Kept.NOTHING) {
+    EntryState kept = window.kept(sequence);
+    if (kept != EntryState.NOTHING) {
       return repeat(window, sequence, kept);
     }
     long next = Math.max(window.highest() + 1, window.acknowledgedBelow());
@@ -194,27 +194,27 @@ public final class SessionTable {
    * {@link Verdict#EXECUTE} and {@link Verdict#SESSION_EXPIRED} are not final, because entries that
    * are not yet applied may change them.
    */
-  public Verdict repetition(long session, long sequence) {
+  public Verdict lookUpDuplicate(long session, long sequence) {
     int position = sessions.find(session);
     if (position < 0) {
       return Verdict.SESSION_EXPIRED;
     }
-    Window window = sessions.at(position).window;
+    ResultCache window = sessions.at(position).window;
     if (sequence < window.acknowledgedBelow()) {
       return Verdict.STALE_SEQUENCE;
     }
-    Kept kept = window.kept(sequence);
-    return kept == Kept.NOTHING ? Verdict.EXECUTE : repeat(window, sequence, kept);
+    EntryState kept = window.kept(sequence);
+    return kept == EntryState.NOTHING ? Verdict.EXECUTE : repeat(window, sequence, kept);
   }
 
   /** Records the result of the current command. */
   public void executed(long index, long epoch, byte[] result) {
-    finish(Kept.RESULT, index, epoch, result);
+    finish(EntryState.RESULT, index, epoch, result);
   }
 
   /** Records that the current command failed in the state machine. */
   public void failed(long index, long epoch, String text) {
-    finish(Kept.FAILURE, index, epoch, text.getBytes(StandardCharsets.UTF_8));
+    finish(EntryState.FAILURE, index, epoch, text.getBytes(StandardCharsets.UTF_8));
   }
 
   /** Returns the original index of the duplicate that was just detected. */
@@ -264,7 +264,7 @@ public final class SessionTable {
   }
 
   /** Restarts the timeout of all sessions when a new leader takes over. */
-  public void grace(long timeNanos) {
+  public void renewAll(long timeNanos) {
     graceNanos = Math.max(graceNanos, timeNanos);
   }
 
@@ -391,18 +391,18 @@ public final class SessionTable {
     return header;
   }
 
-  private Verdict repeat(Window window, long sequence, Kept kept) {
+  private Verdict repeat(ResultCache window, long sequence, EntryState kept) {
     repeatedIndex = window.index(sequence);
     repeatedEpoch = window.epoch(sequence);
     repeated = window.result(sequence);
     return switch (kept) {
       case RESULT -> Verdict.REPEATED_RESULT;
       case FAILURE -> Verdict.REPEATED_FAILURE;
-      case FACT, NOTHING -> Verdict.RESULT_DROPPED;
+      case RESULT_DROPPED, NOTHING -> Verdict.RESULT_DROPPED;
     };
   }
 
-  private void finish(Kept what, long index, long epoch, byte[] result) {
+  private void finish(EntryState what, long index, long epoch, byte[] result) {
     Session row = executing;
     if (row == null) {
       throw new IllegalStateException("no session command is executing");
@@ -434,10 +434,10 @@ public final class SessionTable {
   }
 
   private void updateIdentity(Session changed) {
-    if (IdentityRows.isReserved(changed.nonce)) {
+    if (GroupIdRows.isReserved(changed.nonce)) {
       Collection<Long> reserved =
-          byNonce.subMap(IdentityRows.CURRENT, true, IdentityRows.LAST, true).values();
-      identity = IdentityRows.of(reserved.stream().map(this::row).toList());
+          byNonce.subMap(GroupIdRows.CURRENT, true, GroupIdRows.LAST, true).values();
+      identity = GroupIdRows.of(reserved.stream().map(this::row).toList());
     }
   }
 

@@ -31,7 +31,7 @@ public final class SnapshotInput {
    * Reads and checks the header.
    *
    * @throws CorruptSnapshot if the bytes are damaged
-   * @throws SnapshotMismatch if the format is of a newer release
+   * @throws SnapshotMismatchException if the format is of a newer release
    */
   public SnapshotInput(InputStream in) throws IOException {
     this.in = in;
@@ -41,7 +41,7 @@ public final class SnapshotInput {
     }
     format = Bytes.getInt(start, 8);
     if (format > SnapshotOutput.FORMAT_OUTBOX) {
-      throw new SnapshotMismatch(
+      throw new SnapshotMismatchException(
           "snapshot has format "
               + format
               + ", but this release reads up to format "

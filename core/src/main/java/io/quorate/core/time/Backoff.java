@@ -35,7 +35,7 @@ public final class Backoff {
   }
 
   /** Like {@link #next}, but stays short for the length of an election, to find the winner soon. */
-  public long whileNobodyLeads() {
+  public long nextDuringElection() {
     long delay = next();
     if (failures <= ELECTION_RETRIES) {
       ceilingNanos = Math.min(ceilingNanos, ELECTION_CEILING_FACTOR * minNanos);

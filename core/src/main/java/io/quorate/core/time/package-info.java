@@ -4,7 +4,7 @@
  * Internal: Retry backoff, time units, and a consensus time that is independent of wall clock
  * steps.
  *
- * <p>Starting point: {@link io.quorate.core.time.SteadyTime}.
+ * <p>Starting point: {@link io.quorate.core.time.SlewingClock}.
  */
 @NullMarked
 package io.quorate.core.time;

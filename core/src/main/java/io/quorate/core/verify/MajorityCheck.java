@@ -37,28 +37,28 @@ public final class MajorityCheck {
   public record NoMajority() implements Verdict {}
 
   /** A voter differs, and no majority has decided. */
-  public record Disputed(NodeId peer, Difference difference) implements Verdict {}
+  public record Disputed(NodeId peer, Divergence difference) implements Verdict {}
 
   /** A majority agrees on something else: this replica is wrong. */
-  public record Outvoted(List<NodeId> majority, Difference difference) implements Verdict {}
+  public record Outvoted(List<NodeId> majority, Divergence difference) implements Verdict {}
 
   private final NodeId self;
   private final int version;
   private final ResultHistory history;
   private final BiConsumer<NodeId, VerifyMessage> send;
-  private final TreeMap<NodeId, Witness> witnesses = new TreeMap<>();
+  private final TreeMap<NodeId, PeerVerification> verifications = new TreeMap<>();
 
   /** The latest request of each peer, until this replica has applied its slot. */
   private final TreeMap<NodeId, Request> unanswered = new TreeMap<>();
 
   private long confirmedIndex;
-  private @Nullable Position confirmed;
+  private @Nullable AppliedPosition confirmed;
 
   private long witnessedIndex;
   private boolean unresolvedDispute;
 
   /** The end of the open round. */
-  private @Nullable Position target;
+  private @Nullable AppliedPosition target;
 
   private long deadlineNanos = Long.MAX_VALUE;
 
@@ -81,7 +81,7 @@ public final class MajorityCheck {
   }
 
   /** Returns the end of the last round that a majority confirmed; null if there was none. */
-  public @Nullable Position confirmed() {
+  public @Nullable AppliedPosition confirmed() {
     return confirmed;
   }
 
@@ -114,39 +114,41 @@ public final class MajorityCheck {
    */
   public void connected(NodeId peer, boolean comparesResults) {
     unanswered.remove(peer);
-    Witness previous = witnesses.remove(peer);
+    PeerVerification previous = verifications.remove(peer);
     if (comparesResults) {
-      witnesses.put(peer, new Witness(previous));
+      verifications.put(peer, new PeerVerification(previous));
     }
   }
 
   /** Handles the end of a connection. */
   public void disconnected(NodeId peer) {
-    Witness witness = witnesses.get(peer);
-    if (witness != null) {
-      witness.setReachable(false);
+    PeerVerification verification = verifications.get(peer);
+    if (verification != null) {
+      verification.setReachable(false);
     }
   }
 
   /** Returns this replica and the reachable peers that compare results. */
   public Configuration reachable() {
     List<NodeId> nodes = new ArrayList<>(List.of(self));
-    nodes.addAll(witnesses.keySet().stream().filter(this::isReachable).toList());
+    nodes.addAll(verifications.keySet().stream().filter(this::isReachable).toList());
     return Configuration.ofVoters(nodes);
   }
 
   /** Handles a message of a peer. */
   public void receive(NodeId from, VerifyMessage message, long nowNanos) {
-    Witness witness = witnesses.get(from);
-    if (witness == null) {
+    PeerVerification verification = verifications.get(from);
+    if (verification == null) {
       return;
     }
-    witness.setReachable(true);
-    Position end = target;
+    verification.setReachable(true);
+    AppliedPosition end = target;
     if (message instanceof Request request) {
       unanswered.put(from, request);
-    } else if (message instanceof Response response && end != null && witness.expects(response)) {
-      witness.answered(
+    } else if (message instanceof Response response
+        && end != null
+        && verification.expects(response)) {
+      verification.answered(
           response.request(),
           history.compare(response.samples(), confirmedIndex),
           digestOf(end),
@@ -167,7 +169,8 @@ public final class MajorityCheck {
       Request request = unanswered.get(peer);
       if (request != null && request.slot() <= applied) {
         unanswered.remove(peer);
-        List<Sample> samples = history.sample(request.from(), request.to(), SAMPLES_PER_RESPONSE);
+        List<HashSample> samples =
+            history.sample(request.from(), request.to(), SAMPLES_PER_RESPONSE);
         Digest digest = history.digestAt(request.digestSlot());
         send.accept(peer, new Response(request, samples, version, digest));
       } else if (request != null) {
@@ -193,7 +196,7 @@ public final class MajorityCheck {
   /** Opens a round over everything that has been applied so far. */
   public void startRound() {
     target = history.last();
-    witnesses.values().forEach(Witness::reset);
+    verifications.values().forEach(PeerVerification::reset);
   }
 
   /**
@@ -204,30 +207,31 @@ public final class MajorityCheck {
    */
   public Verdict evaluate(Configuration voters, boolean leads, long nowNanos) {
     deadlineNanos = Long.MAX_VALUE;
-    Position end = target;
+    AppliedPosition end = target;
     if (end == null) {
       return new Confirmed();
     }
-    Map<NodeId, Witness> voting = new TreeMap<>(witnesses);
+    Map<NodeId, PeerVerification> voting = new TreeMap<>(verifications);
     voting.keySet().removeIf(peer -> !voters.isVoter(peer));
     if (!voters.quorumHolds(node -> node.equals(self) || voting.containsKey(node))
         || (voting.isEmpty() && !leads)) {
       return new NoMajority();
     }
     Request request = new Request(end.slot(), confirmedIndex, end.index(), digestOf(end).slot());
-    voting.forEach((peer, witness) -> {
-      Request due = witness.poll(request, nowNanos);
+    voting.forEach((peer, verification) -> {
+      Request due = verification.poll(request, nowNanos);
       if (due != null) {
         send.accept(peer, due);
       }
-      deadlineNanos = Math.min(deadlineNanos, witness.deadlineNanos());
+      deadlineNanos = Math.min(deadlineNanos, verification.deadlineNanos());
     });
     Verdict verdict = count(voters, voting);
     if (verdict instanceof Confirmed) {
       if (voting.isEmpty()) {
         unresolvedDispute |=
-            witnesses.values().stream().anyMatch(peer -> peer.difference() != null);
-      } else if (voting.values().stream().anyMatch(peer -> peer.state() == Witness.State.AGREES)) {
+            verifications.values().stream().anyMatch(peer -> peer.difference() != null);
+      } else if (voting.values().stream()
+          .anyMatch(peer -> peer.state() == PeerVerification.State.AGREES)) {
         witnessedIndex = end.index();
       }
       confirmedIndex = end.index();
@@ -242,16 +246,16 @@ public final class MajorityCheck {
     return target == null ? Long.MAX_VALUE : deadlineNanos;
   }
 
-  private Verdict count(Configuration voters, Map<NodeId, Witness> voting) {
+  private Verdict count(Configuration voters, Map<NodeId, PeerVerification> voting) {
     Disputed dispute = null;
     boolean awaited = false;
-    List<Difference> differences = new ArrayList<>();
-    for (Map.Entry<NodeId, Witness> each : voting.entrySet()) {
-      Difference difference = each.getValue().difference();
+    List<Divergence> differences = new ArrayList<>();
+    for (Map.Entry<NodeId, PeerVerification> each : voting.entrySet()) {
+      Divergence difference = each.getValue().difference();
       awaited |= each.getValue().isAwaited();
       if (difference != null) {
         List<NodeId> others = agreeingOn(difference, voting);
-        if (each.getValue().state() == Witness.State.DIFFERS
+        if (each.getValue().state() == PeerVerification.State.DIFFERS
             && voters.quorumHolds(others::contains)) {
           return new Outvoted(others, difference);
         }
@@ -274,11 +278,12 @@ public final class MajorityCheck {
         : new NoMajority();
   }
 
-  private static List<NodeId> agreeingOn(Difference difference, Map<NodeId, Witness> voting) {
+  private static List<NodeId> agreeingOn(
+      Divergence difference, Map<NodeId, PeerVerification> voting) {
     List<NodeId> peers = new ArrayList<>();
-    voting.forEach((peer, witness) -> {
-      Difference theirs = witness.difference();
-      if (witness.state() == Witness.State.DIFFERS
+    voting.forEach((peer, verification) -> {
+      Divergence theirs = verification.difference();
+      if (verification.state() == PeerVerification.State.DIFFERS
           && theirs != null
           && theirs.matches(difference)) {
         peers.add(peer);
@@ -287,22 +292,22 @@ public final class MajorityCheck {
     return peers;
   }
 
-  private boolean agrees(NodeId peer, boolean countAbstentions, List<Difference> differences) {
-    Witness witness = witnesses.get(peer);
-    return witness != null
-        && (witness.state() == Witness.State.AGREES
+  private boolean agrees(NodeId peer, boolean countAbstentions, List<Divergence> differences) {
+    PeerVerification verification = verifications.get(peer);
+    return verification != null
+        && (verification.state() == PeerVerification.State.AGREES
             || (countAbstentions
-                && witness.state() == Witness.State.ABSTAINS
-                && differences.stream().allMatch(witness::refutes)));
+                && verification.state() == PeerVerification.State.ABSTAINS
+                && differences.stream().allMatch(verification::refutes)));
   }
 
   private boolean isReachable(NodeId peer) {
-    Witness witness = witnesses.get(peer);
-    return witness != null && witness.isReachable();
+    PeerVerification verification = verifications.get(peer);
+    return verification != null && verification.isReachable();
   }
 
   /** Returns the digest that a round compares: the latest one, unless it was compared before. */
-  private Digest digestOf(Position end) {
+  private Digest digestOf(AppliedPosition end) {
     return end.digest().index() > confirmedIndex ? end.digest() : Digest.NONE;
   }
 }

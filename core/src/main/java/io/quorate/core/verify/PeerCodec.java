@@ -38,13 +38,13 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
       return new WireMessage(head, List.of());
     }
     if (message instanceof Response response) {
-      byte[] head = new byte[SAMPLES_AT + Sample.sizeBytes(response.samples())];
+      byte[] head = new byte[SAMPLES_AT + HashSample.sizeBytes(response.samples())];
       ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN);
       write(response.request(), out);
       Digest digest = response.digest();
       out.putInt(response.version());
       out.putLong(digest.slot()).putLong(digest.index()).putInt(digest.value());
-      Sample.write(response.samples(), out);
+      HashSample.write(response.samples(), out);
       return new WireMessage(head, List.of());
     }
     return backend.encode(message);
@@ -73,7 +73,7 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
     try {
       int version = in.getInt();
       Digest digest = new Digest(in.getLong(), in.getLong(), in.getInt());
-      return new Response(request, Sample.read(in), version, digest);
+      return new Response(request, HashSample.read(in), version, digest);
     } catch (BufferUnderflowException | IllegalArgumentException e) {
       throw new MalformedMessage("a verification response is truncated", e);
     }

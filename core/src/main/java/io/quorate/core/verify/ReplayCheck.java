@@ -15,7 +15,7 @@ public final class ReplayCheck {
   private final ResultHistory history;
   private final int version;
   private volatile @Nullable ResultRecord record;
-  private volatile @Nullable Difference difference;
+  private volatile @Nullable Divergence difference;
   private volatile long verifiedIndex;
   private int nextSample;
 
@@ -38,7 +38,7 @@ public final class ReplayCheck {
   }
 
   /** Returns the difference that the replay has shown so far; null if there is none. */
-  public @Nullable Difference difference() {
+  public @Nullable Divergence difference() {
     return difference;
   }
 
@@ -51,7 +51,7 @@ public final class ReplayCheck {
   public void afterSnapshot() {
     ResultRecord expected = record;
     difference = null;
-    Position restored = history.last();
+    AppliedPosition restored = history.last();
     if (expected != null
         && (restored.slot() >= expected.end().slot()
             || restored.epoch() > expected.end().epoch())) {
@@ -65,7 +65,7 @@ public final class ReplayCheck {
     if (expected == null) {
       return;
     }
-    Position end = expected.end();
+    AppliedPosition end = expected.end();
     if (entry.epoch() > end.epoch()
         || entry.lastIndex() > end.index()
         || (entry.slot() == end.slot() && !entry.hash().equals(end.hash()))) {
@@ -84,12 +84,12 @@ public final class ReplayCheck {
    *
    * @return the first difference, once it is certain; otherwise null
    */
-  public @Nullable Difference after(Entry entry) {
+  public @Nullable Divergence after(Entry entry) {
     ResultRecord expected = record;
     if (expected == null) {
       return null;
     }
-    List<Sample> samples = expected.samples();
+    List<HashSample> samples = expected.samples();
     int passed = nextSample;
     while (nextSample < samples.size() && samples.get(nextSample).index() <= entry.lastIndex()) {
       nextSample++;

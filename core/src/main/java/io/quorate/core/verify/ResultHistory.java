@@ -30,10 +30,12 @@ public final class ResultHistory {
    * @param to the results are equal from there up to this index
    * @param difference null if none was found
    */
-  record Comparison(long from, long to, @Nullable Difference difference) {}
+  record Comparison(long from, long to, @Nullable Divergence difference) {}
 
-  private final SumRing[] rings = {
-    new SumRing(0, RECENT_COMMANDS), new SumRing(8, 1 << 14), new SumRing(16, 1 << 12)
+  private final RollingHashBuffer[] rings = {
+    new RollingHashBuffer(0, RECENT_COMMANDS),
+    new RollingHashBuffer(8, 1 << 14),
+    new RollingHashBuffer(16, 1 << 12)
   };
 
   /** The sums at the latest snapshots, because that is where a replay starts. */
@@ -53,7 +55,7 @@ public final class ResultHistory {
   }
 
   /** Forgets everything, because the state was replaced by a snapshot that ends here. */
-  public synchronized void restart(Position snapshot) {
+  public synchronized void restart(AppliedPosition snapshot) {
     restartAt(snapshot.index());
     slot = snapshot.slot();
     epoch = snapshot.epoch();
@@ -61,7 +63,7 @@ public final class ResultHistory {
   }
 
   private void restartAt(long newOrigin) {
-    for (SumRing ring : rings) {
+    for (RollingHashBuffer ring : rings) {
       ring.clear();
     }
     pins.clear();
@@ -85,7 +87,7 @@ public final class ResultHistory {
       sum += hashes[i];
       sums[i] = sum;
     }
-    for (SumRing ring : rings) {
+    for (RollingHashBuffer ring : rings) {
       ring.offer(index + 1, sums);
     }
     index += sums.length;
@@ -109,8 +111,8 @@ public final class ResultHistory {
   }
 
   /** Returns the end of the last entry. */
-  public synchronized Position last() {
-    return new Position(
+  public synchronized AppliedPosition last() {
+    return new AppliedPosition(
         slot, epoch, hash, index, digests.isEmpty() ? Digest.NONE : digests.getLast());
   }
 
@@ -137,7 +139,7 @@ public final class ResultHistory {
    * Returns about {@code count} samples of a range, ascending. They are at multiples of a power of
    * two, which other replicas are likely to have too. The bounds are rounded down if necessary.
    */
-  synchronized List<Sample> sample(long from, long to, int count) {
+  synchronized List<HashSample> sample(long from, long to, int count) {
     long first = Math.max(from, origin);
     long last = Math.min(to, index);
     if (first > last) {
@@ -154,22 +156,22 @@ public final class ResultHistory {
     for (long at = (first / stride + 1) * stride; at < last; at += stride) {
       wanted.add(at);
     }
-    List<Sample> samples = new ArrayList<>();
+    List<HashSample> samples = new ArrayList<>();
     for (long at : wanted) {
       Integer known = sumAt(at);
       if (known != null) {
-        samples.add(new Sample(at, known));
+        samples.add(new HashSample(at, known));
       }
     }
     return samples;
   }
 
   /** Finds the first difference after an index, using the samples that this history has too. */
-  synchronized Comparison compare(List<Sample> theirs, long after) {
+  synchronized Comparison compare(List<HashSample> theirs, long after) {
     long from = Long.MAX_VALUE;
-    Sample previous = null;
+    HashSample previous = null;
     int ownPrevious = 0;
-    for (Sample sample : theirs) {
+    for (HashSample sample : theirs) {
       Integer own = sumAt(sample.index());
       if (own == null) {
         continue;
@@ -179,7 +181,7 @@ public final class ResultHistory {
         int theirHash = sample.sum() - previous.sum();
         if (theirHash != own - ownPrevious) {
           long to = previous.index();
-          return new Comparison(from, to, new Difference(false, to, sample.index(), theirHash));
+          return new Comparison(from, to, new Divergence(false, to, sample.index(), theirHash));
         }
       }
       previous = sample;
@@ -189,7 +191,7 @@ public final class ResultHistory {
   }
 
   private long floor(long at) {
-    for (SumRing ring : rings) {
+    for (RollingHashBuffer ring : rings) {
       if (!pins.containsKey(at) && ring.has(ring.align(at))) {
         return ring.align(at);
       }
@@ -198,7 +200,7 @@ public final class ResultHistory {
   }
 
   private @Nullable Integer sumAt(long at) {
-    for (SumRing ring : rings) {
+    for (RollingHashBuffer ring : rings) {
       if (ring.has(at)) {
         return ring.get(at);
       }

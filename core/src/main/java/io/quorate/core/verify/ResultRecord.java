@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param version of the code that computed the results
  */
-public record ResultRecord(int version, Position end, List<Sample> samples) {
+public record ResultRecord(int version, AppliedPosition end, List<HashSample> samples) {
   private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
   private static final int CRC_AT = 8;
   private static final int BODY_AT = 12;
@@ -37,7 +37,7 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
   private static final int SAMPLES_MAX = 512;
 
   /** Samples the commands that a restart could replay, up to {@code end}. */
-  public static ResultRecord of(ResultHistory history, Position end, int version) {
+  public static ResultRecord of(ResultHistory history, AppliedPosition end, int version) {
     return new ResultRecord(
         version, end, history.sample(history.oldestPin(), end.index(), SAMPLES_MAX));
   }
@@ -47,23 +47,24 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
    * to the first difference, and there the result or digest of the majority.
    */
   public static ResultRecord ofMajority(
-      ResultHistory history, Position end, int version, Difference difference) {
+      ResultHistory history, AppliedPosition end, int version, Divergence difference) {
     if (difference.inDigest()) {
       Digest theirs = new Digest(end.digest().slot(), end.digest().index(), difference.theirs());
       return of(history, end.withDigest(theirs), version);
     }
-    List<Sample> samples =
+    List<HashSample> samples =
         new ArrayList<>(history.sample(history.oldestPin(), difference.after(), SAMPLES_MAX));
     if (samples.isEmpty() || samples.getLast().index() != difference.after()) {
-      samples = new ArrayList<>(List.of(new Sample(difference.after(), 0))); // any base will do
+      samples = new ArrayList<>(List.of(new HashSample(difference.after(), 0))); // any base will do
     }
-    samples.add(new Sample(difference.through(), samples.getLast().sum() + difference.theirs()));
+    samples.add(
+        new HashSample(difference.through(), samples.getLast().sum() + difference.theirs()));
     return new ResultRecord(version, end.withDigest(Digest.NONE), samples);
   }
 
   /** Returns the part of this record that describes the commands after an index. */
   public ResultRecord after(long index, ResultHistory history) {
-    List<Sample> later =
+    List<HashSample> later =
         history.sample(Math.max(index, history.oldestPin()), end.index(), SAMPLES_MAX);
     return new ResultRecord(
         version,
@@ -73,14 +74,14 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
 
   /** Returns the encoded record. */
   public byte[] encode() {
-    byte[] bytes = new byte[SAMPLES_AT + Sample.sizeBytes(samples)];
+    byte[] bytes = new byte[SAMPLES_AT + HashSample.sizeBytes(samples)];
     ByteBuffer out = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     out.putLong(MAGIC).putInt(0).putInt(version);
     out.putLong(end.slot()).putLong(end.epoch()).putLong(end.index());
     out.putLong(end.digest().slot()).putLong(end.digest().index()).putInt(end.digest().value());
     end.hash().write(bytes, HASH_AT);
     out.position(SAMPLES_AT);
-    Sample.write(samples, out);
+    HashSample.write(samples, out);
     Bytes.putInt(bytes, CRC_AT, checksum(bytes));
     return bytes;
   }
@@ -99,9 +100,10 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
     long epoch = in.getLong();
     long index = in.getLong();
     Digest digest = new Digest(in.getLong(), in.getLong(), in.getInt());
-    Position end = new Position(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
+    AppliedPosition end =
+        new AppliedPosition(slot, epoch, ChainHash.read(bytes, HASH_AT), index, digest);
     in.position(SAMPLES_AT);
-    return new ResultRecord(version, end, Sample.read(in));
+    return new ResultRecord(version, end, HashSample.read(in));
   }
 
   /**
@@ -109,14 +111,14 @@ public record ResultRecord(int version, Position end, List<Sample> samples) {
    *
    * @return the first difference; null if there is none
    */
-  public @Nullable Difference differenceFrom(ResultHistory replay, int replayVersion) {
-    Difference difference = replay.compare(samples, 0).difference();
+  public @Nullable Divergence differenceFrom(ResultHistory replay, int replayVersion) {
+    Divergence difference = replay.compare(samples, 0).difference();
     if (difference != null || replayVersion != version) {
       return difference;
     }
     Digest own = replay.digestAt(end.digest().slot());
     return own.exists() && !own.equals(end.digest())
-        ? Difference.ofDigest(own, end.digest().value())
+        ? Divergence.ofDigest(own, end.digest().value())
         : null;
   }
 

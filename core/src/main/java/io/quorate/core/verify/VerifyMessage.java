@@ -25,7 +25,7 @@ public sealed interface VerifyMessage extends ProtocolMessage {
    *
    * @param version of the sender's code
    */
-  record Response(Request request, List<Sample> samples, int version, Digest digest)
+  record Response(Request request, List<HashSample> samples, int version, Digest digest)
       implements VerifyMessage {
     @Override
     public String name() {

@@ -24,10 +24,10 @@ import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
 class ApplierTest {
-  private static final QueryContext NOW = new At(0);
+  private static final QueryContext NOW = new FixedQueryContext(0);
 
   /** A query context with a fixed time. */
-  record At(long timeNanos) implements QueryContext {
+  record FixedQueryContext(long timeNanos) implements QueryContext {
     @Override
     public long index() {
       return 0;
@@ -38,10 +38,10 @@ class ApplierTest {
   private static final SessionLimits LIMITS = new SessionLimits(2, 8, 10_000, 100);
   private static final long TTL = 1_000;
 
-  private final Tally tally = new Tally();
+  private final CountingStateMachine tally = new CountingStateMachine();
   private final Applier applier = new Applier(GROUP, tally, LIMITS);
   private final TestLog log = new TestLog();
-  private final Answers answers = new Answers();
+  private final RecordingReplyHandler answers = new RecordingReplyHandler();
 
   private void apply() {
     apply(log.seal());
@@ -61,7 +61,7 @@ class ApplierTest {
   }
 
   @Test
-  void plainCommandsAreExecutedAsOftenAsTheyAreLogged() {
+  void sessionlessCommandsAreNotDeduplicated() {
     log.plain("a").plain("a").plain("b");
     apply();
     assertThat(answers.lines).containsExactly("1@1 1", "2@1 2", "3@1 1");
@@ -84,8 +84,8 @@ class ApplierTest {
   }
 
   @Test // Random numbers must not depend on batching or snapshots.
-  void randomnessIsThatOfTheIndexAlone() {
-    var other = new Tally();
+  void randomnessDependsOnlyOnIndex() {
+    var other = new CountingStateMachine();
     var alone = new Applier(GROUP, other, LIMITS);
     var batches = new TestLog();
     for (int i = 0; i < 3; i++) {
@@ -99,7 +99,7 @@ class ApplierTest {
   }
 
   @Test
-  void nobodyNeedsToWait() {
+  void appliesWithoutReplySink() {
     log.plain("a").command(9, 1, 1, "a").plain("throw:x");
     applier.apply(log.seal(), null);
     assertThat(tally.count("a")).isEqualTo(1);
@@ -107,23 +107,23 @@ class ApplierTest {
   }
 
   @Test
-  void openingAnswersTheIdAndItsIndex() {
+  void openSessionReturnsItsIndexAsId() {
     log.plain("a").plain("b");
     apply();
     long session = open(7);
     assertThat(session).isEqualTo(3);
-    assertThat(answers.last()).isEqualTo("3@1 " + Answers.opened(3, TTL));
+    assertThat(answers.last()).isEqualTo("3@1 " + RecordingReplyHandler.opened(3, TTL));
     log.epoch = 2;
     open(7);
     assertThat(answers.last())
         .describedAs("a retry returns the original session and position")
-        .isEqualTo("3@1 " + Answers.opened(3, TTL));
+        .isEqualTo("3@1 " + RecordingReplyHandler.opened(3, TTL));
     assertThat(applier.sessions().size()).isEqualTo(1);
     assertThat(applier.sessions().has(3)).isTrue();
   }
 
   @Test
-  void aRepeatedCommandIsAnsweredAsTheFirstTimeAndNotExecuted() {
+  void duplicateCommandReturnsCachedResult() {
     long session = open(1);
     log.command(session, 1, 1, "a");
     apply();
@@ -136,7 +136,7 @@ class ApplierTest {
   }
 
   @Test
-  void refusedCommandsCountAnIndexToo() {
+  void rejectedCommandsConsumeAnIndex() {
     log.command(99, 1, 1, "a").plain("b");
     apply();
     assertThat(answers.lines.get(0)).startsWith("SESSION_EXPIRED session 99");
@@ -158,7 +158,7 @@ class ApplierTest {
   }
 
   @Test
-  void aResultTooLargeOrMissingIsAFailure() {
+  void oversizedOrNullResultFailsCommand() {
     log.plain("big:100").plain("big:101").plain("null");
     apply();
     assertThat(answers.lines.get(0)).startsWith("1@1 ");
@@ -168,11 +168,11 @@ class ApplierTest {
   }
 
   @Test
-  void anErrorNamesTheCommandAndNothingWorksAfterwards() {
+  void errorReportsCommandAndDisablesApplier() {
     log.plain("a").plain("error");
     Entry fatal = log.seal();
     assertThatThrownBy(() -> applier.apply(fatal, null))
-        .isInstanceOf(CannotApply.class)
+        .isInstanceOf(FatalApplyException.class)
         .hasMessageStartingWith("command 2 (no session, 5 bytes) crashed the state machine")
         .hasCauseInstanceOf(AssertionError.class);
     assertThatThrownBy(() -> applier.apply(fatal, null)).isInstanceOf(InvariantViolation.class);
@@ -182,7 +182,7 @@ class ApplierTest {
   }
 
   @Test
-  void everyRefusalOfTheTableHasItsCode() {
+  void sessionRejectionsMapToRefusalCodes() {
     long session = open(1);
     log.command(session, 1, 1, "a") // executed
         .command(session, 3, 1, "a") // out of order
@@ -202,7 +202,7 @@ class ApplierTest {
   }
 
   @Test
-  void aResultTooMuchToKeepIsDroppedButAnsweredOnce() {
+  void uncacheableResultIsReturnedOnlyOnce() {
     var small = new Applier(GROUP, tally, new SessionLimits(2, 8, 10, 100));
     var request = new OpenSession(new Nonce(1, 1), Order.NONE, TTL);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode())
@@ -226,7 +226,7 @@ class ApplierTest {
   }
 
   @Test
-  void silenceExpiresByConsensusTimeOnly() {
+  void idleSessionsExpireOnlyByConsensusTime() {
     long session = open(1);
     assertThat(applier.sessions().earliestExpiryNanos()).isEqualTo(1_000_000 + TTL);
     log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(Long.MAX_VALUE));
@@ -243,7 +243,7 @@ class ApplierTest {
   }
 
   @Test // Expiry is checked again when applied, because the leader's view may be stale.
-  void aSignOfLifeBeforeTheExpiryCounts() {
+  void keepAliveLoggedBeforeExpiryRenewsSession() {
     long session = open(1);
     log.timeNanos += TTL;
     long cutoff = log.timeNanos;
@@ -258,7 +258,7 @@ class ApplierTest {
   }
 
   @Test
-  void aTakeoverGivesGrace() {
+  void takeoverRenewsSessions() {
     long session = open(1);
     log.timeNanos += 100 * TTL;
     log.epoch = 2;
@@ -271,7 +271,7 @@ class ApplierTest {
   }
 
   @Test
-  void malformedPayloadsAreFailuresNotFaults() {
+  void malformedPayloadFailsOnlyItsCommand() {
     byte[] odd = new byte[9];
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, odd)
         .add(CommandKind.KEEP_ALIVE, 0, 0, 0, odd)
@@ -281,7 +281,7 @@ class ApplierTest {
   }
 
   @Test
-  void theConfigurationIsThatOfTheLastSuchEntry() {
+  void tracksLatestConfiguration() {
     assertThat(applier.configuration()).isEmpty();
     apply(log.control(EntryKind.CONFIGURATION, new byte[] {1, 2}));
     log.plain("a");
@@ -290,7 +290,7 @@ class ApplierTest {
   }
 
   @Test
-  void onlyTheNextEntryOfThisLogIsApplied() throws CorruptEntry {
+  void rejectsOutOfOrderOrCorruptEntries() throws CorruptEntry {
     log.plain("a");
     Entry first = log.seal();
     log.plain("b");
@@ -319,7 +319,7 @@ class ApplierTest {
 
   private void rejects(Entry entry, String why) {
     // Use a new applier each time, because an invariant violation makes it unusable.
-    var fresh = new Applier(GROUP, new Tally(), LIMITS);
+    var fresh = new Applier(GROUP, new CountingStateMachine(), LIMITS);
     for (int slot = 0; slot < applier.appliedSlot(); slot++) {
       fresh.apply(log.entries.get(slot), null);
     }
@@ -329,7 +329,7 @@ class ApplierTest {
   }
 
   @Test
-  void anEntryThatHoldsFewerCommandsThanItSaysIsAFault() {
+  void rejectsEntryWithWrongCommandCount() {
     var slab = new io.quorate.core.log.Slab.Writer(0);
     slab.append(CommandKind.PLAIN, 0, 0, 0, new byte[0], 0, 0);
     Entry entry = Entry.seal(slab.frame(), EntryKind.COMMANDS, 1, 1, 1, 2, 0, ChainHash.ROOT);
@@ -343,7 +343,7 @@ class ApplierTest {
     assertThat(applier.query(bytes("a"), NOW)).isEqualTo(bytes("2"));
     assertThatThrownBy(() -> applier.query(bytes("throw:what?"), NOW))
         .isInstanceOfSatisfying(
-            QueryFailed.class,
+            QueryFailedException.class,
             e -> {
               assertThat(e.refusal().code()).isEqualTo(RefusalCode.COMMAND_FAILED);
               assertThat(e.refusal().text()).isEqualTo("java.lang.IllegalStateException: what?");

@@ -18,7 +18,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.session.ExpireSessions;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.session.VersionRows;
-import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.verify.ResultRecord;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -35,7 +35,7 @@ final class ApplierVersionTest {
   private static final SessionLimits LIMITS = new SessionLimits(8, 8, 10_000, 100);
 
   private final TestLog log = new TestLog();
-  private final Answers answers = new Answers();
+  private final RecordingReplyHandler answers = new RecordingReplyHandler();
   private final List<String> upgrades = new ArrayList<>();
 
   private final class Machine implements StateMachine {
@@ -99,7 +99,7 @@ final class ApplierVersionTest {
   }
 
   @Test
-  void aVersionIsActiveFromItsCommandOn() {
+  void versionAppliesFromActivationCommand() {
     Applier applier = applier(3);
     log.plain("a");
     activate(3).plain("a");
@@ -132,7 +132,7 @@ final class ApplierVersionTest {
     Entry entry = activate(2).plain("a").seal();
 
     assertThatThrownBy(() -> applier(1).apply(entry, answers))
-        .isInstanceOf(CannotApply.class)
+        .isInstanceOf(FatalApplyException.class)
         .hasMessageContaining("Start this replica with version 2 or later");
     assertThat(answers.lines).isEmpty();
   }
@@ -142,7 +142,7 @@ final class ApplierVersionTest {
     Entry entry = activate(13).seal();
 
     assertThatThrownBy(() -> applier(13).apply(entry, null))
-        .isInstanceOf(CannotApply.class)
+        .isInstanceOf(FatalApplyException.class)
         .hasMessageContaining("the upgrade from version 1 to 13 at command 1 failed");
   }
 
@@ -152,7 +152,7 @@ final class ApplierVersionTest {
     writer.apply(activate(2).seal(), null);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     SnapshotRef ref;
-    try (Capture capture = writer.capture()) {
+    try (CapturedSnapshot capture = writer.capture()) {
       ref = capture.draft("id");
       capture.writeTo(out);
     }
@@ -163,17 +163,17 @@ final class ApplierVersionTest {
     assertThat(restored.version()).isEqualTo(2);
     assertThat(upgrades).hasSize(1);
     assertThatThrownBy(() -> applier(1).restore(ref, new ByteArrayInputStream(out.toByteArray())))
-        .isInstanceOf(SnapshotMismatch.class)
+        .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("supports only version 1");
   }
 
   @Test
-  void aCrashNamesTheIdThatSkipsTheCommand() {
+  void crashReportsCommandIdToSkip() {
     Entry entry = log.plain("a").plain("crash").plain("a").seal();
     CommandId id = CommandId.of(2, "crash".getBytes(UTF_8));
 
     assertThatThrownBy(() -> applier(1).apply(entry, null))
-        .isInstanceOf(CannotApply.class)
+        .isInstanceOf(FatalApplyException.class)
         .hasMessageContaining("command 2 (no session, 5 bytes) crashed")
         .hasMessageContaining("admin skip " + id);
 
@@ -197,12 +197,12 @@ final class ApplierVersionTest {
     Entry entry = log.plain("garbage").seal();
 
     assertThatThrownBy(() -> applier(1).apply(entry, null))
-        .isInstanceOf(CannotApply.class)
+        .isInstanceOf(FatalApplyException.class)
         .hasMessageContaining("this code cannot decode command 1");
   }
 
   @Test
-  void garbageThatAnEarlierReleaseLoggedOnlyFails() {
+  void undecodableCommandFromEarlierReleaseFailsWithoutHalting() {
     byte[] frame = log.plain("garbage").plain("a").seal().frame().clone();
     frame[Entry.HEADER_BYTES + 1] = 0; // earlier releases do not mark a record as validated
     Entry entry = Entry.seal(frame, EntryKind.COMMANDS, 1, 1, 1, 2, 0, ChainHash.ROOT);

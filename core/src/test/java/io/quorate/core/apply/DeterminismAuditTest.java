@@ -62,7 +62,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  private static final class ReadsTheClock extends Machine {
+  private static final class ClockReadingMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       value = System.nanoTime();
@@ -70,7 +70,7 @@ final class DeterminismAuditTest {
     }
   }
 
-  private static final class DrawsByItself extends Machine {
+  private static final class RandomResultMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       return bytes(new Random().nextLong());
@@ -78,24 +78,24 @@ final class DeterminismAuditTest {
   }
 
   /** A key that uses the identity hash code. */
-  private static final class Thing {
+  private static final class IdentityKey {
     private final int number;
 
-    Thing(int number) {
+    IdentityKey(int number) {
       this.number = number;
     }
   }
 
   /** Iterates over objects in identity hash order. */
-  private static final class GoesByIdentity extends Machine {
+  private static final class IdentityOrderMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
-      Set<Thing> order = new HashSet<>();
+      Set<IdentityKey> order = new HashSet<>();
       for (int i = 0; i < 20; i++) {
-        order.add(new Thing(i));
+        order.add(new IdentityKey(i));
       }
       long mixed = 0;
-      for (Thing one : order) {
+      for (IdentityKey one : order) {
         mixed = mixed * 31 + one.number;
       }
       return bytes(mixed);
@@ -112,7 +112,7 @@ final class DeterminismAuditTest {
   }
 
   /** Iterates over a hash map with enum keys, whose order differs between JVMs. */
-  private static final class GoesByEnum extends Machine {
+  private static final class EnumOrderMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       Map<Colour, Integer> order = new HashMap<>();
@@ -128,7 +128,7 @@ final class DeterminismAuditTest {
   }
 
   /** Computes its digest from a local call count instead of the replicated state. */
-  private static final class DigestsItsHistory extends Machine {
+  private static final class LocalDigestMachine extends Machine {
     private long times;
 
     @Override
@@ -144,7 +144,7 @@ final class DeterminismAuditTest {
   }
 
   /** Keeps a counter that is missing from its snapshots. */
-  private static final class ForgetsInSnapshots extends Machine {
+  private static final class IncompleteSnapshotMachine extends Machine {
     private long hidden;
 
     @Override
@@ -154,7 +154,7 @@ final class DeterminismAuditTest {
   }
 
   /** Uses only the deterministic inputs that the context provides. */
-  private static final class Sound extends Machine {
+  private static final class DeterministicMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       value += context.index() + context.timeNanos() + context.random().nextInt(1_000);
@@ -167,7 +167,7 @@ final class DeterminismAuditTest {
   }
 
   /** Has deterministic state and results, but schedules a timer with a random payload. */
-  private static final class AsksByChance extends Machine {
+  private static final class RandomTimerMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       context.schedule("t", context.time(), bytes(System.identityHashCode(new Object())));
@@ -176,7 +176,7 @@ final class DeterminismAuditTest {
   }
 
   /** Schedules a timer whose name is too long. */
-  private static final class AsksTooMuch extends Machine {
+  private static final class InvalidTimerMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       context.schedule("n".repeat(257), context.time(), command);
@@ -185,7 +185,7 @@ final class DeterminismAuditTest {
   }
 
   /** Replaces a timer, emits an effect and publishes an event for each command. */
-  private static final class Asks extends Machine {
+  private static final class SideEffectMachine extends Machine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       boolean there = context.cancel("t");
@@ -206,11 +206,11 @@ final class DeterminismAuditTest {
 
   private static CommandContext context(long index, Outbox outbox, EventRing events) {
     CommandContext context = new CommandContext(GroupId.of("g"), outbox, events);
-    context.move(index, 1, 1_000 + index, 1);
+    context.reset(index, 1, 1_000 + index, 1);
     return context;
   }
 
-  private static void assertFound(Supplier<StateMachine> kind, String what) {
+  private static void assertDetected(Supplier<StateMachine> kind, String what) {
     StateMachine audit = DeterminismAudit.of(kind);
     assertThatThrownBy(
             () -> {
@@ -223,15 +223,15 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void chanceIsFoundInWhatIsAskedFor() {
-    assertFound(AsksByChance::new, "request");
+  void detectsNondeterministicTimer() {
+    assertDetected(RandomTimerMachine::new, "request");
   }
 
   @Test
-  void whatIsAskedForIsAskedOnce() {
+  void forwardsContextCallsOnlyOnce() {
     Outbox outbox = new Outbox();
     EventRing events = new EventRing();
-    StateMachine audit = DeterminismAudit.of(Asks::new);
+    StateMachine audit = DeterminismAudit.of(SideEffectMachine::new);
     assertThat(audit.apply(new byte[1], context(1, outbox, events))).isEqualTo(Machine.bytes(0));
     assertThat(audit.apply(new byte[1], context(2, outbox, events))).isEqualTo(Machine.bytes(1));
     assertThat(outbox.effects().waiting()).isEqualTo(2);
@@ -239,8 +239,8 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void whatIsRefusedIsRefusedEachTime() {
-    StateMachine audit = DeterminismAudit.of(AsksTooMuch::new);
+  void rejectedContextCallFailsInEveryRun() {
+    StateMachine audit = DeterminismAudit.of(InvalidTimerMachine::new);
     assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 256 characters, not 257");
@@ -264,23 +264,23 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void theClockIsFoundInTheState() {
-    assertFound(ReadsTheClock::new, "state");
+  void detectsClockDependentState() {
+    assertDetected(ClockReadingMachine::new, "state");
   }
 
   @Test
-  void chanceIsFoundInTheResult() {
-    assertFound(DrawsByItself::new, "result");
+  void detectsRandomResult() {
+    assertDetected(RandomResultMachine::new, "result");
   }
 
   @Test
-  void theOrderOfAHashTableIsFound() {
-    assertFound(GoesByIdentity::new, "result");
+  void detectsIdentityHashOrder() {
+    assertDetected(IdentityOrderMachine::new, "result");
   }
 
   @Test
-  void theOrderOfEnumsInAHashTableIsFound() {
-    StateMachine audit = DeterminismAudit.of(GoesByEnum::new);
+  void detectsEnumHashOrder() {
+    StateMachine audit = DeterminismAudit.of(EnumOrderMachine::new);
     assertThatThrownBy(
             () -> {
               for (int index = 1; index <= 64; index++) {
@@ -292,20 +292,20 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void aDigestThatASnapshotDoesNotBringBackIsFound() {
-    assertFound(DigestsItsHistory::new, "digest");
+  void detectsDigestNotRestoredFromSnapshot() {
+    assertDetected(LocalDigestMachine::new, "digest");
   }
 
   @Test // Otherwise audited replicas would stop comparing their states.
-  void theDigestIsThatOfTheStateMachine() {
-    DigestsItsHistory machine = new DigestsItsHistory();
+  void delegatesDigest() {
+    LocalDigestMachine machine = new LocalDigestMachine();
     machine.times = 7;
     assertThat(DeterminismAudit.inPlace(machine).digest()).isEqualTo(Machine.bytes(7));
-    assertThat(DeterminismAudit.inPlace(new Sound()).digest()).isNull();
+    assertThat(DeterminismAudit.inPlace(new DeterministicMachine()).digest()).isNull();
   }
 
   @Test
-  void everythingThatAStateMachineOffersIsPassedOn() {
+  void overridesEveryStateMachineMethod() {
     assertThat(StateMachine.class.getMethods())
         .allSatisfy(method ->
             assertThat(
@@ -317,25 +317,26 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void stateOutsideOfSnapshotsIsFound() {
-    assertFound(ForgetsInSnapshots::new, "result");
+  void detectsStateMissingFromSnapshot() {
+    assertDetected(IncompleteSnapshotMachine::new, "result");
   }
 
   @Test
-  void oneInstanceIsEnoughToFindTheClock() {
-    StateMachine audit = DeterminismAudit.inPlace(new ReadsTheClock());
+  void inPlaceAuditDetectsClockUse() {
+    StateMachine audit = DeterminismAudit.inPlace(new ClockReadingMachine());
     assertThatThrownBy(() -> audit.apply(new byte[1], context(1)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("a different state");
   }
 
   @Test
-  void aSoundStateMachineGivesWhatItGivesUnaudited() {
+  void auditDoesNotChangeResults() {
     for (StateMachine audit :
         new StateMachine[] {
-          DeterminismAudit.of(Sound::new), DeterminismAudit.inPlace(new Sound())
+          DeterminismAudit.of(DeterministicMachine::new),
+          DeterminismAudit.inPlace(new DeterministicMachine())
         }) {
-      Sound alone = new Sound();
+      DeterministicMachine alone = new DeterministicMachine();
       for (int index = 1; index <= 20; index++) {
         byte[] command = new byte[1];
         assertThat(audit.apply(command, context(index)))
@@ -347,9 +348,9 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void anExceptionIsAResultLikeOthers() {
-    StateMachine audit = DeterminismAudit.of(Sound::new);
-    Sound alone = new Sound();
+  void propagatesDeterministicException() {
+    StateMachine audit = DeterminismAudit.of(DeterministicMachine::new);
+    DeterministicMachine alone = new DeterministicMachine();
     assertThatThrownBy(() -> alone.apply(new byte[0], context(3)))
         .isInstanceOf(IllegalStateException.class)
         .satisfies(thrown ->
@@ -359,7 +360,7 @@ final class DeterminismAuditTest {
   }
 
   @Test
-  void aTestsOwnContextIsRepeatedToo() {
+  void replaysCustomContext() {
     ApplyContext own =
         new ApplyContext() {
           private final RandomGenerator random = new Random(4);
@@ -384,12 +385,12 @@ final class DeterminismAuditTest {
             return random;
           }
         };
-    assertThat(DeterminismAudit.of(Sound::new).apply(new byte[1], own)).hasSize(8);
+    assertThat(DeterminismAudit.of(DeterministicMachine::new).apply(new byte[1], own)).hasSize(8);
   }
 
   @Test
-  void aPropertySwitchesItOn() {
-    Sound machine = new Sound();
+  void systemPropertyEnablesAudit() {
+    DeterministicMachine machine = new DeterministicMachine();
     assertThat(DeterminismAudit.ifAskedFor(machine)).isSameAs(machine);
     System.setProperty(DeterminismAudit.PROPERTY, "true");
     try {

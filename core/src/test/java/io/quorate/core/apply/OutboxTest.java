@@ -2,7 +2,7 @@
 
 package io.quorate.core.apply;
 
-import static io.quorate.core.apply.Diary.bytes;
+import static io.quorate.core.apply.RecordingStateMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,16 +33,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests timers and effects as part of the replicated state. */
 class OutboxTest {
   private static final GroupId GROUP = GroupId.of("orders");
-  private static final long A_SECOND = 1_000_000_000;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
   private static final Origin START = new Origin(0, 0);
 
   private final TestLog log = new TestLog();
-  private final Diary diary = new Diary();
-  private final Applier applier = new Applier(GROUP, diary, SessionLimits.DEFAULT);
-  private final Heard answers = new Heard();
+  private final RecordingStateMachine machine = new RecordingStateMachine();
+  private final Applier applier = new Applier(GROUP, machine, SessionLimits.DEFAULT);
+  private final ReplyCollector answers = new ReplyCollector();
 
   /** Collects the results and refusals of applied commands. */
-  private static final class Heard implements Applier.Replies {
+  private static final class ReplyCollector implements Applier.ReplyHandler {
     final List<byte[]> results = new ArrayList<>();
     final List<Refusal> refusals = new ArrayList<>();
 
@@ -97,7 +97,8 @@ class OutboxTest {
 
   private EffectPage page(boolean deadOnly) {
     var query = EffectPage.Query.decode(new EffectPage.Query(START, deadOnly).encode());
-    return EffectPage.decode(query.answer(applier.outbox(), new ApplierTest.At(log.timeNanos)));
+    return EffectPage.decode(
+        query.answer(applier.outbox(), new ApplierTest.FixedQueryContext(log.timeNanos)));
   }
 
   private WaitingEffect first(String type) {
@@ -109,39 +110,39 @@ class OutboxTest {
     apply("in 5 s alarm wake up");
     Firing firing = applier.outbox().timers().due(Long.MAX_VALUE, 1).get(0);
 
-    log.timeNanos += 3 * A_SECOND;
+    log.timeNanos += 3 * NANOS_PER_SECOND;
     long early = Bytes.getLong(apply(CommandKind.TIMER, firing.encode()), 0);
-    assertThat(diary.commands()).doesNotContain("wake up");
-    assertThat(early).isBetween(A_SECOND, 2 * A_SECOND);
+    assertThat(machine.commands()).doesNotContain("wake up");
+    assertThat(early).isBetween(NANOS_PER_SECOND, 2 * NANOS_PER_SECOND);
 
     log.timeNanos += early;
     assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty();
     assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty(); // duplicate from a new leader
-    assertThat(diary.commands()).containsOnlyOnce("wake up");
+    assertThat(machine.commands()).containsOnlyOnce("wake up");
     assertThat(applier.outbox().timers().size()).isZero();
   }
 
   @Test
-  void aTimerIsReplacedByOneOfItsNameAndCanBeCancelled() {
+  void timersAreReplacedAndCancelledByName() {
     apply("in 1 s a first", "in 2 s a second", "in 1 s b never", "cancel b", "cancel b");
     assertThat(answers.texts()).endsWith("true", "false");
-    log.timeNanos += 10 * A_SECOND;
+    log.timeNanos += 10 * NANOS_PER_SECOND;
     fireDue();
-    assertThat(diary.commands()).contains("second").doesNotContain("first", "never");
+    assertThat(machine.commands()).contains("second").doesNotContain("first", "never");
   }
 
   @Test
-  void timersFireInTheOrderOfTheirTimesAndMaySetOthers() {
+  void timersFireInOrderAndCanScheduleTimers() {
     apply("in 2 s a in 1 s c last", "in 1 s b first");
-    log.timeNanos += 3 * A_SECOND;
+    log.timeNanos += 3 * NANOS_PER_SECOND;
     fireDue();
-    log.timeNanos += A_SECOND;
+    log.timeNanos += NANOS_PER_SECOND;
     fireDue();
-    assertThat(diary.commands()).endsWith("first", "in 1 s c last", "last");
+    assertThat(machine.commands()).endsWith("first", "in 1 s c last", "last");
   }
 
   @Test
-  void whatACommandAskedForBeforeItThrewStays() {
+  void timersAndEffectsSurviveCommandFailure() {
     apply("fail in 1 s a later", "fail do mail - hello");
     assertThat(applier.failed()).isEqualTo(2);
     assertThat(applier.outbox().timers().size()).isEqualTo(1);
@@ -149,24 +150,24 @@ class OutboxTest {
   }
 
   @Test
-  void anEffectIsOverOnceItIsDoneAndItsAnswerIsAppliedOnce() {
+  void effectCompletionIsAppliedOnce() {
     apply("do payments o1 5_EUR");
     Origin origin = first("payments").origin();
     assertThat(settle(new Settlement.Done(origin, bytes("paid o1")))).containsExactly(1);
     assertThat(settle(new Settlement.Done(origin, bytes("paid o1")))).containsExactly(0);
-    assertThat(diary.commands()).containsOnlyOnce("paid o1");
+    assertThat(machine.commands()).containsOnlyOnce("paid o1");
     assertThat(due("payments")).isEmpty();
   }
 
   @Test
-  void effectsOfAKeyWaitForEachOtherAndForNobodyElse() {
+  void effectsAreOrderedOnlyWithinKey() {
     apply("do p a 1", "do p a 2", "do p b 3", "do p - 4", "do p - 5");
     assertThat(due("p")).containsExactly("1", "3", "4", "5");
 
     WaitingEffect one = first("p");
-    settle(new Settlement.Failed(one.origin(), 1, 9 * A_SECOND, "busy"));
+    settle(new Settlement.Failed(one.origin(), 1, 9 * NANOS_PER_SECOND, "busy"));
     assertThat(due("p")).containsExactly("3", "4", "5");
-    log.timeNanos += 10 * A_SECOND;
+    log.timeNanos += 10 * NANOS_PER_SECOND;
     assertThat(due("p")).containsExactly("3", "4", "5", "1");
 
     settle(new Settlement.Died(one.origin(), 2, "no such card"));
@@ -175,7 +176,7 @@ class OutboxTest {
   }
 
   @Test
-  void anOperatorHasDeadLettersAttemptedAgainOrDropped() {
+  void operatorCanRetryOrDropDeadLetters() {
     apply("do p a 1", "do p a 2");
     Origin one = first("p").origin();
     settle(new Settlement.Died(one, 1, "no such card"));
@@ -192,7 +193,7 @@ class OutboxTest {
   }
 
   @Test
-  void anAttemptThatTwoLeadersMadeCountsOnce() {
+  void duplicateAttemptReportCountsOnce() {
     apply("do p a 1");
     Origin one = first("p").origin();
     assertThat(settle(new Settlement.Failed(one, 1, 0, "busy"))).containsExactly(1);
@@ -202,17 +203,17 @@ class OutboxTest {
   }
 
   @Test
-  void aDeadLetterThatWasDoneAfterAllIsDone() {
+  void lateSuccessCompletesDeadLetter() {
     apply("do p a 1");
     Origin one = first("p").origin();
     settle(new Settlement.Died(one, 1, "no answer"));
     settle(new Settlement.Done(one, bytes("paid")));
-    assertThat(diary.commands()).endsWith("paid");
+    assertThat(machine.commands()).endsWith("paid");
     assertThat(applier.outbox().effects().dead()).isZero();
   }
 
   @Test
-  void theKeyOfAnEffectStaysAndIsNobodyElses() {
+  void idempotencyKeyIsStableAndUnique() {
     apply("do p a 1", "do p b 1");
     WaitingEffect one = first("p");
     String key = one.idempotencyKey(GROUP);
@@ -231,7 +232,7 @@ class OutboxTest {
     log.add(CommandKind.UNDER_EPOCH, 0, 7, 0, bytes("seventh"));
     log.add(CommandKind.UNDER_EPOCH, 0, 6, 0, bytes("sixth"));
     applier.apply(log.seal(), answers);
-    assertThat(diary.commands()).containsExactly("seventh");
+    assertThat(machine.commands()).containsExactly("seventh");
     assertThat(answers.refusals.getLast().code()).isEqualTo(RefusalCode.EPOCH_OVER);
   }
 
@@ -247,7 +248,7 @@ class OutboxTest {
   }
 
   @Test
-  void operatorsSeeEffectsPageByPage() {
+  void effectListingIsPaginated() {
     for (int i = 0; i < 12; i++) {
       apply("do p k" + i + " " + "x".repeat(50_000));
     }
@@ -261,7 +262,7 @@ class OutboxTest {
   }
 
   @Test
-  void namesAreNotEndless() {
+  void rejectsInvalidNameLengths() {
     assertThatThrownBy(() -> Effect.of("x".repeat(257), new byte[0])).hasMessageContaining("257");
     assertThatThrownBy(() -> Effect.of("", new byte[0])).hasMessageContaining("1 to 256");
     apply("in 1 s " + "n".repeat(257) + " x");
@@ -269,7 +270,7 @@ class OutboxTest {
   }
 
   @Test
-  void aSnapshotWithoutTimersAndEffectsIsAsItAlwaysWas() throws IOException {
+  void emptyOutboxKeepsOriginalSnapshotFormat() throws IOException {
     apply("hello");
     assertThat(Bytes.getInt(snapshot(applier), 8)).isEqualTo(1);
     apply("in 1 s a x");
@@ -286,9 +287,9 @@ class OutboxTest {
     for (int i = 0; i < 150; i++) {
       randomEntry(random);
     }
-    Diary other = new Diary();
+    RecordingStateMachine other = new RecordingStateMachine();
     Applier restored = new Applier(GROUP, other, SessionLimits.DEFAULT);
-    try (Capture capture = applier.capture()) {
+    try (CapturedSnapshot capture = applier.capture()) {
       restored.restore(capture.draft("s"), new ByteArrayInputStream(snapshot(applier)));
     }
     assertThat(snapshot(restored)).isEqualTo(snapshot(applier));
@@ -299,7 +300,7 @@ class OutboxTest {
     for (Entry entry : log.entries.subList(before, log.entries.size())) {
       restored.apply(entry, null);
     }
-    assertThat(other.lines()).isEqualTo(diary.lines()).hasSizeGreaterThan(200);
+    assertThat(other.lines()).isEqualTo(machine.lines()).hasSizeGreaterThan(200);
     assertThat(snapshot(restored)).isEqualTo(snapshot(applier));
   }
 
@@ -328,7 +329,7 @@ class OutboxTest {
     return switch (random.nextInt(5)) {
       case 0 -> new Settlement.Done(origin, bytes("do q - again" + "!".repeat(random.nextInt(99))));
       case 1 -> new Settlement.Done(origin, null);
-      case 2 -> new Settlement.Failed(origin, effect.failures() + 1, A_SECOND, "bußy");
+      case 2 -> new Settlement.Failed(origin, effect.failures() + 1, NANOS_PER_SECOND, "bußy");
       case 3 -> new Settlement.Died(origin, effect.failures() + 1, "no");
       default -> new Settlement.Again(origin);
     };
@@ -336,7 +337,7 @@ class OutboxTest {
 
   private static byte[] snapshot(Applier of) throws IOException {
     var out = new ByteArrayOutputStream();
-    try (Capture capture = of.capture()) {
+    try (CapturedSnapshot capture = of.capture()) {
       capture.writeTo(out);
     }
     return out.toByteArray();

@@ -20,7 +20,8 @@ class PublishedEventsTest {
   private static final GroupId GROUP = GroupId.of("orders");
 
   private final TestLog log = new TestLog();
-  private final Applier applier = new Applier(GROUP, new Diary(), SessionLimits.DEFAULT);
+  private final Applier applier =
+      new Applier(GROUP, new RecordingStateMachine(), SessionLimits.DEFAULT);
 
   private void apply(String... commands) {
     for (String command : commands) {
@@ -60,17 +61,17 @@ class PublishedEventsTest {
   }
 
   @Test // Like state changes, events are not rolled back.
-  void whatACommandPublishedBeforeItThrewStays() {
+  void eventsSurviveCommandFailure() {
     apply("fail publish a", "publish b");
     assertThat(events(applier, 1)).containsExactly("1.0 a", "2.0 b");
   }
 
   @Test
-  void theLogBringsBackTheEventsBehindASnapshot() throws IOException {
+  void replayRecreatesEventsAfterSnapshot() throws IOException {
     apply("publish a", "publish b");
-    Applier restored = new Applier(GROUP, new Diary(), SessionLimits.DEFAULT);
+    Applier restored = new Applier(GROUP, new RecordingStateMachine(), SessionLimits.DEFAULT);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (Capture capture = applier.capture()) {
+    try (CapturedSnapshot capture = applier.capture()) {
       capture.writeTo(out);
       restored.restore(capture.draft("s"), new ByteArrayInputStream(out.toByteArray()));
     }

@@ -18,7 +18,7 @@ import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSession;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.snapshot.CorruptSnapshot;
-import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.snapshot.SnapshotMismatchException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -41,18 +41,19 @@ class RestoreTest {
   private record Snapshot(SnapshotRef ref, byte[] bytes) {}
 
   private static Snapshot take(Applier applier) throws IOException {
-    try (Capture capture = applier.capture()) {
+    try (CapturedSnapshot capture = applier.capture()) {
       return write(capture);
     }
   }
 
-  private static Snapshot write(Capture capture) throws IOException {
+  private static Snapshot write(CapturedSnapshot capture) throws IOException {
     var out = new ByteArrayOutputStream();
     capture.writeTo(out);
     return new Snapshot(capture.draft("s" + capture.slot()), out.toByteArray());
   }
 
-  private static Applier restored(Snapshot snapshot, Tally tally) throws IOException {
+  private static Applier restored(Snapshot snapshot, CountingStateMachine tally)
+      throws IOException {
     var applier = new Applier(GROUP, tally, LIMITS);
     applier.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes));
     return applier;
@@ -65,11 +66,11 @@ class RestoreTest {
     var sessions = new TreeMap<Long, Long>(Map.of(1L, 1L)); // id → next sequence number
     for (int slot = 0; slot < slots; slot++) {
       log.timeNanos += random.nextInt(3_000);
-      int dice = random.nextInt(40);
-      if (dice == 0) {
+      int roll = random.nextInt(40);
+      if (roll == 0) {
         log.epoch++;
         log.control(EntryKind.TAKEOVER, new byte[0]);
-      } else if (dice == 1) {
+      } else if (roll == 1) {
         byte[] body = new byte[random.nextInt(50)];
         random.nextBytes(body);
         log.control(EntryKind.CONFIGURATION, body);
@@ -86,19 +87,19 @@ class RestoreTest {
   private static void randomCommand(Random random, TestLog log, NavigableMap<Long, Long> sessions) {
     List<Long> recent = sessions.descendingKeySet().stream().limit(8).toList();
     long session = recent.get(random.nextInt(recent.size()));
-    int dice = random.nextInt(100);
-    if (dice < 8) {
+    int roll = random.nextInt(100);
+    if (roll < 8) {
       Order order = random.nextBoolean() ? Order.SUBMISSION : Order.NONE;
       sessions.put(log.nextIndex(), 1L);
       var request = new OpenSession(new Nonce(random.nextInt(60), 1), order, 30_000);
       log.add(CommandKind.OPEN_SESSION, 0, 0, 0, request.encode());
-    } else if (dice < 10) {
+    } else if (roll < 10) {
       log.add(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0]);
-    } else if (dice < 13) {
+    } else if (roll < 13) {
       log.add(CommandKind.KEEP_ALIVE, 0, 0, 0, KeepAlive.encode(new long[] {session, 3}, 2));
-    } else if (dice < 16) {
+    } else if (roll < 16) {
       log.add(CommandKind.EXPIRE_SESSIONS, 0, 0, 0, ExpireSessions.encode(log.timeNanos));
-    } else if (dice < 25) {
+    } else if (roll < 25) {
       log.plain("p" + random.nextInt(5));
     } else {
       long next = sessions.get(session);
@@ -112,13 +113,13 @@ class RestoreTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
-  void theSameEntriesGiveTheSameStateAndAnswersWhereverOneStarts(long seed) throws IOException {
+  void replayFromAnySnapshotGivesSameStateAndReplies(long seed) throws IOException {
     List<Entry> entries = randomLog(seed, 600);
-    var tally = new Tally();
+    var tally = new CountingStateMachine();
     var applier = new Applier(GROUP, tally, LIMITS);
-    var answers = new Answers();
+    var answers = new RecordingReplyHandler();
     List<Integer> answered = new ArrayList<>();
-    List<Capture> captures = new ArrayList<>();
+    List<CapturedSnapshot> captures = new ArrayList<>();
     for (Entry entry : entries) {
       if (entry.slot() % 37 == 0) {
         captures.add(applier.capture());
@@ -134,9 +135,9 @@ class RestoreTest {
     for (int i = 0; i < captures.size(); i++) {
       Snapshot snapshot = write(captures.get(i));
       captures.get(i).close();
-      var copyTally = new Tally();
+      var copyTally = new CountingStateMachine();
       Applier copy = restored(snapshot, copyTally);
-      var copyAnswers = new Answers();
+      var copyAnswers = new RecordingReplyHandler();
       for (Entry entry : entries.subList((int) snapshot.ref.slot(), entries.size())) {
         copyAnswers.begin();
         copy.apply(entry, copyAnswers);
@@ -153,14 +154,14 @@ class RestoreTest {
   }
 
   @Test
-  void aRestoredReplicaStandsWhereTheSnapshotWasCut() throws IOException {
+  void restoreSetsAppliedPosition() throws IOException {
     var log = new TestLog();
     log.epoch = 3;
     log.plain("a").plain("b");
-    var applier = new Applier(GROUP, new Tally(), LIMITS);
+    var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
     applier.apply(log.seal(), null);
     applier.apply(log.control(EntryKind.CONFIGURATION, new byte[] {4}), null);
-    Applier copy = restored(take(applier), new Tally());
+    Applier copy = restored(take(applier), new CountingStateMachine());
     assertThat(copy.appliedSlot()).isEqualTo(2);
     assertThat(copy.appliedIndex()).isEqualTo(2);
     assertThat(copy.appliedEpoch()).isEqualTo(3);
@@ -169,26 +170,27 @@ class RestoreTest {
   }
 
   @Test
-  void aCommandRepeatedAfterARestoreIsStillRecognised() throws IOException {
+  void deduplicationSurvivesRestore() throws IOException {
     var log = new TestLog();
-    var applier = new Applier(GROUP, new Tally(), LIMITS);
+    var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
     var open = new OpenSession(new Nonce(1, 1), Order.SUBMISSION, 1_000);
     log.add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode()).command(1, 1, 1, "a");
     applier.apply(log.seal(), null);
-    var tally = new Tally();
+    var tally = new CountingStateMachine();
     Applier copy = restored(take(applier), tally);
     log.command(1, 1, 1, "a").add(CommandKind.OPEN_SESSION, 0, 0, 0, open.encode());
-    var answers = new Answers();
+    var answers = new RecordingReplyHandler();
     copy.apply(log.seal(), answers);
-    assertThat(answers.lines).containsExactly("2@1 1", "1@1 " + Answers.opened(1, 1_000));
+    assertThat(answers.lines)
+        .containsExactly("2@1 1", "1@1 " + RecordingReplyHandler.opened(1, 1_000));
     assertThat(tally.count("a")).isEqualTo(1);
   }
 
   private static Applier someState() {
-    return someState(new Tally());
+    return someState(new CountingStateMachine());
   }
 
-  private static Applier someState(Tally tally) {
+  private static Applier someState(CountingStateMachine tally) {
     var applier = new Applier(GROUP, tally, LIMITS);
     for (Entry entry : randomLog(9, 40)) {
       applier.apply(entry, null);
@@ -197,12 +199,12 @@ class RestoreTest {
   }
 
   @Test
-  void everyDamagedByteIsFoundAndLeavesTheOldStateIfItCan() throws IOException {
+  void detectsEveryCorruptByteWithoutAdvancing() throws IOException {
     Snapshot snapshot = take(someState());
     for (int at = 0; at < snapshot.bytes.length; at++) {
       byte[] damaged = snapshot.bytes.clone();
       damaged[at] ^= 0x10;
-      var applier = new Applier(GROUP, new Tally(), LIMITS);
+      var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
       var ref = snapshot.ref;
       assertThatThrownBy(() -> applier.restore(ref, new ByteArrayInputStream(damaged)))
           .describedAs("byte %s", at)
@@ -212,16 +214,17 @@ class RestoreTest {
   }
 
   @Test
-  void everyTruncationIsFound() throws IOException {
+  void detectsEveryTruncation() throws IOException {
     Snapshot snapshot = take(someState());
     for (int length = 0; length < snapshot.bytes.length; length++) {
       var in = new ByteArrayInputStream(snapshot.bytes, 0, length);
-      var applier = new Applier(GROUP, new Tally(), LIMITS);
+      var applier = new Applier(GROUP, new CountingStateMachine(), LIMITS);
       assertThatThrownBy(() -> applier.restore(snapshot.ref, in))
           .isInstanceOf(CorruptSnapshot.class);
     }
     byte[] longer = Arrays.copyOf(snapshot.bytes, snapshot.bytes.length + 1);
-    assertThatThrownBy(() -> restored(new Snapshot(snapshot.ref, longer), new Tally()))
+    assertThatThrownBy(
+            () -> restored(new Snapshot(snapshot.ref, longer), new CountingStateMachine()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("trailing bytes");
   }
@@ -241,21 +244,22 @@ class RestoreTest {
             r.configuration(),
             0,
             new byte[0]);
-    assertThatThrownBy(() -> restored(new Snapshot(other, snapshot.bytes), new Tally()))
+    assertThatThrownBy(
+            () -> restored(new Snapshot(other, snapshot.bytes), new CountingStateMachine()))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("expected slot 40");
   }
 
   @Test
-  void aSnapshotOfANewerStateMachineNamesTheReleaseToStart() throws IOException {
-    var newer = new Applier(GROUP, new Tally("tally", 3), LIMITS);
+  void newerSnapshotVersionReportsRequiredRelease() throws IOException {
+    var newer = new Applier(GROUP, new CountingStateMachine("tally", 3), LIMITS);
     Snapshot snapshot = take(newer);
-    assertThatThrownBy(() -> restored(snapshot, new Tally("tally", 2)))
-        .isInstanceOf(SnapshotMismatch.class)
+    assertThatThrownBy(() -> restored(snapshot, new CountingStateMachine("tally", 2)))
+        .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
             "snapshot was written by state machine tally version 3, but this replica "
                 + "runs tally version 2. Start a release that reads version 3");
-    var latest = new Tally("tally", 4);
+    var latest = new CountingStateMachine("tally", 4);
     restored(snapshot, latest);
     assertThat(latest.restoredVersion).isEqualTo(3);
   }
@@ -263,24 +267,24 @@ class RestoreTest {
   @Test
   void aSnapshotOfAnotherStateMachineGroupOrLimitsIsRefused() throws IOException {
     Snapshot snapshot = take(someState());
-    assertThatThrownBy(() -> restored(snapshot, new Tally("ledger", 1)))
-        .isInstanceOf(SnapshotMismatch.class)
+    assertThatThrownBy(() -> restored(snapshot, new CountingStateMachine("ledger", 1)))
+        .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining(
             "written by state machine tally version 1, but this replica runs ledger");
-    var elsewhere = new Applier(GroupId.of("stock"), new Tally(), LIMITS);
+    var elsewhere = new Applier(GroupId.of("stock"), new CountingStateMachine(), LIMITS);
     assertThatThrownBy(
             () -> elsewhere.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes)))
-        .isInstanceOf(SnapshotMismatch.class)
+        .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("to group orders, but this replica belongs to group stock");
-    var otherwise = new Applier(GROUP, new Tally(), SessionLimits.DEFAULT);
+    var otherwise = new Applier(GROUP, new CountingStateMachine(), SessionLimits.DEFAULT);
     assertThatThrownBy(
             () -> otherwise.restore(snapshot.ref, new ByteArrayInputStream(snapshot.bytes)))
-        .isInstanceOf(SnapshotMismatch.class)
+        .isInstanceOf(SnapshotMismatchException.class)
         .hasMessageContaining("session limits differ");
   }
 
   @Test
-  void aRestoreThatFailsEarlyChangesNothingAndALateOneForbidsAllButAnother() throws IOException {
+  void earlyRestoreFailureIsHarmlessAndLateFailureRequiresRestore() throws IOException {
     Applier applier = someState();
     Snapshot snapshot = take(applier);
     byte[] early = snapshot.bytes.clone();
@@ -299,17 +303,18 @@ class RestoreTest {
 
   @Test
   void aGeneratedNameIsAcceptedAndKeptForReplicasOfAnEarlierRelease() throws IOException {
-    Snapshot old = take(someState(new Tally("Tally$$EnhancerByGuice$$1a2b", 1)));
+    Snapshot old = take(someState(new CountingStateMachine("Tally$$EnhancerByGuice$$1a2b", 1)));
 
-    assertThat(take(restored(old, new Tally("Tally", 1))).bytes).isEqualTo(old.bytes);
-    assertThatThrownBy(() -> restored(old, new Tally("Other", 1)))
-        .isInstanceOf(SnapshotMismatch.class);
+    assertThat(take(restored(old, new CountingStateMachine("Tally", 1))).bytes)
+        .isEqualTo(old.bytes);
+    assertThatThrownBy(() -> restored(old, new CountingStateMachine("Other", 1)))
+        .isInstanceOf(SnapshotMismatchException.class);
   }
 
   @Test
-  void theDraftCarriesAllButSizeAndSum() throws IOException {
+  void draftLacksOnlySizeAndChecksum() throws IOException {
     Applier applier = someState();
-    try (Capture capture = applier.capture()) {
+    try (CapturedSnapshot capture = applier.capture()) {
       SnapshotRef draft = capture.draft("x");
       assertThat(draft.id()).isEqualTo("x");
       assertThat(draft.slot()).isEqualTo(applier.appliedSlot()).isEqualTo(capture.slot());

@@ -17,7 +17,7 @@ class SeededRandomTest {
   }
 
   @Test // Replicas would diverge if another release or JDK generated different numbers.
-  void drawsTheNumbersOfTheFirstRelease() {
+  void outputMatchesFirstRelease() {
     SeededRandom random = random("orders", 7);
     assertThat(LongStream.generate(random::nextLong).limit(4))
         .containsExactly(
@@ -33,7 +33,7 @@ class SeededRandomTest {
   }
 
   @Test
-  void everyCommandAndGroupDrawsItsOwn() {
+  void sequencesDifferByIndexAndGroup() {
     var firsts =
         LongStream.range(1, 10_000).mapToObj(index -> random("orders", index).nextLong()).toList();
     assertThat(firsts).doesNotHaveDuplicates();

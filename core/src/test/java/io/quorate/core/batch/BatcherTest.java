@@ -47,7 +47,7 @@ class BatcherTest {
   }
 
   @Test
-  void countsTheCommandsThatWait() {
+  void countsPendingCommands() {
     Batcher batcher = new Batcher(1024, 2);
     for (long sequence : new long[] {1, 2, 2, 3}) {
       appendTo(batcher, 7, sequence);
@@ -60,7 +60,7 @@ class BatcherTest {
   }
 
   @Test
-  void aCommandThatIsSentAgainIsNotAddedAgain() {
+  void duplicateCommandIsNotAppended() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     long generation = batcher.admittedGeneration();
     for (long sequence = 5; sequence <= 9; sequence++) {
@@ -76,7 +76,7 @@ class BatcherTest {
   }
 
   @Test
-  void nothingIsKnownAcrossAGap() {
+  void sequenceGapResetsTrackedRange() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     assertThat(appendTo(batcher, 7, 1)).isZero();
     assertThat(appendTo(batcher, 7, 3)).isZero();
@@ -86,7 +86,7 @@ class BatcherTest {
   }
 
   @Test
-  void whatIsForgottenIsAddedAgain() {
+  void duplicateIsAppendedAfterReset() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     assertThat(appendTo(batcher, 7, 1)).isZero();
     final long before = appendTo(batcher, 7, 1);
@@ -97,7 +97,7 @@ class BatcherTest {
   }
 
   @Test
-  void anyNumberOfSessionsNeedsNoMoreRoomAndErrsOnlyByForgetting() {
+  void manySessionsCauseNoFalseDuplicates() {
     AdmittedSequences admitted = new AdmittedSequences();
     for (long session = 1; session <= 100_000; session++) {
       assertThat(admitted.admit(session, 1)).isTrue();
@@ -109,7 +109,7 @@ class BatcherTest {
   }
 
   @Test
-  void theTableOfAdmittedCommandsGrowsWithTheSessionsAndForgetsNoneByThat() {
+  void tableGrowsToItsLimitWithoutLosingSessions() {
     AdmittedSequences admitted = new AdmittedSequences();
     int before = admitted.rows();
     for (long session = 1; session <= 8; session++) {
@@ -129,7 +129,7 @@ class BatcherTest {
   }
 
   @Test
-  void whatGatheredGoesAsOneBatchInOrder() throws Exception {
+  void pendingCommandsFormOneOrderedBatch() throws Exception {
     Batcher batcher = new Batcher(1 << 20, 4096);
     append(batcher, "a", 1);
     append(batcher, "bc", 2);
@@ -197,7 +197,7 @@ class BatcherTest {
 
   @Test
   void admissionBoundsBytesButTakesOneLargeCommandAlone() {
-    Admission admission = new Admission(100);
+    AdmissionLimiter admission = new AdmissionLimiter(100);
     assertThat(admission.tryAdmit(60)).isTrue();
     assertThat(admission.tryAdmit(60)).isFalse();
     assertThat(admission.bytes()).isEqualTo(60);

@@ -12,7 +12,7 @@ import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
-import io.quorate.core.client.FakeReplicas.Arrived;
+import io.quorate.core.client.FakeReplicas.ReceivedRequest;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.protocol.RefusalCode;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests a watch against fake replicas with scripted responses. */
 @Timeout(30)
 class EventWatchTest {
-  private final ManualHost host = new ManualHost();
+  private final ManualActorHost host = new ManualActorHost();
   private final FakeReplicas replicas = new FakeReplicas("n1", "n2", "n3");
   private final LogClient client =
       LogClient.start(replicas, host, host, ClientOptions.DEFAULT, new SplittableRandom(1));
@@ -58,23 +58,23 @@ class EventWatchTest {
   }
 
   /** Advances time while polling the watch, and asserts that no event arrives. */
-  private void lookFor(long millis) throws InterruptedException {
+  private void pollFor(long millis) throws InterruptedException {
     for (long i = 0; i < millis; i += 10) {
-      host.pass(10);
+      host.advance(10);
       assertThat(take()).isEmpty();
     }
   }
 
-  private String askedNext(String node) throws InterruptedException {
-    lookFor(500); // longer than the maximum backoff
+  private String nextRequestTo(String node) throws InterruptedException {
+    pollFor(500); // longer than the maximum backoff
     return replicas.at(node).takeOne().payload();
   }
 
   @Test
-  void theNextQuestionIsAskedWhenTheLastAnswerIsTaken() throws InterruptedException {
+  void fetchesNextPageAfterLastEventIsConsumed() throws InterruptedException {
     assertThat(replicas.takeAll()).isEmpty();
     assertThat(take()).isEmpty();
-    Arrived first = replicas.at("n1").takeOne();
+    ReceivedRequest first = replicas.at("n1").takeOne();
     assertThat(first.payload()).isEqualTo("EVENTS 5.0");
     first.page(page(new Origin(7, 2), event(6, 0), event(7, 0), event(7, 1)));
 
@@ -86,25 +86,25 @@ class EventWatchTest {
   }
 
   @Test
-  void anotherReplicaIsAskedForTheSameWhenOneIsOfNoUse() throws InterruptedException {
+  void failsOverAtSamePosition() throws InterruptedException {
     assertThat(take()).isEmpty();
-    Arrived lost = replicas.at("n1").takeOne();
-    lookFor(2_500); // n1 does not respond
-    Arrived refused = replicas.at("n2").takeOne();
+    ReceivedRequest lost = replicas.at("n1").takeOne();
+    pollFor(2_500); // n1 does not respond
+    ReceivedRequest refused = replicas.at("n2").takeOne();
     lost.page(page(new Origin(9, 1), event(9, 0))); // arrives after the timeout
     refused.refuse(RefusalCode.NOT_READY, null);
-    lookFor(500);
-    Arrived served = replicas.at("n3").takeOne();
+    pollFor(500);
+    ReceivedRequest served = replicas.at("n3").takeOne();
     assertThat(served.payload()).isEqualTo(refused.payload()).isEqualTo("EVENTS 5.0");
     served.page(page(new Origin(9, 1), event(9, 0)));
     assertThat(take()).containsExactly("9.0");
   }
 
   @Test
-  void theErrorNamesARecovery() throws InterruptedException {
+  void errorMentionsRecovery() throws InterruptedException {
     EventPage cut = new EventPage(true, new Origin(7_000_001, 0), List.of());
     for (String node : List.of("n1", "n2", "n3")) {
-      lookFor(500);
+      pollFor(500);
       replicas.at(node).takeOne().page(cut);
     }
     assertThatThrownBy(this::take)
@@ -117,12 +117,12 @@ class EventWatchTest {
   void theWatchEndsOnlyWhenNoReplicaHasTheEvents() throws InterruptedException {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().page(new EventPage(true, new Origin(40, 0), List.of()));
-    assertThat(askedNext("n2")).isEqualTo("EVENTS 5.0");
-    lookFor(2_500); // n2 does not respond
+    assertThat(nextRequestTo("n2")).isEqualTo("EVENTS 5.0");
+    pollFor(2_500); // n2 does not respond
     replicas.at("n3").takeOne().page(new EventPage(true, new Origin(30, 0), List.of()));
-    lookFor(500);
+    pollFor(500);
     assertThat(replicas.at("n1").takeOne().payload()).isEqualTo("EVENTS 5.0");
-    host.pass(4_000);
+    host.advance(4_000);
     EventsGone gone = catchThrowableOfType(EventsGone.class, this::take);
     assertThat(gone.firstIndex()).isEqualTo(30);
     assertThat(gone)
@@ -133,24 +133,25 @@ class EventWatchTest {
   }
 
   @Test
-  void replicasOfAnOlderReleaseSaySo() throws InterruptedException {
+  void failsIfNoReplicaSupportsWatches() throws InterruptedException {
     assertThat(take()).isEmpty();
     replicas.at("n1").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
-    lookFor(500);
+    pollFor(500);
     replicas.at("n2").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
-    lookFor(500);
+    pollFor(500);
     replicas.at("n3").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
     assertThatThrownBy(this::take).isInstanceOf(ReadRefused.class).hasMessage("UNSUPPORTED");
   }
 
   @Test
-  void whoeverWaitsLearnsThatTheWatchIsClosed() throws InterruptedException {
-    assertThat(endOfOneWhoWaits(watch, watch::close)).isEqualTo("the watch is closed");
-    assertThat(endOfOneWhoWaits(client.watch(1), client::close)).isEqualTo("the client was closed");
+  void closeWakesBlockedConsumer() throws InterruptedException {
+    assertThat(errorOfBlockedConsumer(watch, watch::close)).isEqualTo("the watch is closed");
+    assertThat(errorOfBlockedConsumer(client.watch(1), client::close))
+        .isEqualTo("the client was closed");
     assertThatThrownBy(() -> client.watch(1).next()).isInstanceOf(Closed.class);
   }
 
-  private static String endOfOneWhoWaits(Watch on, Runnable end) throws InterruptedException {
+  private static String errorOfBlockedConsumer(Watch on, Runnable end) throws InterruptedException {
     List<String> ends = new ArrayList<>();
     Thread waits =
         new Thread(() -> ends.add(catchThrowableOfType(Closed.class, on::next).getMessage()));
@@ -164,7 +165,7 @@ class EventWatchTest {
   }
 
   @Test
-  void commandsAreCountedFromOne() {
+  void rejectsIndexZero() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> client.watch(0))
         .withMessageContaining("invalid watch position 0.0");

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class FakeReplicas implements GatewayDirectory {
 
   /** A received request that is waiting for the test to respond. */
-  record Arrived(
+  record ReceivedRequest(
       CommandKind kind,
       long session,
       long sequence,
@@ -47,11 +47,11 @@ final class FakeReplicas implements GatewayDirectory {
     }
   }
 
-  static final class Fake implements Gateway {
-    final List<Arrived> arrived = new ArrayList<>();
+  static final class FakeGateway implements Gateway {
+    final List<ReceivedRequest> arrived = new ArrayList<>();
 
     /** The leader probes received while another replica was unresponsive. */
-    final List<Arrived> inquiries = new ArrayList<>();
+    final List<ReceivedRequest> probes = new ArrayList<>();
 
     /** If set, every request is rejected immediately with this refusal. */
     @Nullable Refusal refusal;
@@ -71,7 +71,7 @@ final class FakeReplicas implements GatewayDirectory {
         ReplySink sink,
         long tag) {
       arrive(
-          new Arrived(
+          new ReceivedRequest(
               kind,
               session,
               sequence,
@@ -84,7 +84,7 @@ final class FakeReplicas implements GatewayDirectory {
     @Override
     public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
       arrive(
-          new Arrived(
+          new ReceivedRequest(
               CommandKind.PLAIN,
               0,
               0,
@@ -97,7 +97,8 @@ final class FakeReplicas implements GatewayDirectory {
     @Override
     public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
       EventPage.Query query = EventPage.Query.decode(question);
-      arrive(new Arrived(CommandKind.PLAIN, 0, 0, 0, subject + " " + query.from(), sink, tag));
+      arrive(
+          new ReceivedRequest(CommandKind.PLAIN, 0, 0, 0, subject + " " + query.from(), sink, tag));
     }
 
     @Override
@@ -108,7 +109,7 @@ final class FakeReplicas implements GatewayDirectory {
     @Override
     public void flush() {}
 
-    private void arrive(Arrived call) {
+    private void arrive(ReceivedRequest call) {
       RuntimeException thrown = broken;
       if (thrown != null) {
         throw thrown;
@@ -117,21 +118,21 @@ final class FakeReplicas implements GatewayDirectory {
       if (now != null) {
         call.sink.refused(call.tag, now);
       } else if (call.kind == CommandKind.KEEP_ALIVE && call.tag == 0) {
-        inquiries.add(call);
+        probes.add(call);
       } else {
         arrived.add(call);
       }
     }
 
     /** Removes and returns the received requests. */
-    List<Arrived> take() {
-      List<Arrived> all = List.copyOf(arrived);
+    List<ReceivedRequest> take() {
+      List<ReceivedRequest> all = List.copyOf(arrived);
       arrived.clear();
       return all;
     }
 
-    Arrived takeOne() {
-      List<Arrived> all = take();
+    ReceivedRequest takeOne() {
+      List<ReceivedRequest> all = take();
       if (all.size() != 1) {
         throw new AssertionError("expected one call, got " + all);
       }
@@ -139,19 +140,19 @@ final class FakeReplicas implements GatewayDirectory {
     }
   }
 
-  private final Map<NodeId, Fake> fakes = new LinkedHashMap<>();
+  private final Map<NodeId, FakeGateway> fakes = new LinkedHashMap<>();
 
   /** The result of {@link #followMembers}. */
   long followNanos = Long.MAX_VALUE;
 
   FakeReplicas(String... names) {
     for (String name : names) {
-      fakes.put(NodeId.of(name), new Fake());
+      fakes.put(NodeId.of(name), new FakeGateway());
     }
   }
 
-  Fake at(String name) {
-    Fake fake = fakes.get(NodeId.of(name));
+  FakeGateway at(String name) {
+    FakeGateway fake = fakes.get(NodeId.of(name));
     if (fake == null) {
       throw new AssertionError("no replica " + name);
     }
@@ -159,8 +160,8 @@ final class FakeReplicas implements GatewayDirectory {
   }
 
   /** Removes and returns the requests received by all replicas. */
-  List<Arrived> takeAll() {
-    List<Arrived> all = new ArrayList<>();
+  List<ReceivedRequest> takeAll() {
+    List<ReceivedRequest> all = new ArrayList<>();
     fakes.values().forEach(fake -> all.addAll(fake.take()));
     return all;
   }

@@ -23,7 +23,7 @@ import io.quorate.api.error.Overloaded;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.error.SessionExpired;
 import io.quorate.api.error.TooManySessions;
-import io.quorate.core.client.FakeReplicas.Arrived;
+import io.quorate.core.client.FakeReplicas.ReceivedRequest;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -40,7 +40,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the client against fake replicas with scripted responses. */
 class LogClientTest {
-  private final ManualHost host = new ManualHost();
+  private final ManualActorHost host = new ManualActorHost();
   private final FakeReplicas replicas = new FakeReplicas("n1", "n2", "n3");
   private final LogClient client =
       LogClient.start(
@@ -56,14 +56,14 @@ class LogClientTest {
   }
 
   @Test
-  void commandsOfASessionLeaveInOrderAndComplete() {
+  void sessionCommandsAreSentInOrderAndComplete() {
     Session session = open(7);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> second = session.submit(bytes("b"));
 
-    List<Arrived> arrived = replicas.at("n1").take();
-    assertThat(arrived).extracting(Arrived::payload).containsExactly("a", "b");
-    assertThat(arrived).extracting(Arrived::sequence).containsExactly(1L, 2L);
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
+    assertThat(arrived).extracting(ReceivedRequest::payload).containsExactly("a", "b");
+    assertThat(arrived).extracting(ReceivedRequest::sequence).containsExactly(1L, 2L);
     assertThat(arrived).allSatisfy(call -> assertThat(call.session()).isEqualTo(7));
 
     arrived.get(1).done("B");
@@ -74,10 +74,10 @@ class LogClientTest {
   }
 
   @Test
-  void withoutItsTimersNoCallWaits() {
+  void timerFailureFailsAllCalls() {
     Session session = open(7);
     CompletableFuture<Receipt> before = session.submit(bytes("a"));
-    host.breakAll(new IllegalStateException("a bug"));
+    host.failAll(new IllegalStateException("a bug"));
     assertThat(before).isCompletedExceptionally();
     assertThat(session.submit(bytes("b"))).isCompletedExceptionally();
     assertThat(client.submitIdempotent(bytes("c")))
@@ -87,34 +87,34 @@ class LogClientTest {
   }
 
   @Test
-  void aCallThatIsUnderWayWhenItsTimeIsOverMayHaveBeenApplied() {
+  void inFlightCallTimesOutAsIndeterminate() {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
     for (int millis = 0; millis < 29_700; millis++) {
-      host.pass(1);
+      host.advance(1);
       arrivedAnywhere().forEach(call -> call.refuse(RefusalCode.NOT_LEADER, null));
     }
-    host.pass(400);
+    host.advance(400);
     assertThat(arrivedAnywhere()).as("requests in flight").hasSize(1);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
   }
 
   @Test
-  void whatWasWrongIsToldAlthoughTheLastAttemptsWereSilent() {
+  void timeoutReportsEarlierRefusal() {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
-    Arrived slow = replicas.at("n1").takeOne();
-    host.pass(2_500);
+    ReceivedRequest slow = replicas.at("n1").takeOne();
+    host.advance(2_500);
     slow.refuse(RefusalCode.HALTED, null); // a late response to an abandoned attempt
-    host.pass(31_000);
+    host.advance(31_000);
     assertThatThrownBy(receipt::join)
         .hasCauseInstanceOf(Indeterminate.class)
         .hasMessageContaining("last error: HALTED");
   }
 
   @Test
-  void aSessionThatIsTakenUpGoesOnWithItsNumbers() {
+  void resumedSessionContinuesItsSequence() {
     Session session = client.resumeSession(8, Duration.ofHours(1), 5);
     CompletableFuture<Receipt> answer = session.submit(bytes("a"));
-    Arrived call = replicas.at("n1").takeOne();
+    ReceivedRequest call = replicas.at("n1").takeOne();
     assertThat(call.session()).isEqualTo(8);
     assertThat(call.sequence()).isEqualTo(5);
     call.done("A");
@@ -125,9 +125,9 @@ class LogClientTest {
   }
 
   @Test
-  void aSessionThatOpensWhileTheClientEndsTakesNothing() {
+  void sessionOpenedAfterClientCloseFails() {
     CompletableFuture<Session> session = client.openSession();
-    Arrived opening = replicas.at("n1").takeOne();
+    ReceivedRequest opening = replicas.at("n1").takeOne();
     client.close();
     opening.opened(8, Duration.ofHours(1).toNanos());
     assertThat(session).isCompletedExceptionally();
@@ -136,7 +136,7 @@ class LogClientTest {
 
   @Test
   @SuppressWarnings("NullAway") // Callers may not use NullAway, or may use another language.
-  void whatIsNullIsRefusedAndChangesNothing() {
+  void invalidArgumentsAreRejectedWithoutSideEffects() {
     Session session = open(7);
     assertThatNullPointerException().isThrownBy(() -> session.submit(null));
     assertThatNullPointerException().isThrownBy(() -> session.submit(null, Duration.ofSeconds(1)));
@@ -149,91 +149,91 @@ class LogClientTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> session.submit(bytes("a"), Duration.ZERO))
         .withMessageContaining("must be positive");
-    host.pass(3_000);
+    host.advance(3_000);
 
     CompletableFuture<Receipt> next = session.submit(bytes("b"));
-    Arrived arrived = replicas.at("n1").takeOne();
+    ReceivedRequest arrived = replicas.at("n1").takeOne();
     assertThat(arrived.sequence()).isEqualTo(1);
     arrived.done("B");
     assertThat(next).isCompleted();
   }
 
   @Test
-  void whatThrowsWhileACallIsSentIsAnAttemptThatFailed() {
+  void exceptionDuringSendIsRetried() {
     Session session = open(7);
     replicas.at("n1").broken = new IllegalStateException("injected send failure");
     CompletableFuture<Receipt> inSession = session.submit(bytes("a"));
     CompletableFuture<Receipt> plain = client.submitIdempotent(bytes("b"));
-    host.pass(300);
+    host.advance(300);
     replicas.takeAll().forEach(call -> call.done("good"));
     assertThat(inSession).isCompleted();
     assertThat(plain).isCompleted();
   }
 
   @Test
-  void aCommandThatWasSentAndHasNoTimeLeftIsIndeterminateAndFillsItsNumber() {
+  void sentCommandTimesOutAsIndeterminateAndIsResent() {
     Session session = open(7);
     byte[] command = bytes("a");
-    CompletableFuture<Receipt> patient = session.submit(bytes("x"), Duration.ofHours(1));
+    CompletableFuture<Receipt> longTimeout = session.submit(bytes("x"), Duration.ofHours(1));
     CompletableFuture<Receipt> receipt = session.submit(command, Duration.ofMillis(20));
     replicas.at("n1").take();
-    host.pass(19);
+    host.advance(19);
     assertThat(receipt).isNotDone();
-    host.pass(2);
+    host.advance(2);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
-    assertThat(patient).isNotDone();
+    assertThat(longTimeout).isNotDone();
 
     command[0] = 'z'; // The caller may reuse the array after the timeout.
-    host.pass(2_500);
-    List<Arrived> again = replicas.at("n2").take();
-    assertThat(again).extracting(Arrived::payload).containsExactly("x", "a");
+    host.advance(2_500);
+    List<ReceivedRequest> again = replicas.at("n2").take();
+    assertThat(again).extracting(ReceivedRequest::payload).containsExactly("x", "a");
   }
 
   @Test
-  void aCommandThatNeverLeftIsSurelyNotAppliedWhenItsTimeIsOver() {
+  void unsentCommandTimesOutAsNotApplied() {
     Session session = open(7);
     refuseEverywhere(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> waits = session.submit(bytes("b"), Duration.ofNanos(1));
     answerEverywhere();
-    host.pass(1);
+    host.advance(1);
     assertThatThrownBy(waits::join)
         .hasCauseInstanceOf(NotLeader.class)
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
         .isEqualTo(ConsensusException.Outcome.NOT_APPLIED);
-    host.pass(300);
-    List<Arrived> sent = arrivedAnywhere();
-    assertThat(sent).extracting(Arrived::payload).doesNotContain("b").contains("a");
+    host.advance(300);
+    List<ReceivedRequest> sent = arrivedAnywhere();
+    assertThat(sent).extracting(ReceivedRequest::payload).doesNotContain("b").contains("a");
     assertThat(first).isNotDone();
   }
 
   @Test
-  void callsOutsideOfSessionsHaveTheirOwnTime() {
-    CompletableFuture<Receipt> patient =
+  void sessionlessCallsUseTheirOwnTimeouts() {
+    CompletableFuture<Receipt> longTimeout =
         client.submitIdempotent(bytes("a"), Duration.ofSeconds(Long.MAX_VALUE));
-    CompletableFuture<byte[]> hasty =
+    CompletableFuture<byte[]> shortTimeout =
         client.read(bytes("b"), ReadConsistency.LINEARIZABLE, Duration.ofMillis(100));
     CompletableFuture<Session> session =
         client.openSession(SessionOptions.DEFAULT, Duration.ofMillis(200));
-    host.pass(101);
-    assertThatThrownBy(hasty::join).hasCauseInstanceOf(ReadRefused.class);
+    host.advance(101);
+    assertThatThrownBy(shortTimeout::join).hasCauseInstanceOf(ReadRefused.class);
     assertThat(session).isNotDone();
-    host.pass(100);
+    host.advance(100);
     assertThatThrownBy(session::join).hasCauseInstanceOf(Indeterminate.class);
-    host.pass(60_000);
-    assertThat(patient).isNotDone();
+    host.advance(60_000);
+    assertThat(longTimeout).isNotDone();
   }
 
   @Test
-  void aCancelledCommandIsNeverSentIfItWasNotBefore() {
+  void cancelledUnsentCommandIsNeverSent() {
     Session session = open(7);
     refuseEverywhere(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> cancelled = session.submit(bytes("a"));
     CompletableFuture<Receipt> wanted = session.submit(bytes("b"));
     cancelled.cancel(false);
     answerEverywhere();
-    host.pass(300);
-    Arrived sent = arrivedAnywhere().getFirst();
+    host.advance(300);
+    ReceivedRequest sent = arrivedAnywhere().getFirst();
     assertThat(sent.payload()).isEqualTo("b");
     assertThat(sent.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
@@ -243,18 +243,18 @@ class LogClientTest {
   }
 
   @Test
-  void aCancelledCommandThatWasSentFillsItsNumber() {
+  void cancelledInFlightCommandIsStillResent() {
     Session session = open(7);
     CompletableFuture<Receipt> cancelled = session.submit(bytes("a"));
     session.submit(bytes("b"));
     cancelled.cancel(false);
     replicas.at("n1").take().forEach(call -> call.refuse(RefusalCode.INDETERMINATE, null));
-    host.pass(300);
-    assertThat(arrivedAnywhere()).extracting(Arrived::payload).containsExactly("a", "b");
+    host.advance(300);
+    assertThat(arrivedAnywhere()).extracting(ReceivedRequest::payload).containsExactly("a", "b");
   }
 
   @Test
-  void aCommandThatNeverLeftIsSurelyNotAppliedWhenItsSessionIsClosed() {
+  void sessionCloseFailsUnsentCommandAsNotApplied() {
     Session session = open(7);
     CompletableFuture<Receipt> sent = session.submit(bytes("a"));
     replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
@@ -265,22 +265,22 @@ class LogClientTest {
   }
 
   @Test // Otherwise the client would keep the unused session alive forever.
-  void aSessionThatNobodyWaitsForAnyMoreIsClosed() {
+  void sessionIsClosedIfOpenWasCancelled() {
     CompletableFuture<Session> session = client.openSession();
-    Arrived opening = replicas.at("n1").takeOne();
+    ReceivedRequest opening = replicas.at("n1").takeOne();
     session.cancel(false);
     opening.opened(7, Duration.ofHours(1).toNanos());
-    Arrived closing = replicas.at("n1").takeOne();
+    ReceivedRequest closing = replicas.at("n1").takeOne();
     assertThat(closing.kind()).isEqualTo(CommandKind.CLOSE_SESSION);
     assertThat(closing.session()).isEqualTo(7);
   }
 
   @Test
-  void acknowledgesOnlyWhatIsAnsweredWithoutGaps() {
+  void acknowledgesOnlyContiguousResponses() {
     Session session = open(7);
     session.submit(bytes("a"));
     session.submit(bytes("b"));
-    List<Arrived> arrived = replicas.at("n1").take();
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
     arrived.get(1).done("B");
     session.submit(bytes("c"));
     assertThat(replicas.at("n1").takeOne().acknowledgedBelow()).isEqualTo(1);
@@ -290,11 +290,11 @@ class LogClientTest {
   }
 
   @Test
-  void aBatchLargerThanTheWindowMovesUpInItsOrder() {
+  void batchLargerThanWindowIsSentInOrder() {
     Session session = open(7);
     List<byte[]> commands = IntStream.rangeClosed(1, 1030).mapToObj(i -> bytes("c" + i)).toList();
     List<CompletableFuture<Receipt>> answers = session.submitAll(commands);
-    List<Arrived> arrived = replicas.at("n1").take();
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
     assertThat(arrived).hasSize(1024);
     assertThatThrownBy(session.submit(bytes("x"))::join).hasCauseInstanceOf(Overloaded.class);
 
@@ -303,9 +303,9 @@ class LogClientTest {
     assertThat(replicas.at("n1").take()).isEmpty();
     arrived.get(0).done("");
     assertThat(replicas.at("n1").take())
-        .extracting(Arrived::payload)
+        .extracting(ReceivedRequest::payload)
         .containsExactly("c1025", "c1027");
-    host.pass(30_001);
+    host.advance(30_001);
     assertThatThrownBy(answers.get(2)::join).hasCauseInstanceOf(Indeterminate.class);
     assertThatThrownBy(answers.getLast()::join)
         .hasCauseInstanceOf(Overloaded.class)
@@ -313,7 +313,7 @@ class LogClientTest {
   }
 
   @Test
-  void whatABatchHasNotSentIsNotAppliedWhenItsSessionEnds() {
+  void unsentBatchCommandsAreNotAppliedWhenSessionEnds() {
     List<byte[]> commands = Collections.nCopies(1025, bytes("c"));
     Session closed = open(7);
     List<CompletableFuture<Receipt>> answers = closed.submitAll(commands);
@@ -330,7 +330,7 @@ class LogClientTest {
   }
 
   @Test
-  void aCommandLeavesWhenItsTicketIsKept() {
+  void commandIsSentAfterTicketIsStored() {
     Session session = open(7);
     List<byte[]> tickets = new ArrayList<>();
     CompletableFuture<Receipt> answer =
@@ -341,15 +341,15 @@ class LogClientTest {
               assertThat(replicas.takeAll()).isEmpty();
               tickets.add(ticket);
             });
-    List<Arrived> arrived = replicas.at("n1").take();
-    assertThat(arrived).extracting(Arrived::payload).containsExactly("a", "b");
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
+    assertThat(arrived).extracting(ReceivedRequest::payload).containsExactly("a", "b");
     assertThat(Ticket.decode(tickets.getFirst()).sequence()).isEqualTo(1);
     arrived.getFirst().done("A");
     assertThat(answer).isCompleted();
   }
 
   @Test
-  void aCommandWhoseTicketIsNotKeptIsNeverSent() {
+  void commandIsNotSentIfStoringTicketFails() {
     Session session = open(7);
     assertThatThrownBy(() ->
             session.submitRepeatable(
@@ -359,7 +359,7 @@ class LogClientTest {
                 }))
         .hasMessage("the disk is full");
     session.submit(bytes("b"));
-    Arrived next = replicas.at("n1").takeOne();
+    ReceivedRequest next = replicas.at("n1").takeOne();
     assertThat(next.payload()).isEqualTo("b");
     assertThat(next.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
@@ -371,23 +371,23 @@ class LogClientTest {
     Session session = open(7);
     List<byte[]> tickets = new ArrayList<>();
     session.submitRepeatable(bytes("a"), tickets::add);
-    Arrived first = replicas.at("n1").takeOne();
+    ReceivedRequest first = replicas.at("n1").takeOne();
 
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
-    Arrived opening = replicas.at("n1").takeOne();
+    ReceivedRequest opening = replicas.at("n1").takeOne();
     assertThat(opening.kind()).isEqualTo(CommandKind.OPEN_SESSION);
     opening.opened(7, Duration.ofHours(1).toNanos());
-    Arrived repeated = replicas.at("n1").takeOne();
+    ReceivedRequest repeated = replicas.at("n1").takeOne();
     assertThat(List.of(repeated.session(), repeated.sequence(), repeated.payload()))
         .isEqualTo(List.of(first.session(), first.sequence(), first.payload()));
     repeated.refuse(RefusalCode.OUT_OF_ORDER, null); // An earlier command is also being retried.
-    host.pass(300);
+    host.advance(300);
     replicas.at("n1").takeOne().done("A");
     assertThat(again.join().result()).isEqualTo(bytes("A"));
   }
 
   @Test
-  void aRepetitionDoesNotWaitForEverForCommandsThatNobodyRepeats() {
+  void ticketRetryEventuallySkipsMissingPredecessors() {
     Session session = open(7);
     session.submit(bytes("a"));
     List<byte[]> tickets = new ArrayList<>();
@@ -396,13 +396,13 @@ class LogClientTest {
     replicas.takeAll();
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().opened(7, Duration.ofHours(1).toNanos());
-    for (int i = 0; i < Repetition.REFUSALS_MAX; i++) {
-      Arrived waits = replicas.at("n1").takeOne();
+    for (int i = 0; i < TicketRetry.REFUSALS_MAX; i++) {
+      ReceivedRequest waits = replicas.at("n1").takeOne();
       assertThat(waits.acknowledgedBelow()).isEqualTo(1);
       waits.refuse(RefusalCode.OUT_OF_ORDER, null);
-      host.pass(400);
+      host.advance(400);
     }
-    Arrived last = replicas.at("n1").takeOne();
+    ReceivedRequest last = replicas.at("n1").takeOne();
     assertThat(last.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
         .isEqualTo(2);
@@ -412,7 +412,7 @@ class LogClientTest {
 
   /** A rejected retry does not reveal the outcome of the original attempt. */
   @Test
-  void aRepetitionWithoutAnAnswerLeavesItOpenWhetherTheCommandWasApplied() {
+  void failedTicketRetryIsIndeterminate() {
     List<byte[]> tickets = new ArrayList<>();
     open(7).submitRepeatable(bytes("a"), tickets::add);
     replicas.takeAll();
@@ -428,7 +428,7 @@ class LogClientTest {
     CompletableFuture<Receipt> elsewhere = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().opened(9, Duration.ofHours(1).toNanos());
     assertThat(replicas.at("n1").takeOne())
-        .extracting(Arrived::kind, Arrived::session)
+        .extracting(ReceivedRequest::kind, ReceivedRequest::session)
         .containsExactly(CommandKind.CLOSE_SESSION, 9L);
     assertThatThrownBy(elsewhere::join).hasMessageContaining("session 7 has expired or was closed");
 
@@ -438,11 +438,11 @@ class LogClientTest {
   }
 
   @Test
-  void followsTheHintOfAFollowerAtOnce() {
+  void followsLeaderHintImmediately() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     replicas.at("n1").takeOne().refuse(RefusalCode.NOT_LEADER, NodeId.of("n3"));
-    host.pass(1);
+    host.advance(1);
     replicas.at("n3").takeOne().done("A");
     assertThat(receipt).isCompleted();
   }
@@ -452,39 +452,39 @@ class LogClientTest {
     Session session = open(7);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> second = session.submit(bytes("b"));
-    List<Arrived> lost = replicas.at("n1").take();
+    List<ReceivedRequest> lost = replicas.at("n1").take();
     lost.get(0).refuse(RefusalCode.INDETERMINATE, null);
     lost.get(1).refuse(RefusalCode.INDETERMINATE, null);
-    host.pass(300);
-    List<Arrived> again = replicas.at("n2").take();
-    assertThat(again).extracting(Arrived::sequence).containsExactly(1L, 2L);
+    host.advance(300);
+    List<ReceivedRequest> again = replicas.at("n2").take();
+    assertThat(again).extracting(ReceivedRequest::sequence).containsExactly(1L, 2L);
     again.forEach(call -> call.done("x"));
     assertThat(first).isCompleted();
     assertThat(second).isCompleted();
   }
 
   @Test
-  void noMoreBytesLeaveThanMayBeOnTheirWay() {
+  void limitsBytesInFlight() {
     Session session = open(7);
     byte[] third = new byte[(int) SendWindow.SENT_BYTES_MAX / 3];
     for (int i = 0; i < 6; i++) {
       session.submit(third);
     }
-    List<Arrived> arrived = replicas.at("n1").take();
-    assertThat(arrived).extracting(Arrived::sequence).containsExactly(1L, 2L, 3L);
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
+    assertThat(arrived).extracting(ReceivedRequest::sequence).containsExactly(1L, 2L, 3L);
     arrived.get(0).done("");
-    assertThat(replicas.at("n1").take()).extracting(Arrived::sequence).containsExactly(4L);
+    assertThat(replicas.at("n1").take()).extracting(ReceivedRequest::sequence).containsExactly(4L);
 
     arrived.get(1).refuse(RefusalCode.OVERLOADED, null);
-    host.pass(300);
+    host.advance(300);
     assertThat(replicas.at("n1").take())
         .as("resends respect the byte limit")
-        .extracting(Arrived::sequence)
+        .extracting(ReceivedRequest::sequence)
         .containsExactly(2L, 3L, 4L);
   }
 
   @Test
-  void aCommandLargerThanWhatMayBeOnItsWayLeavesAlone() {
+  void commandAboveInFlightLimitIsSentAlone() {
     Session session = open(7);
     session.submit(new byte[(int) SendWindow.SENT_BYTES_MAX + 1]);
     session.submit(bytes("b"));
@@ -493,13 +493,13 @@ class LogClientTest {
   }
 
   @Test
-  void nothingIsSentBehindANumberThatTheGroupStillHasToStepOver() {
+  void commandsAfterGapWaitForEarlierResponses() {
     Session session = open(7);
     session.submit(bytes("a"));
     session.submit(bytes("large"));
-    List<Arrived> arrived = replicas.at("n1").take();
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
     arrived.get(1).refuse(RefusalCode.TOO_LARGE, null);
-    host.pass(5);
+    host.advance(5);
     replicas.at("n1").take(); // discards the resent first command
     session.submit(bytes("c"));
     assertThat(replicas.at("n1").take()).isEmpty();
@@ -508,11 +508,11 @@ class LogClientTest {
   }
 
   @Test
-  void leavesAReplicaThatAnswersNothing() {
+  void failsOverFromUnresponsiveReplica() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
-    Arrived silent = replicas.at("n1").takeOne();
-    host.pass(2600);
+    ReceivedRequest silent = replicas.at("n1").takeOne();
+    host.advance(2600);
     replicas.at("n2").takeOne().done("A");
     assertThat(receipt).isCompleted();
     silent.done("late"); // The slow replica sends a duplicate response.
@@ -523,19 +523,19 @@ class LogClientTest {
    * A failed machine does not close its connections, so the client must probe the other replicas.
    */
   @Test
-  void whileTheLeaderIsSilentTheOthersAreAskedWhoLeads() {
+  void probesOtherReplicasWhileLeaderIsUnresponsive() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     CompletableFuture<byte[]> read = client.read(bytes("q"), ReadConsistency.LINEARIZABLE);
     assertThat(replicas.at("n1").take()).hasSize(2);
-    host.pass(300);
-    replicas.at("n2").inquiries.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n1"));
-    host.pass(100);
+    host.advance(300);
+    replicas.at("n2").probes.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n1"));
+    host.advance(100);
     assertThat(arrivedAnywhere()).as("no resend while the leader hint is unchanged").isEmpty();
-    replicas.at("n2").inquiries.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n3"));
-    host.pass(300);
-    List<Arrived> again = replicas.at("n3").take();
-    assertThat(again).extracting(Arrived::payload).containsExactlyInAnyOrder("a", "read q");
+    replicas.at("n2").probes.get(0).refuse(RefusalCode.NOT_LEADER, NodeId.of("n3"));
+    host.advance(300);
+    List<ReceivedRequest> again = replicas.at("n3").take();
+    assertThat(again).extracting(ReceivedRequest::payload).containsExactlyInAnyOrder("a", "read q");
     again.forEach(each -> each.done("A"));
     assertThat(receipt).isCompleted();
     assertThat(read).isCompleted();
@@ -543,23 +543,23 @@ class LogClientTest {
   }
 
   @Test
-  void whoAnswersIsNotDoubted() {
+  void doesNotProbeWhileLeaderResponds() {
     Session session = open(7);
     for (int i = 0; i < 20; i++) {
       session.submit(bytes("a"));
-      host.pass(200);
+      host.advance(200);
       replicas.at("n1").takeOne().done("A");
     }
-    assertThat(replicas.at("n2").inquiries).isEmpty();
+    assertThat(replicas.at("n2").probes).isEmpty();
   }
 
   @Test
-  void megabytesAreGivenTheirTime() {
+  void largeCommandsExtendAttemptTimeout() {
     Session session = open(7);
     session.submit(new byte[8 << 20]);
-    host.pass(3_500);
+    host.advance(3_500);
     assertThat(replicas.at("n2").take()).isEmpty();
-    host.pass(1_100);
+    host.advance(1_100);
     assertThat(replicas.at("n2").take()).hasSize(1);
   }
 
@@ -569,24 +569,24 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
     refuseEverywhere(RefusalCode.NOT_LEADER);
-    host.pass(31_000);
+    host.advance(31_000);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(Indeterminate.class);
     answerEverywhere();
-    host.pass(500);
-    assertThat(arrivedAnywhere()).extracting(Arrived::sequence).contains(1L);
+    host.advance(500);
+    assertThat(arrivedAnywhere()).extracting(ReceivedRequest::sequence).contains(1L);
   }
 
   @Test
-  void aCommandThatWasSurelyNotAppliedSaysSoAndIsNotSentAgain() {
+  void rejectedCommandFailsAsNotAppliedAndIsNotResent() {
     Session session = open(7);
     refuseEverywhere(RefusalCode.NOT_LEADER);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
-    host.pass(31_000);
+    host.advance(31_000);
     assertThatThrownBy(receipt::join).hasCauseInstanceOf(NotLeader.class);
     answerEverywhere();
     session.submit(bytes("b"));
-    host.pass(500);
-    Arrived next = arrivedAnywhere().get(0);
+    host.advance(500);
+    ReceivedRequest next = arrivedAnywhere().get(0);
     assertThat(next.payload()).isEqualTo("b");
     assertThat(next.acknowledgedBelow())
         .as("the abandoned sequence number is skipped")
@@ -594,16 +594,16 @@ class LogClientTest {
   }
 
   @Test
-  void anOverlongCommandFailsAloneAndTheNextOnesStepOverIt() {
+  void oversizedCommandDoesNotBlockLaterCommands() {
     Session session = open(7);
     CompletableFuture<Receipt> large = session.submit(bytes("large"));
     CompletableFuture<Receipt> small = session.submit(bytes("small"));
-    List<Arrived> arrived = replicas.at("n1").take();
+    List<ReceivedRequest> arrived = replicas.at("n1").take();
     arrived.get(0).refuse(RefusalCode.TOO_LARGE, null);
     arrived.get(1).refuse(RefusalCode.OUT_OF_ORDER, null);
-    host.pass(5);
+    host.advance(5);
     assertThatThrownBy(large::join).hasCauseInstanceOf(CommandTooLarge.class);
-    Arrived again = replicas.at("n1").takeOne();
+    ReceivedRequest again = replicas.at("n1").takeOne();
     assertThat(again.sequence()).isEqualTo(2);
     assertThat(again.acknowledgedBelow()).isEqualTo(2);
     again.done("ok");
@@ -611,7 +611,7 @@ class LogClientTest {
   }
 
   @Test
-  void anExpiredSessionTellsEachCommandWhatIsKnown() {
+  void sessionExpiryReportsOutcomePerCommand() {
     Session session = open(7);
     CompletableFuture<Receipt> first = session.submit(bytes("a"));
     CompletableFuture<Receipt> second = session.submit(bytes("b"));
@@ -623,7 +623,7 @@ class LogClientTest {
   }
 
   @Test
-  void aFailureOfTheStateMachineIsAnOutcome() {
+  void stateMachineFailureCountsAsApplied() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     replicas.at("n1").takeOne().refuse(RefusalCode.COMMAND_FAILED, null);
@@ -644,53 +644,53 @@ class LogClientTest {
   }
 
   @Test
-  void anIdleSessionGivesSignsOfLife() {
+  void idleSessionSendsKeepAlives() {
     open(7, new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3)));
-    host.pass(1_100);
+    host.advance(1_100);
     assertThat(replicas.at("n1").takeOne().kind()).isEqualTo(CommandKind.KEEP_ALIVE);
   }
 
   @Test // The open-session response contains the group's default timeout.
-  void aSessionThatLeftItsExpiryToTheGroupIsKeptAliveInThatTime() {
+  void keepAliveIntervalFollowsGroupDefaultTimeout() {
     CompletableFuture<Session> session = client.openSession(SessionOptions.DEFAULT);
     replicas.at("n1").takeOne().opened(7, Duration.ofSeconds(6).toNanos());
     assertThat(session).isCompleted();
-    host.pass(1_900);
+    host.advance(1_900);
     assertThat(replicas.at("n1").take()).isEmpty();
-    host.pass(200);
+    host.advance(200);
     assertThat(replicas.at("n1").takeOne().kind()).isEqualTo(CommandKind.KEEP_ALIVE);
   }
 
   @Test // Without backoff, retries can grow the log faster than it is applied.
-  void aGroupThatIsSlowIsNotSentTheSameMoreAndMoreOften() {
+  void retriesBackOffWhenGroupIsSlow() {
     Session session = open(7);
     session.submit(bytes("a"));
     client.submitIdempotent(bytes("plain"));
-    host.pass(29_000);
+    host.advance(29_000);
 
-    List<Arrived> sent = replicas.takeAll();
+    List<ReceivedRequest> sent = replicas.takeAll();
     // A fixed 2 s interval would cause 14 resends.
     assertThat(sent.stream().filter(call -> call.payload().equals("a"))).hasSizeBetween(3, 6);
     assertThat(sent.stream().filter(call -> call.payload().equals("plain"))).hasSizeBetween(3, 5);
   }
 
   @Test
-  void oneSignOfLifeAtATimeIsUnderWay() {
+  void atMostOneKeepAliveIsInFlight() {
     open(7, new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3)));
-    host.pass(29_000);
+    host.advance(29_000);
     // One keep-alive per second would be 29 requests, plus their retries.
     assertThat(replicas.takeAll()).hasSizeBetween(2, 5);
   }
 
   @Test
-  void aFullGroupIsSaidAtOnceAndNotRetried() {
+  void sessionLimitFailsWithoutRetry() {
     CompletableFuture<Session> session = client.openSession(SessionOptions.DEFAULT);
     replicas.at("n1").takeOne().refuse(RefusalCode.SESSION_LIMIT, null);
     assertThatThrownBy(session::join)
         .hasCauseInstanceOf(TooManySessions.class)
         .extracting(failure -> ((ConsensusException) failure.getCause()).outcome())
         .isEqualTo(ConsensusException.Outcome.NOT_APPLIED);
-    host.pass(5_000);
+    host.advance(5_000);
     assertThat(arrivedAnywhere()).isEmpty();
   }
 
@@ -698,20 +698,20 @@ class LogClientTest {
   void readsAreRetriedAtTheLeader() {
     CompletableFuture<byte[]> answer = client.read(bytes("q"), ReadConsistency.LINEARIZABLE);
     replicas.at("n1").takeOne().refuse(RefusalCode.NOT_LEADER, NodeId.of("n2"));
-    host.pass(1);
+    host.advance(1);
     replicas.at("n2").takeOne().done("42");
     assertThat(answer.join()).isEqualTo(bytes("42"));
   }
 
   @Test
-  void aReadThatAsksForWhatIsNotOfferedFailsAtOnce() {
+  void unsupportedReadFailsImmediately() {
     CompletableFuture<byte[]> answer = client.read(bytes("q"), ReadConsistency.LEASE);
     replicas.at("n1").takeOne().refuse(RefusalCode.UNSUPPORTED, null);
     assertThat(answer).isCompletedExceptionally();
   }
 
   @Test
-  void closingEndsWhatIsInFlightAsIndeterminate() {
+  void closeFailsInFlightCommandsAsIndeterminate() {
     Session session = open(7);
     CompletableFuture<Receipt> receipt = session.submit(bytes("a"));
     client.close();
@@ -752,7 +752,7 @@ class LogClientTest {
     }
   }
 
-  private List<Arrived> arrivedAnywhere() {
+  private List<ReceivedRequest> arrivedAnywhere() {
     return replicas.nodes().stream()
         .flatMap(node -> replicas.at(node.value()).take().stream())
         .toList();

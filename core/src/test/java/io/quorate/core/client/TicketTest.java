@@ -18,7 +18,7 @@ class TicketTest {
           new OpenSession(new Nonce(1, -1), Order.NONE, 1_000_000_000), 7, 3, 2, new byte[] {42});
 
   @Test
-  void theFormatStaysAsItIs() {
+  void encodingMatchesGoldenBytes() {
     String hex =
         "71746b01"
             + "3b85b51b"
@@ -35,7 +35,7 @@ class TicketTest {
   }
 
   @Test
-  void whatIsNoTicketIsRefused() {
+  void rejectsInvalidTickets() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Ticket.decode(new byte[] {42}))
         .withMessage("not a valid ticket (1 bytes)");

@@ -37,7 +37,7 @@ class EventRingTest {
   }
 
   @Test
-  void eventsAreFoundFromAnyPositionOn() {
+  void readsFromAnyPosition() {
     ring.publish(3, new byte[1]);
     ring.publish(3, new byte[1]);
     ring.publish(7, new byte[1]);
@@ -48,7 +48,7 @@ class EventRingTest {
   }
 
   @Test
-  void thoseOfASnapshotAreGone() {
+  void snapshotDropsCoveredEvents() {
     ring.publish(3, new byte[1]);
     ring.restart(9);
     assertThat(ring.isGone(at(9, 5))).isTrue();
@@ -60,7 +60,7 @@ class EventRingTest {
   }
 
   @Test
-  void aCommandOfWhichAnEventIsGoneCanBeGoneOnWith() {
+  void canResumeWithinPartlyEvictedCommand() {
     ring.publish(1, new byte[1]);
     for (int i = 0; i < EventRing.EVENTS_MAX; i++) {
       ring.publish(2, new byte[1]);
@@ -90,7 +90,7 @@ class EventRingTest {
   }
 
   @Test
-  void whatIsPublishedIsACopy() {
+  void publishCopiesPayload() {
     byte[] reused = {1};
     ring.publish(1, reused);
     reused[0] = 2;
@@ -99,7 +99,7 @@ class EventRingTest {
 
   /** A consumer that keeps up gets each event once, and one that falls behind can detect it. */
   @Test
-  void pagesLeaveNothingOut() {
+  void paginationSkipsNoEvents() {
     Random random = new Random(1);
     List<String> published = new ArrayList<>();
     List<String> got = new ArrayList<>();

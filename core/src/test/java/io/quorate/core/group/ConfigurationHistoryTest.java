@@ -27,7 +27,7 @@ final class ConfigurationHistoryTest {
 
   /** Otherwise a replica that started with a damaged entry would keep using the old membership. */
   @Test
-  void oneThatWasDamagedCountsOnceItIsPutBack() {
+  void repairedConfigurationTakesEffect() {
     history.putBack(entry(5, TWO));
     assertThat(history.current()).isEqualTo(TWO);
     assertThat(history.slot()).isEqualTo(5);
@@ -37,7 +37,7 @@ final class ConfigurationHistoryTest {
   }
 
   @Test
-  void oneThatWasDamagedTakesItsPlaceBeforeLaterOnes() {
+  void repairedConfigurationIsInsertedInSlotOrder() {
     history.append(entry(9, THREE));
     history.putBack(entry(5, TWO));
     assertThat(history.current()).isEqualTo(THREE);
@@ -45,7 +45,7 @@ final class ConfigurationHistoryTest {
   }
 
   @Test
-  void whatASnapshotCoversIsNotTakenUpAgain() {
+  void ignoresRepairCoveredBySnapshot() {
     history.rebase(7, THREE.encode());
     history.putBack(entry(5, TWO));
     assertThat(history.at(7).configuration()).isEqualTo(THREE);

@@ -21,7 +21,7 @@ class ConfigurationTest {
   private static final Configuration THREE = Configuration.ofVoters(List.of(N3, N1, N2));
 
   @Test
-  void majorities() {
+  void computesQuorumsForAllGroupSizes() {
     for (int size = 1; size <= 7; size++) {
       List<NodeId> voters =
           IntStream.rangeClosed(1, size).mapToObj(i -> NodeId.of("n" + i)).toList();
@@ -40,11 +40,12 @@ class ConfigurationTest {
   /** Joint consensus needs both the old and the new majority (Raft dissertation §4.3). */
   @Test
   void bothMajoritiesAreNeededWhileVotersChange() {
-    Configuration begun = ChangeRules.begun(THREE, new MemberChange.Replace(N3, N4, "d:1"));
+    Configuration begun =
+        MembershipChangeRules.firstStep(THREE, new MemberChange.Replace(N3, N4, "d:1"));
     assertThat(begun.voters()).containsExactly(N1, N2, N3);
-    assertThat(ChangeRules.next(begun, node -> false)).isNull();
+    assertThat(MembershipChangeRules.next(begun, node -> false)).isNull();
 
-    Configuration joint = ChangeRules.next(begun, node -> true);
+    Configuration joint = MembershipChangeRules.next(begun, node -> true);
     assertThat(joint).isNotNull();
     assertThat(joint.isJoint()).isTrue();
     assertThat(joint.voters()).containsExactly(N1, N2, N3, N4);
@@ -55,76 +56,87 @@ class ConfigurationTest {
     assertThat(joint.quorumReached(node -> node.equals(N4) ? 9 : node.equals(N1) ? 7 : 5))
         .isEqualTo(5);
 
-    assertThat(ChangeRules.settled(joint).voters()).containsExactly(N1, N2, N4);
+    assertThat(MembershipChangeRules.leaveJoint(joint).voters()).containsExactly(N1, N2, N4);
   }
 
   /** Otherwise leadership would be transferred endlessly between voters that are being removed. */
   @Test
-  void oneVoterStaysWhoCanLeadTheChange() {
+  void oneVoterRemainsToLeadEachStep() {
     Configuration two = Configuration.ofVoters(List.of(N1, N2));
     Configuration begun =
-        ChangeRules.begun(
-            ChangeRules.begun(two, new MemberChange.Replace(N1, N3, "c:1")),
+        MembershipChangeRules.firstStep(
+            MembershipChangeRules.firstStep(two, new MemberChange.Replace(N1, N3, "c:1")),
             new MemberChange.Replace(N2, N4, "d:1"));
-    Configuration joint = Objects.requireNonNull(ChangeRules.next(begun, node -> true));
+    Configuration joint = Objects.requireNonNull(MembershipChangeRules.next(begun, node -> true));
     assertThat(joint.staysVoter(N2)).isTrue();
-    Configuration first = ChangeRules.settled(joint);
+    Configuration first = MembershipChangeRules.leaveJoint(joint);
     assertThat(first.voters()).containsExactly(N2, N3);
-    Configuration last = Objects.requireNonNull(ChangeRules.next(first, node -> true));
-    assertThat(ChangeRules.settled(last).voters()).containsExactly(N3, N4);
+    Configuration last = Objects.requireNonNull(MembershipChangeRules.next(first, node -> true));
+    assertThat(MembershipChangeRules.leaveJoint(last).voters()).containsExactly(N3, N4);
   }
 
   @Test
-  void theOnlyVoterGoesOnceItsSuccessorVotes() {
+  void soleVoterIsRemovedAfterSuccessorIsPromoted() {
     Configuration one = Configuration.ofVoters(List.of(N1));
     MemberChange replace = new MemberChange.Replace(N1, N2, "b:1");
-    assertThat(ChangeRules.objection(one, replace, false, node -> true))
+    assertThat(MembershipChangeRules.rejectionReason(one, replace, false, node -> true))
         .contains("a group of two", "--force");
-    assertThat(ChangeRules.course(ChangeRules.begun(one, replace)))
+    assertThat(MembershipChangeRules.steps(MembershipChangeRules.firstStep(one, replace)))
         .extracting(Configuration::voters)
         .containsExactly(List.of(N1), List.of(N1, N2), List.of(N2));
   }
 
   @Test
   void aLearnerHasNoVote() {
-    Configuration with = ChangeRules.begun(THREE, new MemberChange.Add(N4, "d:1", true));
+    Configuration with =
+        MembershipChangeRules.firstStep(THREE, new MemberChange.Add(N4, "d:1", true));
 
     assertThat(with.has(N4)).isTrue();
     assertThat(with.isVoter(N4)).isFalse();
     assertThat(with.quorumHolds(List.of(N1, N4)::contains)).isFalse();
-    assertThat(ChangeRules.next(with, node -> true)).isNull();
+    assertThat(MembershipChangeRules.next(with, node -> true)).isNull();
   }
 
   @Test
-  void whatRisksTheGroupIsRefusedUnlessForced() {
+  void unsafeChangesAreRejectedUnlessForced() {
     MemberChange replace = new MemberChange.Replace(N3, N4, "d:1");
-    assertThat(ChangeRules.objection(THREE, replace, false, node -> !node.equals(N3))).isNull();
+    assertThat(
+            MembershipChangeRules.rejectionReason(THREE, replace, false, node -> !node.equals(N3)))
+        .isNull();
     MemberChange shrink = new MemberChange.Remove(N1);
-    assertThat(ChangeRules.objection(THREE, shrink, false, node -> !node.equals(N3)))
+    assertThat(
+            MembershipChangeRules.rejectionReason(THREE, shrink, false, node -> !node.equals(N3)))
         .contains("n3 does not respond", "would lose its quorum");
-    assertThat(ChangeRules.objection(THREE, shrink, true, node -> !node.equals(N3))).isNull();
+    assertThat(MembershipChangeRules.rejectionReason(THREE, shrink, true, node -> !node.equals(N3)))
+        .isNull();
 
     Configuration one = Configuration.ofVoters(List.of(N1));
     MemberChange second = new MemberChange.Add(N2, "b:1", false);
-    assertThat(ChangeRules.objection(one, second, false, node -> true)).contains("--force");
-    assertThat(ChangeRules.objection(one, second, true, node -> true)).isNull();
-    assertThat(ChangeRules.objection(one, new MemberChange.Remove(N1), true, node -> true))
+    assertThat(MembershipChangeRules.rejectionReason(one, second, false, node -> true))
+        .contains("--force");
+    assertThat(MembershipChangeRules.rejectionReason(one, second, true, node -> true)).isNull();
+    assertThat(
+            MembershipChangeRules.rejectionReason(
+                one, new MemberChange.Remove(N1), true, node -> true))
         .contains("the last voter");
 
-    Configuration begun = ChangeRules.begun(THREE, replace);
+    Configuration begun = MembershipChangeRules.firstStep(THREE, replace);
     MemberChange other = new MemberChange.Remove(N1);
-    assertThat(ChangeRules.objection(begun, other, false, node -> true))
+    assertThat(MembershipChangeRules.rejectionReason(begun, other, false, node -> true))
         .startsWith("n4 is still joining. Wait");
     MemberChange back = new MemberChange.Remove(N4);
-    assertThat(ChangeRules.objection(begun, back, false, node -> true)).isNull();
-    assertThat(ChangeRules.begun(begun, back)).isEqualTo(THREE);
-    assertThat(ChangeRules.objection(THREE, new MemberChange.Remove(N4), true, node -> true))
+    assertThat(MembershipChangeRules.rejectionReason(begun, back, false, node -> true)).isNull();
+    assertThat(MembershipChangeRules.firstStep(begun, back)).isEqualTo(THREE);
+    assertThat(
+            MembershipChangeRules.rejectionReason(
+                THREE, new MemberChange.Remove(N4), true, node -> true))
         .isEqualTo("n4 is not a member (members: n1, n2, n3)");
   }
 
   @Test
-  void encodingIsDeterministic() {
-    Configuration begun = ChangeRules.begun(THREE, new MemberChange.Replace(N3, N4, "d:1"));
+  void encodingRoundTripsAndRejectsMalformedInput() {
+    Configuration begun =
+        MembershipChangeRules.firstStep(THREE, new MemberChange.Replace(N3, N4, "d:1"));
     assertThat(THREE.encode()).startsWith(1, 3, 0, 0, 0, 2, 'n', '1').hasSize(14);
     for (Configuration each : List.of(THREE, begun, begun.from(1_000_000))) {
       assertThat(Configuration.decode(each.encode())).isEqualTo(each);

@@ -19,7 +19,7 @@ class BytesTest {
   }
 
   @Test
-  void readsWhatItWroteAtAnyOffset() {
+  void roundTripsAtAnyOffset() {
     var random = new Random(1);
     byte[] bytes = new byte[64];
     for (int i = 0; i < 10_000; i++) {
@@ -34,7 +34,7 @@ class BytesTest {
   }
 
   @Test
-  void refusesToReachBeyondTheArray() {
+  void rejectsOutOfBoundsAccess() {
     byte[] bytes = new byte[8];
     assertThatThrownBy(() -> Bytes.getLong(bytes, 1)).isInstanceOf(IndexOutOfBoundsException.class);
     assertThatThrownBy(() -> Bytes.putInt(bytes, 5, 1))

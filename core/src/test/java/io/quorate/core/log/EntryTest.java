@@ -94,7 +94,7 @@ class EntryTest {
   }
 
   @Test
-  void anotherBodyUnderAMendedChecksumFailsTheHash() throws CorruptEntry {
+  void hashDetectsModifiedBodyWithValidChecksum() throws CorruptEntry {
     byte[] frame = sample().frame().clone();
     frame[frame.length - 1] ^= 1;
     Bytes.putInt(frame, 96, crc(frame, Entry.HEADER_BYTES, frame.length - Entry.HEADER_BYTES));
@@ -107,7 +107,7 @@ class EntryTest {
   }
 
   @Test
-  void anotherHeaderUnderAMendedChecksumFailsTheHash() throws CorruptEntry {
+  void hashDetectsModifiedHeaderWithValidChecksum() throws CorruptEntry {
     byte[] frame = sample().frame().clone();
     Bytes.putLong(frame, 16, 6);
     Bytes.putInt(frame, 100, crc(frame, 0, 100));
@@ -119,7 +119,7 @@ class EntryTest {
   }
 
   @Test
-  void aNewerFormatAndAnUnknownKindAreNamed() {
+  void reportsUnknownFormatAndKind() {
     for (int at = 0; at <= 1; at++) {
       byte[] frame = sample().frame().clone();
       frame[at] = 9;
@@ -157,7 +157,7 @@ class EntryTest {
   }
 
   @Test
-  void whatCannotBeAnEntryIsNotSealed() {
+  void sealRejectsInvalidArguments() {
     assertThatThrownBy(() -> control(0, 5, 1, 0, parent(), new byte[0]))
         .isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(() -> control(1, -1, 1, 0, parent(), new byte[0]))
@@ -169,7 +169,7 @@ class EntryTest {
   }
 
   @Test
-  void anyEntryReadsBackAsItWasSealed() throws CorruptEntry {
+  void randomEntriesRoundTrip() throws CorruptEntry {
     var random = new Random(2);
     for (int i = 0; i < 500; i++) {
       byte[] frame = new byte[Entry.HEADER_BYTES + random.nextInt(300)];

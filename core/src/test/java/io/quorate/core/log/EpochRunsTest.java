@@ -21,24 +21,24 @@ class EpochRunsTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void answersAsAMapOfAllSlotsWould(long seed) {
+  void matchesReferenceModel(long seed) {
     var random = new Random(seed);
     var runs = new EpochRuns(LogBase.EMPTY);
     var model = new TreeMap<Long, Long>(); // slot → epoch, base included
     model.put(0L, 0L);
     for (int step = 0; step < 5_000; step++) {
-      int dice = random.nextInt(100);
+      int roll = random.nextInt(100);
       long base = model.firstKey();
       long last = model.lastKey();
-      if (dice < 80) {
+      if (roll < 80) {
         long epoch = model.get(last) + (random.nextInt(4) == 0 ? random.nextInt(3) : 0);
         runs.append(last + 1, epoch);
         model.put(last + 1, epoch);
-      } else if (dice < 90 && last > base) {
+      } else if (roll < 90 && last > base) {
         long from = base + 1 + random.nextLong(last - base + 1);
         runs.truncateFrom(from);
         model.tailMap(from).clear();
-      } else if (dice < 98) {
+      } else if (roll < 98) {
         long through = base + random.nextLong(last - base + 1);
         runs.dropThrough(through);
         model.headMap(through).clear();
@@ -72,7 +72,7 @@ class EpochRunsTest {
   }
 
   @Test
-  void epochsNeverGoBackAndSlotsAreDense() {
+  void rejectsDecreasingEpochsAndInvalidSlots() {
     var runs = new EpochRuns(base(10, 4));
     assertThatThrownBy(() -> runs.append(11, 3)).isInstanceOf(InvariantViolation.class);
     assertThatThrownBy(() -> runs.append(12, 4)).isInstanceOf(InvariantViolation.class);

@@ -20,7 +20,7 @@ class LogTailTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void behavesAsAMapOfItsWindow(long seed) {
+  void matchesReferenceModel(long seed) {
     var random = new Random(seed);
     long windowMax = 60_000;
     var tail = new LogTail(LogBase.EMPTY, windowMax);
@@ -29,26 +29,26 @@ class LogTailTest {
     ChainHash baseHash = ChainHash.ROOT;
     long first = 1;
     for (int step = 0; step < 5_000; step++) {
-      int dice = random.nextInt(1_000);
+      int roll = random.nextInt(1_000);
       long last = all.isEmpty() ? base : all.lastKey();
-      if (dice < 900) {
+      if (roll < 900) {
         ChainHash parent = all.isEmpty() ? baseHash : all.get(last).hash();
         Entry next = entry(last + 1, parent, random.nextInt(400));
         tail.append(next);
         all.put(last + 1, next);
-      } else if (dice < 940 && last > base) {
+      } else if (roll < 940 && last > base) {
         long from = base + 1 + random.nextLong(last - base + 1);
         Entry before = all.get(from - 1);
         tail.truncateFrom(from, before == null ? baseHash : before.hash());
         all.tailMap(from).clear();
         first = Math.min(first, from);
-      } else if (dice < 970) {
+      } else if (roll < 970) {
         long durable = base + random.nextLong(last - base + 1);
         tail.evict(durable);
         while (bytes(all, first) > windowMax && first <= durable && first < last) {
           first++;
         }
-      } else if (dice < 995) {
+      } else if (roll < 995) {
         long through = base + random.nextLong(last - base + 1);
         tail.dropThrough(through);
         first = Math.max(first, Math.min(through, last) + 1);
@@ -75,7 +75,7 @@ class LogTailTest {
   }
 
   @Test
-  void onlyWhatFollowsAndLinksIsAppended() {
+  void appendRequiresNextSlotAndMatchingParent() {
     var tail = new LogTail(LogBase.EMPTY, 1_000);
     Entry one = entry(1, ChainHash.ROOT, 0);
     tail.append(one);
@@ -89,7 +89,7 @@ class LogTailTest {
   }
 
   @Test
-  void whatIsNotDurableHereStays() {
+  void evictsOnlyDurableEntries() {
     var tail = new LogTail(LogBase.EMPTY, 1);
     ChainHash parent = ChainHash.ROOT;
     for (int slot = 1; slot <= 10; slot++) {
@@ -104,7 +104,7 @@ class LogTailTest {
   }
 
   @Test
-  void truncationBeyondTheEndIsABug() {
+  void rejectsTruncationBeyondEnd() {
     var tail = new LogTail(LogBase.EMPTY, 1);
     assertThatThrownBy(() -> tail.truncateFrom(2, ChainHash.ROOT))
         .isInstanceOf(InvariantViolation.class);

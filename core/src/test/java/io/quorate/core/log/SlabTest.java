@@ -75,7 +75,7 @@ class SlabTest {
   }
 
   @Test
-  void aCursorServesOneEntryAfterTheOther() {
+  void cursorIsReusable() {
     var cursor = new Slab.Cursor();
     for (int i = 0; i < 3; i++) {
       cursor.reset(sealed(oneCommand().frame(), 1));
@@ -93,7 +93,7 @@ class SlabTest {
   }
 
   @Test // A buggy leader can write invalid lengths with valid checksums.
-  void lengthsThatReachBeyondTheSlabAreFound() {
+  void rejectsLengthsBeyondSlab() {
     for (int length : new int[] {4, -1, Integer.MIN_VALUE, Integer.MAX_VALUE, 1 << 30}) {
       byte[] frame = oneCommand().frame();
       Bytes.putInt(frame, Entry.HEADER_BYTES + 4, length);
@@ -105,7 +105,7 @@ class SlabTest {
   }
 
   @Test
-  void aRecordHeaderCutOffIsFound() {
+  void rejectsTruncatedRecordHeader() {
     for (int length = 1; length < Slab.RECORD_HEADER_BYTES; length++) {
       byte[] frame = new byte[Entry.HEADER_BYTES + length];
       var cursor = new Slab.Cursor().reset(sealed(frame, 1));

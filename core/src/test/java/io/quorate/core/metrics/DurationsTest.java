@@ -15,7 +15,7 @@ final class DurationsTest {
   }
 
   @Test
-  void aBoundHoldsWhatTookExactlyAsLong() {
+  void bucketBoundsAreInclusive() {
     durations.add(Duration.ofMillis(5).toNanos(), 1);
     durations.add(Duration.ofMillis(5).toNanos() + 1, 1);
 
@@ -25,7 +25,7 @@ final class DurationsTest {
   }
 
   @Test
-  void whatIsLongerThanAllBoundsIsCountedTheSame() {
+  void countsValuesAboveLargestBound() {
     durations.add(Duration.ofMinutes(1).toNanos(), 3);
 
     assertThat(within(Duration.ofSeconds(10))).isZero();
@@ -34,7 +34,7 @@ final class DurationsTest {
   }
 
   @Test
-  void theBoundThatMostAreWithinIsTold() {
+  void quantileReturnsBucketBound() {
     durations.add(Duration.ofMillis(2).toNanos(), 99);
     durations.add(Duration.ofMillis(80).toNanos(), 1);
 
@@ -45,7 +45,7 @@ final class DurationsTest {
   }
 
   @Test
-  void aCommandThatCameDuringTheTurnTookNoTime() {
+  void negativeDurationCountsAsZero() {
     durations.add(-50, 2);
 
     assertThat(within(Durations.BOUNDS.get(0))).isEqualTo(2);

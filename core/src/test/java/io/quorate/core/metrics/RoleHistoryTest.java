@@ -18,11 +18,11 @@ final class RoleHistoryTest {
   private final RoleHistory history = new RoleHistory();
   private long time = 1_000;
 
-  private void be(Role role, long epoch, @Nullable NodeId leader, String reason) {
+  private void changeRole(Role role, long epoch, @Nullable NodeId leader, String reason) {
     history.changed(new RoleChange(role, epoch, leader, reason), time++);
   }
 
-  private List<String> told() {
+  private List<String> entries() {
     return history.moments().stream()
         .map(moment -> moment.wallMillis() + " " + moment.change())
         .toList();
@@ -30,11 +30,11 @@ final class RoleHistoryTest {
 
   @Test
   void changesAreKeptInOrderWithTimeAndCause() {
-    be(Role.FOLLOWER, 1, N2, "heard the leader of term 1");
-    be(Role.CANDIDATE, 2, null, "an election can be won");
-    be(Role.LEADER, 2, N1, "elected");
+    changeRole(Role.FOLLOWER, 1, N2, "heard the leader of term 1");
+    changeRole(Role.CANDIDATE, 2, null, "an election can be won");
+    changeRole(Role.LEADER, 2, N1, "elected");
 
-    assertThat(told())
+    assertThat(entries())
         .containsExactly(
             "1000 FOLLOWER of n2, epoch 1: heard the leader of term 1",
             "1001 CANDIDATE, epoch 2: an election can be won",
@@ -42,14 +42,14 @@ final class RoleHistoryTest {
   }
 
   @Test
-  void aReplicaWithoutAMajorityDoesNotForgetHowItLostItsLeader() {
-    be(Role.FOLLOWER, 1, N2, "heard the leader of term 1");
+  void repeatedElectionsDoNotEvictOriginalCause() {
+    changeRole(Role.FOLLOWER, 1, N2, "heard the leader of term 1");
     for (int i = 0; i < 100; i++) {
-      be(Role.CANDIDATE, 1, null, "heard no leader for the election timeout");
-      be(Role.FOLLOWER, 1, null, "a majority would not vote for it");
+      changeRole(Role.CANDIDATE, 1, null, "heard no leader for the election timeout");
+      changeRole(Role.FOLLOWER, 1, null, "a majority would not vote for it");
     }
 
-    assertThat(told())
+    assertThat(entries())
         .startsWith(
             "1000 FOLLOWER of n2, epoch 1: heard the leader of term 1",
             "1001 CANDIDATE, epoch 1: heard no leader for the election timeout")
@@ -57,40 +57,40 @@ final class RoleHistoryTest {
   }
 
   @Test
-  void onlyTheLastOnesAreKept() {
+  void keepsOnlyRecentChanges() {
     for (int epoch = 1; epoch <= 100; epoch++) {
-      be(Role.FOLLOWER, epoch, N2, "heard the leader");
+      changeRole(Role.FOLLOWER, epoch, N2, "heard the leader");
     }
 
     assertThat(history.moments()).hasSize(RoleHistory.CHANGES_MAX);
-    assertThat(told()).last().isEqualTo("1099 FOLLOWER of n2, epoch 100: heard the leader");
+    assertThat(entries()).last().isEqualTo("1099 FOLLOWER of n2, epoch 100: heard the leader");
   }
 
   @Test
-  void nothingComesAfterTheEnd() {
-    be(Role.LEADER, 4, N1, "elected");
+  void ignoresChangesAfterStop() {
+    changeRole(Role.LEADER, 4, N1, "elected");
     history.ended(Role.HALTED, "the disk failed", time++);
-    be(Role.FOLLOWER, 5, N2, "heard the leader of term 5");
+    changeRole(Role.FOLLOWER, 5, N2, "heard the leader of term 5");
 
-    assertThat(told()).last().isEqualTo("1001 HALTED, epoch 4: the disk failed");
+    assertThat(entries()).last().isEqualTo("1001 HALTED, epoch 4: the disk failed");
   }
 
   @Test
-  void electionsAreCountedByWhatTheirReasonsHaveInCommon() {
-    be(Role.FOLLOWER, 1, N2, "heard the leader of term 1");
-    be(Role.FOLLOWER, 2, null, "n3 is in term 2: at once");
-    be(Role.LEADER, 3, N1, "elected");
-    be(Role.FOLLOWER, 4, null, "n2 is in term 4: too late");
-    be(Role.FOLLOWER, 5, null, "n2 is in term 5");
+  void countsElectionsByNormalizedReason() {
+    changeRole(Role.FOLLOWER, 1, N2, "heard the leader of term 1");
+    changeRole(Role.FOLLOWER, 2, null, "n3 is in term 2: at once");
+    changeRole(Role.LEADER, 3, N1, "elected");
+    changeRole(Role.FOLLOWER, 4, null, "n2 is in term 4: too late");
+    changeRole(Role.FOLLOWER, 5, null, "n2 is in term 5");
 
     assertThat(history.elections()).hasToString("{# is in term #=2}");
   }
 
   @Test
-  void reasonsWithoutEndAreCountedTogether() {
+  void excessReasonsShareOneCounter() {
     for (char letter = 'a'; letter <= 'z'; letter++) {
-      be(Role.FOLLOWER, 1, N2, "heard the leader");
-      be(Role.FOLLOWER, 1, null, "store error " + letter);
+      changeRole(Role.FOLLOWER, 1, N2, "heard the leader");
+      changeRole(Role.FOLLOWER, 1, null, "store error " + letter);
     }
 
     assertThat(history.elections())

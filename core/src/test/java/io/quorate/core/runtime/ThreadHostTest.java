@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Timeout;
 class ThreadHostTest {
   private final ThreadHost host = new ThreadHost(new SystemClock());
 
-  private final Thread lender = Thread.currentThread();
+  private final Thread testThread = Thread.currentThread();
 
   /** A host whose threads exit as soon as they are idle. */
-  private final ThreadHost restless = new ThreadHost(new SystemClock(), Duration.ofNanos(1));
+  private final ThreadHost noLingerHost = new ThreadHost(new SystemClock(), Duration.ofNanos(1));
 
   @Test
   void noWakeIsLost() throws Exception {
@@ -35,8 +35,8 @@ class ThreadHostTest {
   }
 
   @Test
-  void noWakeIsLostWhileThreadsEndAndBegin() throws Exception {
-    noWakeIsLost(restless, 5_000);
+  void noWakeIsLostWhileThreadsRestart() throws Exception {
+    noWakeIsLost(noLingerHost, 5_000);
   }
 
   private static void noWakeIsLost(ThreadHost host, int wakes) throws Exception {
@@ -67,38 +67,38 @@ class ThreadHostTest {
   }
 
   @Test
-  void noWakeIsLostBetweenThreadsThatLendThemselves() throws Exception {
-    noWakeIsLostBetweenLenders(host, 10_000);
+  void noWakeIsLostWithInlineTurns() throws Exception {
+    assertNoInlineWakeIsLost(host, 10_000);
   }
 
   @Test
-  void noWakeIsLostBetweenThreadsThatLendThemselvesEndAndBegin() throws Exception {
-    noWakeIsLostBetweenLenders(restless, 1_000);
+  void noWakeIsLostWithInlineTurnsWhileThreadsRestart() throws Exception {
+    assertNoInlineWakeIsLost(noLingerHost, 1_000);
   }
 
-  private static void noWakeIsLostBetweenLenders(ThreadHost host, int wakes) throws Exception {
+  private static void assertNoInlineWakeIsLost(ThreadHost host, int wakes) throws Exception {
     AtomicInteger offered = new AtomicInteger();
     AtomicInteger taken = new AtomicInteger();
-    AtomicInteger atIt = new AtomicInteger();
-    AtomicInteger together = new AtomicInteger();
+    AtomicInteger running = new AtomicInteger();
+    AtomicInteger maxConcurrent = new AtomicInteger();
     Handle handle =
         host.host(
             "test",
             now -> {
-              together.accumulateAndGet(atIt.incrementAndGet(), Math::max);
+              maxConcurrent.accumulateAndGet(running.incrementAndGet(), Math::max);
               taken.set(offered.get());
-              atIt.decrementAndGet();
+              running.decrementAndGet();
               return Long.MAX_VALUE;
             },
             failure -> {});
     Thread[] callers = new Thread[3];
     for (int caller = 0; caller < callers.length; caller++) {
-      boolean lends = caller != 0;
+      boolean runsInline = caller != 0;
       callers[caller] =
           new Thread(() -> {
             for (int i = 0; i < wakes; i++) {
               int own = offered.incrementAndGet();
-              if (lends) {
+              if (runsInline) {
                 handle.wakeHere();
               } else {
                 handle.wake();
@@ -115,19 +115,19 @@ class ThreadHostTest {
     }
     handle.close();
     assertThat(taken).hasValue(3 * wakes);
-    assertThat(together).hasValue(1);
+    assertThat(maxConcurrent).hasValue(1);
   }
 
   @Test
-  void aLentTurnMovesTheDeadline() throws Exception {
-    CompletableFuture<String> byItself = new CompletableFuture<>();
+  void inlineTurnUpdatesDeadline() throws Exception {
+    CompletableFuture<String> deadlineThread = new CompletableFuture<>();
     AtomicInteger turns = new AtomicInteger();
     Handle handle =
         host.host(
             "test",
             now -> {
               if (turns.incrementAndGet() == 3) {
-                byItself.complete(Thread.currentThread().getName());
+                deadlineThread.complete(Thread.currentThread().getName());
               }
               return turns.get() == 2 ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
             },
@@ -136,22 +136,22 @@ class ThreadHostTest {
       Thread.onSpinWait(); // The first turn runs on the actor's thread.
     }
     handle.wakeHere();
-    assertThat(byItself.get(30, TimeUnit.SECONDS)).isEqualTo("test");
+    assertThat(deadlineThread.get(30, TimeUnit.SECONDS)).isEqualTo("test");
     handle.close();
   }
 
   @Test
-  void whoLendsItselfIsSentBackToItsOwnWork() throws Exception {
-    AtomicInteger lent = new AtomicInteger();
+  void inlineTurnsAreLimited() throws Exception {
+    AtomicInteger inline = new AtomicInteger();
     AtomicInteger turns = new AtomicInteger();
-    Thread lender = Thread.currentThread();
+    Thread testThread = Thread.currentThread();
     Handle handle =
         host.host(
             "test",
             now -> {
               turns.incrementAndGet();
-              if (Thread.currentThread().equals(lender)) {
-                lent.incrementAndGet();
+              if (Thread.currentThread().equals(testThread)) {
+                inline.incrementAndGet();
               }
               return turns.get() > 1 && turns.get() < 100 ? now.monotonicNanos() : Long.MAX_VALUE;
             },
@@ -163,12 +163,12 @@ class ThreadHostTest {
     while (turns.get() < 100) {
       Thread.onSpinWait(); // the actor's own thread does the rest
     }
-    assertThat(lent.get()).isBetween(0, 2);
+    assertThat(inline.get()).isBetween(0, 2);
     handle.close();
   }
 
   @Test
-  void whatATurnWorksOnIsFixedBeforeTheClockIsRead() throws Exception {
+  void inputIsGatheredBeforeClockIsRead() throws Exception {
     AtomicLong nanos = new AtomicLong();
     Clock counting = () -> new Now(nanos.incrementAndGet(), 0);
     BlockingQueue<Boolean> inOrder = new LinkedBlockingQueue<>();
@@ -212,7 +212,7 @@ class ThreadHostTest {
 
   /** Starts an idle actor that records the thread of each turn. */
   private Handle recording(BlockingQueue<Thread> turned) {
-    return restless.host(
+    return noLingerHost.host(
         "test",
         now -> {
           turned.add(Thread.currentThread());
@@ -222,7 +222,7 @@ class ThreadHostTest {
   }
 
   @Test
-  void aThreadWithNothingToDoEndsAndAnotherOneGivesTheNextTurn() throws Exception {
+  void idleThreadExitsAndRestartsOnWake() throws Exception {
     BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
     Handle handle = recording(turned);
     Thread first = turned.take();
@@ -239,7 +239,7 @@ class ThreadHostTest {
   }
 
   @Test
-  void aThreadThatEndedIsBackAtItsDeadline() throws Exception {
+  void exitedThreadRestartsAtDeadline() throws Exception {
     // On a busy machine, a short delay can pass before the thread exits.
     assertThat(restartsAfter(50) || restartsAfter(500) || restartsAfter(5_000)).isTrue();
   }
@@ -249,7 +249,7 @@ class ThreadHostTest {
     BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
     BlockingQueue<Long> due = new LinkedBlockingQueue<>();
     Handle handle =
-        restless.host(
+        noLingerHost.host(
             "test",
             now -> {
               turned.add(Thread.currentThread());
@@ -268,20 +268,20 @@ class ThreadHostTest {
   }
 
   @Test
-  void aLentTurnWithADeadlineBringsTheThreadBack() throws Exception {
+  void inlineTurnWithDeadlineRestartsThread() throws Exception {
     BlockingQueue<Thread> turned = new LinkedBlockingQueue<>();
     Handle handle =
-        restless.host(
+        noLingerHost.host(
             "test",
             now -> {
               turned.add(Thread.currentThread());
-              boolean lent = Thread.currentThread().equals(lender);
-              return lent ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
+              boolean inline = Thread.currentThread().equals(testThread);
+              return inline ? now.monotonicNanos() + 1_000_000 : Long.MAX_VALUE;
             },
             failure -> {});
     turned.take().join();
     handle.wakeHere();
-    assertThat(turned.take()).isSameAs(lender);
+    assertThat(turned.take()).isSameAs(testThread);
     assertThat(turned.take().getName()).isEqualTo("test");
     handle.close();
   }
@@ -298,16 +298,16 @@ class ThreadHostTest {
   }
 
   @Test
-  void aThrowingTurnIsTheLastAndIsTold() throws Exception {
-    CompletableFuture<Throwable> told = new CompletableFuture<>();
+  void exceptionStopsActorAndIsReported() throws Exception {
+    CompletableFuture<Throwable> reported = new CompletableFuture<>();
     Handle handle =
         host.host(
             "test",
             now -> {
               throw new IllegalStateException("bug");
             },
-            told::complete);
-    assertThat(told.get(30, TimeUnit.SECONDS)).hasMessage("bug");
+            reported::complete);
+    assertThat(reported.get(30, TimeUnit.SECONDS)).hasMessage("bug");
     handle.wake();
     handle.close();
   }

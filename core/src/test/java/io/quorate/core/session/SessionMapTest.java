@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SessionMapTest {
   private static Session session(long id) {
-    return new Session(id, 1, new Nonce(0, id), Order.NONE, 1, 1, new Window(1, 0), 0);
+    return new Session(id, 1, new Nonce(0, id), Order.NONE, 1, 1, new ResultCache(1, 0), 0);
   }
 
   @ParameterizedTest

@@ -28,7 +28,7 @@ class SessionModelTest {
   private record Executed(
       long index, long epoch, byte[] result, @Nullable String text, boolean dropped) {
     long charge() {
-      return dropped ? 0 : text != null ? Window.FAILURE_CHARGE_BYTES : result.length;
+      return dropped ? 0 : text != null ? ResultCache.FAILURE_CHARGE_BYTES : result.length;
     }
   }
 
@@ -88,28 +88,28 @@ class SessionModelTest {
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void behavesAsTheRulesSay(long seed) {
+  void matchesReferenceModel(long seed) {
     random = new Random(seed);
     long executions = 0;
     for (int step = 0; step < STEPS; step++) {
       index++;
       now += random.nextInt(20);
-      int dice = random.nextInt(1_000);
-      if (dice < 30) {
+      int roll = random.nextInt(1_000);
+      if (roll < 30) {
         open();
-      } else if (dice < 35) {
+      } else if (roll < 35) {
         long id = anyId();
         assertThat(table.close(id)).isEqualTo(model.remove(id) != null);
-      } else if (dice < 50) {
+      } else if (roll < 50) {
         keepAlive();
-      } else if (dice < 60) {
+      } else if (roll < 60) {
         expire();
-      } else if (dice < 63) {
-        table.grace(now);
+      } else if (roll < 63) {
+        table.renewAll(now);
         graceNanos = now;
-      } else if (dice < 80) {
+      } else if (roll < 80) {
         freeze();
-      } else if (dice < 90) {
+      } else if (roll < 90) {
         table = restored(table.freeze());
       } else if (command()) {
         executions++;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class SessionPayloadsTest {
 
   @Test
-  void openingIsAsItWasInTheFirstRelease() {
+  void openRequestMatchesFirstRelease() {
     var nonce = new Nonce(0x0102030405060708L, -2);
     var options = new SessionOptions(Order.NONE, Duration.ofSeconds(90));
     var request = new OpenSession(nonce, Order.NONE, Duration.ofSeconds(90).toNanos());
@@ -32,7 +32,7 @@ class SessionPayloadsTest {
   }
 
   @Test
-  void malformedOpeningsAreRefusedWithAReason() {
+  void rejectsMalformedOpenRequests() {
     byte[] good = new OpenSession(new Nonce(1, 2), Order.SUBMISSION, 5).encode();
     byte[] version = good.clone();
     version[0] = 2;
@@ -55,24 +55,24 @@ class SessionPayloadsTest {
   }
 
   @Test
-  void anExpiryLeftToTheGroupIsFilledInBeforeItIsLogged() {
+  void defaultExpiryIsFilledInBeforeLogging() {
     var nonce = new Nonce(1, 2);
     byte[] open = OpenSession.request(nonce, SessionOptions.DEFAULT);
     byte[] framed = new byte[3 + OpenSession.BYTES];
     System.arraycopy(open, 0, framed, 3, open.length);
-    assertThat(OpenSession.leavesExpiryOpen(framed, 3, open.length)).isTrue();
+    assertThat(OpenSession.usesDefaultExpiry(framed, 3, open.length)).isTrue();
     assertThatIllegalArgumentException().isThrownBy(() -> OpenSession.decode(open));
     byte[] decided = OpenSession.withExpiry(framed, 3, 77);
     assertThat(OpenSession.decode(decided)).isEqualTo(new OpenSession(nonce, Order.SUBMISSION, 77));
-    assertThat(OpenSession.leavesExpiryOpen(decided, 0, decided.length)).isFalse();
-    assertThat(OpenSession.leavesExpiryOpen(new byte[31], 0, 31)).isFalse();
+    assertThat(OpenSession.usesDefaultExpiry(decided, 0, decided.length)).isFalse();
+    assertThat(OpenSession.usesDefaultExpiry(new byte[31], 0, 31)).isFalse();
   }
 
   @Test
-  void theResultOfAnOpeningIsTheIdAndTheExpiry() {
+  void openResultContainsIdAndExpiry() {
     byte[] result = OpenSession.encodeResult(258, 3);
     assertThat(result).containsExactly(2, 1, 0, 0, 0, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0);
-    assertThat(OpenSession.decodeResult(result)).isEqualTo(new OpenSession.Opened(258, 3));
+    assertThat(OpenSession.decodeResult(result)).isEqualTo(new OpenSession.OpenResult(258, 3));
     assertThatIllegalArgumentException().isThrownBy(() -> OpenSession.decodeResult(new byte[7]));
   }
 
@@ -91,7 +91,7 @@ class SessionPayloadsTest {
   }
 
   @Test
-  void limitsUnderWhichNothingWorksAreRefused() {
+  void rejectsInvalidLimits() {
     assertThatThrownBy(() -> new SessionLimits(1, 0, 1, 1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("inFlightMax");
@@ -99,9 +99,9 @@ class SessionPayloadsTest {
   }
 
   @Test
-  void aSessionInASnapshotIsAsItWasInTheFirstRelease() {
+  void sessionEncodingMatchesFirstRelease() {
     var table = new SessionTable(new SessionLimits(10, 16, 520, 1_000));
-    table.grace(5);
+    table.renewAll(5);
     table.open(new OpenSession(new Nonce(1, 2), Order.SUBMISSION, 900), 4, 3, 1_000);
     table.begin(4, 1, 1, 1_001);
     table.executed(5, 3, new byte[] {9, 8});
@@ -128,7 +128,7 @@ class SessionPayloadsTest {
   }
 
   @Test
-  void aSessionCutOffAnywhereIsRefused() {
+  void rejectsTruncatedOrDuplicateSession() {
     var table = new SessionTable(SessionLimits.DEFAULT);
     table.open(new OpenSession(new Nonce(1, 2), Order.NONE, 900), 4, 3, 1_000);
     table.begin(4, 3, 2, 1_001);

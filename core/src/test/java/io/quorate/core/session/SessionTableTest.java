@@ -60,7 +60,7 @@ class SessionTableTest {
   }
 
   @Test
-  void openingAgainIsASignOfLife() {
+  void reopeningRenewsSession() {
     long session = open(1, Order.SUBMISSION);
     now += TTL - 1;
     open(1, Order.SUBMISSION);
@@ -70,7 +70,7 @@ class SessionTableTest {
   }
 
   @Test
-  void aFullTableRefusesAndForgetsNobody() {
+  void fullTableRejectsNewSessionsWithoutEvicting() {
     long first = open(1, Order.SUBMISSION);
     open(2, Order.SUBMISSION);
     open(3, Order.SUBMISSION);
@@ -144,7 +144,7 @@ class SessionTableTest {
   }
 
   @Test
-  void anOrderedSessionStepsOverWhatTheClientGaveUp() {
+  void orderedSessionSkipsAbandonedSequenceNumbers() {
     long session = open(1, Order.SUBMISSION);
     execute(session, 1, 1, 0);
     execute(session, 4, 4, 0);
@@ -180,7 +180,7 @@ class SessionTableTest {
   }
 
   @Test
-  void tooManyBytesLeaveTheFactThatTheCommandWasExecuted() {
+  void fullCacheDropsResultButRecordsExecution() {
     long session = open(1, Order.SUBMISSION);
     execute(session, 1, 1, 1_500);
     execute(session, 2, 1, 501);
@@ -195,7 +195,7 @@ class SessionTableTest {
   }
 
   @Test // Exception messages can differ between JVMs, so they must not affect caching.
-  void aFailureCountsTheSameWhateverItsText() {
+  void failureSizeIsIndependentOfMessage() {
     SessionTable other = new SessionTable(LIMITS);
     for (SessionTable each : new SessionTable[] {table, other}) {
       each.open(new OpenSession(new Nonce(7, 1), Order.NONE, TTL), 1, 2, now);
@@ -218,7 +218,7 @@ class SessionTableTest {
   }
 
   @Test
-  void silenceEndsASessionAtItsTimeAndNotBefore() {
+  void idleSessionExpiresExactlyAtDeadline() {
     long session = open(1, Order.SUBMISSION);
     assertThat(table.expire(now + TTL - 1, now + TTL - 1)).isZero();
     assertThat(table.expire(now + TTL, now + TTL)).isEqualTo(1);
@@ -233,7 +233,7 @@ class SessionTableTest {
   }
 
   @Test
-  void aCommandOverdueButBeforeTheExpiryRevives() {
+  void lateCommandRenewsSessionBeforeExpiryIsApplied() {
     long session = open(1, Order.SUBMISSION);
     long cutoff = now + TTL;
     now += TTL + 5;
@@ -243,7 +243,7 @@ class SessionTableTest {
   }
 
   @Test
-  void evenARefusedCommandIsASignOfLife() {
+  void rejectedCommandRenewsSession() {
     long session = open(1, Order.SUBMISSION);
     now += TTL - 1;
     assertThat(begin(session, 9, 1)).isEqualTo(OUT_OF_ORDER);
@@ -251,7 +251,7 @@ class SessionTableTest {
   }
 
   @Test
-  void keepAliveNamesTheUnknown() {
+  void keepAliveReturnsUnknownSessions() {
     long session = open(1, Order.SUBMISSION);
     now += TTL - 1;
     assertThat(table.keepAlive(new long[] {session, 77, 0}, now)).containsExactly(77, 0);
@@ -259,10 +259,10 @@ class SessionTableTest {
   }
 
   @Test // An outage, however long, must not expire sessions.
-  void aTakeoverGivesEverySessionItsFullTimeAgain() {
+  void takeoverRestartsAllSessionTimeouts() {
     open(1, Order.SUBMISSION);
     now += 1_000 * TTL;
-    table.grace(now);
+    table.renewAll(now);
     assertThat(table.expire(now + TTL - 1, now + TTL - 1)).isZero();
     assertThat(table.expire(now + TTL, now + TTL)).isEqualTo(1);
   }
@@ -291,7 +291,7 @@ class SessionTableTest {
   }
 
   @Test
-  void anEndlessExpiryNeverComes() {
+  void maximumTimeoutDoesNotOverflow() {
     table.open(new OpenSession(new Nonce(1, 1), Order.NONE, Long.MAX_VALUE), 1, 1, now);
     assertThat(table.expire(Long.MAX_VALUE - 1, Long.MAX_VALUE - 1)).isZero();
   }
@@ -315,7 +315,7 @@ class SessionTableTest {
     now++;
     table.keepAlive(new long[] {session}, now);
     seen.add(table.digest());
-    table.grace(now + 1);
+    table.renewAll(now + 1);
     seen.add(table.digest());
     execute(session, 2, 2, 1);
     seen.add(table.digest());

@@ -88,7 +88,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void contentOfAnySizeAndPieceReadsBack() throws IOException {
+  void roundTripsAnySizeAndChunking() throws IOException {
     var random = new Random(5);
     for (int size : new int[] {0, 1, 65_535, 65_536, 65_537, 131_072, 300_000}) {
       byte[] state = new byte[size];
@@ -120,7 +120,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void aReaderThatStopsEarlyIsChecked() throws IOException {
+  void closeVerifiesUnreadBytes() throws IOException {
     byte[] whole = write(new byte[0], new byte[200_000]);
     byte[] damaged = whole.clone();
     damaged[whole.length - 100] ^= 1;
@@ -165,18 +165,18 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void aNewerFormatNamesTheReleaseToStart() throws IOException {
+  void newerFormatReportsRequiredRelease() throws IOException {
     byte[] newer = write(new byte[0], new byte[0]);
     newer[8] = 3;
     assertThatThrownBy(() -> open(newer))
-        .isInstanceOf(SnapshotMismatch.class)
+        .isInstanceOf(SnapshotMismatchException.class)
         .hasMessage(
             "snapshot has format 3, but this release reads up to format 2. Start a "
                 + "release that reads format 3");
   }
 
   @Test
-  void whatIsNoSnapshotIsNamed() {
+  void rejectsNonSnapshotInput() {
     assertThatThrownBy(() -> open(new byte[500]))
         .isInstanceOf(CorruptSnapshot.class)
         .hasMessageContaining("invalid magic number");
@@ -200,7 +200,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void sectionsComeOneAfterTheOther() throws IOException {
+  void enforcesSectionOrder() throws IOException {
     var output = new SnapshotOutput(new ByteArrayOutputStream(), HEADER);
     assertThatThrownBy(() -> output.section(SnapshotSection.STATE))
         .isInstanceOf(InvariantViolation.class);
@@ -219,7 +219,7 @@ class SnapshotFormatTest {
   }
 
   @Test
-  void aSnapshotThatWasNotFinishedIsCutOff() throws IOException {
+  void unfinishedSnapshotIsReportedAsTruncated() throws IOException {
     var out = new ByteArrayOutputStream();
     var output = new SnapshotOutput(out, HEADER);
     output.section(SnapshotSection.SESSIONS).close();

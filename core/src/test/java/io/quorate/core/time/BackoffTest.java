@@ -27,19 +27,19 @@ final class BackoffTest {
   }
 
   @Test
-  void whoeverIsOverloadedIsLeftAloneForLongerEachTime() {
+  void delayGrowsWithEachFailure() {
     assertThat(backoff.next()).isEqualTo(2 * MS);
     assertThat(sum(20, backoff::next)).isGreaterThan(Duration.ofSeconds(1).toNanos());
   }
 
   @Test
-  void aNewLeaderIsLookedForOftenWhileOneIsElected() {
+  void delayStaysShortDuringElection() {
     for (int i = 0; i < 13; i++) {
-      assertThat(backoff.whileNobodyLeads()).isBetween(2 * MS, 8 * MS);
+      assertThat(backoff.nextDuringElection()).isBetween(2 * MS, 8 * MS);
     }
-    assertThat(sum(20, backoff::whileNobodyLeads)).isGreaterThan(Duration.ofSeconds(1).toNanos());
+    assertThat(sum(20, backoff::nextDuringElection)).isGreaterThan(Duration.ofSeconds(1).toNanos());
     backoff.reset();
-    assertThat(sum(13, backoff::whileNobodyLeads)).isLessThan(100 * MS);
+    assertThat(sum(13, backoff::nextDuringElection)).isLessThan(100 * MS);
   }
 
   @Test

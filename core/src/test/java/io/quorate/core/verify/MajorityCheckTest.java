@@ -84,7 +84,7 @@ final class MajorityCheckTest {
     third.apply(IntStream.rangeClosed(1, 5000).toArray());
 
     assertThat(round(1))
-        .isEqualTo(new Outvoted(List.of(N2, N3), new Difference(false, 4710, 4711, 4711)));
+        .isEqualTo(new Outvoted(List.of(N2, N3), new Divergence(false, 4710, 4711, 4711)));
   }
 
   @Test
@@ -98,12 +98,12 @@ final class MajorityCheckTest {
   }
 
   @Test
-  void digestsRevealWhatResultsDoNot() {
+  void digestsDetectDivergenceWithEqualResults() {
     own.applyWithDigest(7, 1);
     second.applyWithDigest(8, 1);
     third.applyWithDigest(8, 1);
 
-    assertThat(round(1)).isEqualTo(new Outvoted(List.of(N2, N3), new Difference(true, 0, 1, 8)));
+    assertThat(round(1)).isEqualTo(new Outvoted(List.of(N2, N3), new Divergence(true, 0, 1, 8)));
   }
 
   @Test
@@ -143,7 +143,7 @@ final class MajorityCheckTest {
     second.history.restart(own.history.last());
     List.of(own, second, third).forEach(run -> run.apply(2));
 
-    assertThat(round(1)).isEqualTo(new Disputed(N3, new Difference(false, 0, 1, 9)));
+    assertThat(round(1)).isEqualTo(new Disputed(N3, new Divergence(false, 0, 1, 9)));
   }
 
   @Test
@@ -157,7 +157,7 @@ final class MajorityCheckTest {
     connect(N3, repaired, 1);
 
     assertThat(exchange()).isEqualTo(disputed);
-    assertThat(check.evaluate(VOTERS, false, Witness.TIMEOUT_NANOS)).isEqualTo(disputed);
+    assertThat(check.evaluate(VOTERS, false, PeerVerification.TIMEOUT_NANOS)).isEqualTo(disputed);
     repaired.apply(1);
     assertThat(exchange()).isEqualTo(new Confirmed());
   }
@@ -167,7 +167,8 @@ final class MajorityCheckTest {
     own.apply(1);
 
     assertThat(round(1)).isEqualTo(new Waiting());
-    assertThat(check.evaluate(VOTERS, false, Witness.TIMEOUT_NANOS)).isEqualTo(new NoMajority());
+    assertThat(check.evaluate(VOTERS, false, PeerVerification.TIMEOUT_NANOS))
+        .isEqualTo(new NoMajority());
 
     second.apply(1);
     assertThat(exchange()).isEqualTo(new Confirmed());
@@ -180,7 +181,7 @@ final class MajorityCheckTest {
     assertThat(round(1)).isEqualTo(new Waiting());
 
     VerifyMessage.Request earlier = new VerifyMessage.Request(1, 0, 1, 0);
-    List<Sample> samples = own.history.sample(0, 1, 32);
+    List<HashSample> samples = own.history.sample(0, 1, 32);
     check.receive(N2, new VerifyMessage.Response(earlier, samples, 1, Digest.NONE), 0);
 
     assertThat(exchange()).isEqualTo(new Waiting());

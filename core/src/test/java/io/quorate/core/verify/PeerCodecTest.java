@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class PeerCodecTest {
   private static final Request REQUEST = new Request(1, 2, 3, 4);
   private static final Response RESPONSE =
-      new Response(REQUEST, List.of(new Sample(2, -5)), 6, new Digest(4, 3, 7));
+      new Response(REQUEST, List.of(new HashSample(2, -5)), 6, new Digest(4, 3, 7));
 
   private record Heartbeat(int bytes) implements ProtocolMessage {
     @Override

@@ -31,7 +31,7 @@ final class ReplayCheckTest {
   @Test
   void aDifferenceIsCertainOnlyAtTheEndOfTheRecord() {
     ReplayCheck check = check(1);
-    Difference expected = new Difference(false, 1, 2, 2);
+    Divergence expected = new Divergence(false, 1, 2, 2);
 
     assertThat(check.after(replay.apply(1, 9))).isNull();
     assertThat(check.difference()).isEqualTo(expected);
@@ -45,7 +45,7 @@ final class ReplayCheckTest {
     replay.apply(1, 2);
     var last = replay.applyWithDigest(8, 3);
 
-    assertThat(same.after(last)).isEqualTo(new Difference(true, 2, 3, 7));
+    assertThat(same.after(last)).isEqualTo(new Divergence(true, 2, 3, 7));
     assertThat(newer.after(last)).isNull();
   }
 
@@ -74,11 +74,11 @@ final class ReplayCheckTest {
 
   @Test
   void aSnapshotBeyondTheRecordedSlotOrEpochEndsTheCheck() {
-    replay.history.restart(new Position(1, 1, ChainHash.ROOT, 2, Digest.NONE));
+    replay.history.restart(new AppliedPosition(1, 1, ChainHash.ROOT, 2, Digest.NONE));
     assertThat(check(1).isPending()).isTrue();
-    replay.history.restart(new Position(2, 1, ChainHash.ROOT, 3, Digest.NONE));
+    replay.history.restart(new AppliedPosition(2, 1, ChainHash.ROOT, 3, Digest.NONE));
     assertThat(check(1).isPending()).isFalse();
-    replay.history.restart(new Position(1, 2, ChainHash.ROOT, 2, Digest.NONE));
+    replay.history.restart(new AppliedPosition(1, 2, ChainHash.ROOT, 2, Digest.NONE));
     assertThat(check(1).isPending()).isFalse();
   }
 }

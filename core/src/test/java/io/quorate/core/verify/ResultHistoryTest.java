@@ -33,11 +33,11 @@ final class ResultHistoryTest {
       int from = origin + random.nextInt(index - origin + 1);
       int to = from + random.nextInt(index - from + 1);
 
-      List<Sample> samples = run.history.sample(from, to, 32);
+      List<HashSample> samples = run.history.sample(from, to, 32);
 
       assertThat(samples.size()).isLessThan(40);
-      assertThat(samples.stream().map(Sample::index).toList()).isSorted();
-      for (Sample sample : samples) {
+      assertThat(samples.stream().map(HashSample::index).toList()).isSorted();
+      for (HashSample sample : samples) {
         assertThat(sample.index()).isBetween((long) origin, (long) to);
         assertThat(sample.sum()).isEqualTo(sums[(int) sample.index()]);
       }
@@ -61,9 +61,9 @@ final class ResultHistoryTest {
       own.apply(hashes);
       other.apply(changed);
 
-      List<Sample> samples = other.history.sample(0, hashes.length, 32);
+      List<HashSample> samples = other.history.sample(0, hashes.length, 32);
 
-      Difference found = Objects.requireNonNull(own.history.compare(samples, 0).difference());
+      Divergence found = Objects.requireNonNull(own.history.compare(samples, 0).difference());
       assertThat((long) wrong).isBetween(found.after() + 1, found.through());
       assertThat(own.history.compare(samples, found.through()).difference()).isNull();
     }
@@ -91,6 +91,6 @@ final class ResultHistoryTest {
 
     assertThat(run.history.origin()).isEqualTo(7_000_000);
     assertThat(run.history.sample(0, Long.MAX_VALUE, 32))
-        .containsExactly(new Sample(7_000_000, 11), new Sample(7_000_001, 20));
+        .containsExactly(new HashSample(7_000_000, 11), new HashSample(7_000_001, 20));
   }
 }

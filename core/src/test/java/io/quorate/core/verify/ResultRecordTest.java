@@ -11,10 +11,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class ResultRecordTest {
-  private static final Position END =
-      new Position(2, 3, new ChainHash(4, 5), 6, new Digest(1, 4, -7));
+  private static final AppliedPosition END =
+      new AppliedPosition(2, 3, new ChainHash(4, 5), 6, new Digest(1, 4, -7));
   private static final ResultRecord RECORD =
-      new ResultRecord(8, END, List.of(new Sample(0, 0), new Sample(6, -9)));
+      new ResultRecord(8, END, List.of(new HashSample(0, 0), new HashSample(6, -9)));
 
   @Test
   void survivesEncoding() {

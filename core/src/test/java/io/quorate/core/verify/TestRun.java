@@ -22,7 +22,7 @@ public final class TestRun {
     for (int i = 0; i < commands; i++) {
       slab.append(CommandKind.PLAIN, 0, 0, 0, new byte[0], 0, 0);
     }
-    Position last = history.last();
+    AppliedPosition last = history.last();
     ChainHash parent = last.hash();
     return Entry.seal(
         slab.frame(), EntryKind.COMMANDS, last.slot() + 1, epoch, firstIndex, commands, 0, parent);

@@ -48,13 +48,13 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       List.of("create", "replace", "put", "list", "get", "delete");
 
   /** A registered meter, kept so that it can be removed on close. */
-  private record Bound(MeterRegistry registry, Meter meter) {}
+  private record RegisteredMeter(MeterRegistry registry, Meter meter) {}
 
-  private final Look look;
+  private final StatusCache statusCache;
   private final boolean usesObjects;
   private final Tags tags;
   private final @Nullable ToDoubleFunction<SortedMap<String, Long>> price;
-  private final List<Bound> bound = new CopyOnWriteArrayList<>();
+  private final List<RegisteredMeter> bound = new CopyOnWriteArrayList<>();
 
   /** Creates a binder for a replica, which need not be running yet. */
   public ReplicaMetrics(QuorateNode node) {
@@ -69,7 +69,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
    */
   public ReplicaMetrics(
       QuorateNode node, @Nullable ToDoubleFunction<SortedMap<String, Long>> price) {
-    this.look = new Look(node);
+    this.statusCache = new StatusCache(node);
     this.price = price;
     this.usesObjects = node.config().backend().equals("s3");
     this.tags =
@@ -81,8 +81,8 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
 
   @Override
   public void bindTo(MeterRegistry registry) {
-    Binding to = new Binding(registry);
-    to.place();
+    MeterRegistrar to = new MeterRegistrar(registry);
+    to.leadership();
     to.log();
     to.commands();
     to.stateMachine();
@@ -101,15 +101,15 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
   }
 
   /** Registers the meters with one registry, grouped by topic. */
-  private final class Binding {
+  private final class MeterRegistrar {
     private final MeterRegistry registry;
     private final Set<String> reasons = ConcurrentHashMap.newKeySet();
 
-    Binding(MeterRegistry registry) {
+    MeterRegistrar(MeterRegistry registry) {
       this.registry = registry;
     }
 
-    void place() {
+    void leadership() {
       for (Role role : Role.values()) {
         gauge(
             "quorate.role",
@@ -140,7 +140,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           Tags.empty(),
           null,
           "Number of times the replica lost its leader or its own leadership",
-          seen -> elections(seen.metrics().roles().elections()));
+          sample -> elections(sample.metrics().roles().elections()));
     }
 
     /**
@@ -154,7 +154,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
               Tags.of("reason", reason),
               null,
               "Number of leader losses, by reason",
-              seen -> seen.metrics().roles().elections().getOrDefault(reason, 0L));
+              sample -> sample.metrics().roles().elections().getOrDefault(reason, 0L));
         }
       }
       return sum(byReason);
@@ -178,7 +178,8 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           report -> Math.max(0, report.protocol().commitSlot() - report.appliedSlot()));
       gauge("quorate.log.size", BYTES, "Size of the log on disk", ReplicaReport::logBytes);
       count("quorate.log.written", BYTES, "Bytes durably written to the log", "log_bytes_written");
-      times("quorate.log.sync.time", "Latency of durable log writes", ConsensusMetrics::syncTimes);
+      histogram(
+          "quorate.log.sync.time", "Latency of durable log writes", ConsensusMetrics::syncTimes);
       count(
           "quorate.log.repaired",
           "entries",
@@ -203,11 +204,11 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     }
 
     void commands() {
-      times(
+      histogram(
           "quorate.command.time",
           "Command latency on the leader, from admission to response",
           ConsensusMetrics::commandTimes);
-      times(
+      histogram(
           "quorate.queue.time",
           "Time that commands are queued on the leader before they are proposed",
           ConsensusMetrics::queueTimes);
@@ -287,7 +288,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             Tags.of("request", request),
             null,
             "Number of object store requests",
-            seen -> requests(seen.report(), request));
+            sample -> requests(sample.report(), request));
       }
       count("quorate.object.sent", BYTES, "Bytes uploaded to the object store", "object_bytes_up");
       count(
@@ -302,19 +303,19 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             Tags.empty(),
             "dollars",
             "Estimated cost of object store requests",
-            seen -> known.applyAsDouble(seen.report().counters()));
+            sample -> known.applyAsDouble(sample.report().counters()));
       }
     }
 
     /** Registers a timer and a cumulative counter for each histogram bucket. */
-    private void times(
+    private void histogram(
         String name, String description, Function<ConsensusMetrics, Durations> durations) {
-      keep(
+      track(
           FunctionTimer.builder(
                   name,
-                  look,
-                  from -> (long) read(from, seen -> durations.apply(seen.metrics()).count()),
-                  from -> read(from, seen -> durations.apply(seen.metrics()).totalNanos()),
+                  statusCache,
+                  from -> (long) read(from, sample -> durations.apply(sample.metrics()).count()),
+                  from -> read(from, sample -> durations.apply(sample.metrics()).totalNanos()),
                   TimeUnit.NANOSECONDS)
               .tags(tags)
               .description(description)
@@ -326,7 +327,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             Tags.of("le", bound(i)),
             null,
             "Cumulative histogram bucket: observations of at most le seconds",
-            seen -> durations.apply(seen.metrics()).countWithin(bound));
+            sample -> durations.apply(sample.metrics()).countWithin(bound));
       }
     }
 
@@ -344,15 +345,15 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         @Nullable String unit,
         String description,
         ToDoubleFunction<ReplicaReport> value) {
-      keep(
+      track(
           Gauge.builder(
                   name,
-                  look,
+                  statusCache,
                   from -> {
-                    Look.Seen seen = from.seen();
-                    return seen == null || !seen.runs()
+                    StatusCache.StatusSample sample = from.sample();
+                    return sample == null || !sample.running()
                         ? Double.NaN
-                        : value.applyAsDouble(seen.report());
+                        : value.applyAsDouble(sample.report());
                   })
               .tags(tags.and(more))
               .baseUnit(unit)
@@ -362,7 +363,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     }
 
     private void count(String name, @Nullable String unit, String description, String counter) {
-      count(name, Tags.empty(), unit, description, seen -> counter(seen.report(), counter));
+      count(name, Tags.empty(), unit, description, sample -> counter(sample.report(), counter));
     }
 
     private void count(
@@ -370,23 +371,24 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
         Tags more,
         @Nullable String unit,
         String description,
-        ToDoubleFunction<Look.Seen> value) {
-      keep(
-          FunctionCounter.builder(name, look, from -> read(from, value))
+        ToDoubleFunction<StatusCache.StatusSample> value) {
+      track(
+          FunctionCounter.builder(name, statusCache, from -> read(from, value))
               .tags(tags.and(more))
               .baseUnit(unit)
               .description(description)
               .register(registry));
     }
 
-    private void keep(Meter meter) {
-      bound.add(new Bound(registry, meter));
+    private void track(Meter meter) {
+      bound.add(new RegisteredMeter(registry, meter));
     }
   }
 
-  private static double read(Look look, ToDoubleFunction<Look.Seen> value) {
-    Look.Seen seen = look.seen();
-    return seen == null ? 0 : value.applyAsDouble(seen);
+  private static double read(
+      StatusCache statusCache, ToDoubleFunction<StatusCache.StatusSample> value) {
+    StatusCache.StatusSample sample = statusCache.sample();
+    return sample == null ? 0 : value.applyAsDouble(sample);
   }
 
   private static String bound(int at) {

@@ -29,7 +29,7 @@ final class MonitoringFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "grafana-dashboard.json"})
-  void askOnlyForMetricsThatThereAre(String file) throws IOException {
+  void usesOnlyDocumentedMetrics(String file) throws IOException {
     assertThat(metrics("samples/monitoring/" + file))
         .isNotEmpty()
         .isSubsetOf(metrics("docs/metrics.md"));

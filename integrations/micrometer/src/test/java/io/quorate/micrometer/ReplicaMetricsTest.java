@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the metrics of a running replica through a Prometheus registry. */
 final class ReplicaMetricsTest {
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
@@ -49,11 +49,11 @@ final class ReplicaMetricsTest {
             "members.n1",
             "127.0.0.1:" + port,
             "data-dir",
-            folder.resolve("data").toString(),
+            directory.resolve("data").toString(),
             "s3.store",
             "folder",
             "s3.folder",
-            folder.resolve("bucket").toString());
+            directory.resolve("bucket").toString());
     return QuorateNode.start(QuorateConfig.parse("", NodeId.of("n1"), settings), new EchoMachine());
   }
 
@@ -76,7 +76,7 @@ final class ReplicaMetricsTest {
   }
 
   @Test
-  void aReplicaShowsWhatItDoes() throws Exception {
+  void exportsReplicaMetrics() throws Exception {
     try (QuorateNode node = start("vsr");
         ReplicaMetrics metrics = new ReplicaMetrics(node)) {
       metrics.bindTo(registry);
@@ -104,7 +104,7 @@ final class ReplicaMetricsTest {
   }
 
   @Test
-  void objectRequestsHaveAPriceIfThereIsAPriceList() throws Exception {
+  void reportsObjectStoreCost() throws Exception {
     try (QuorateNode node = start("s3");
         ReplicaMetrics metrics = new ReplicaMetrics(node, counts -> counts.size() * 0.5)) {
       metrics.bindTo(registry);
@@ -118,7 +118,7 @@ final class ReplicaMetricsTest {
   }
 
   @Test
-  void aReplicaThatEndedLeavesItsCountsUntilItsMetricsAreClosed() throws Exception {
+  void keepsCountersAfterReplicaStops() throws Exception {
     ReplicaMetrics metrics;
     try (QuorateNode node = start("vsr")) {
       metrics = new ReplicaMetrics(node);
@@ -138,7 +138,7 @@ final class ReplicaMetricsTest {
    * descriptions.
    */
   @Test
-  void theTableInTheDocumentsIsComplete() throws Exception {
+  void documentationListsAllMeters() throws Exception {
     try (QuorateNode node = start("s3");
         ReplicaMetrics metrics = new ReplicaMetrics(node, counts -> 0)) {
       metrics.bindTo(registry);

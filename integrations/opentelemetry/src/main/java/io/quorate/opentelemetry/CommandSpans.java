@@ -48,7 +48,7 @@ public final class CommandSpans implements CommandTracer {
   private static final AttributeKey<String> ERROR = AttributeKey.stringKey("error.type");
 
   private final Tracer tracer;
-  private final long below;
+  private final long samplingThreshold;
   private final AtomicBoolean warned = new AtomicBoolean();
 
   /**
@@ -63,7 +63,7 @@ public final class CommandSpans implements CommandTracer {
           "the ratio of commands to trace must be from 0 to 1, was " + ratio);
     }
     this.tracer = telemetry.getTracer("io.quorate");
-    this.below = (long) (ratio * Long.MAX_VALUE);
+    this.samplingThreshold = (long) (ratio * Long.MAX_VALUE);
   }
 
   /**
@@ -72,7 +72,7 @@ public final class CommandSpans implements CommandTracer {
    */
   @Override
   public boolean traces(Nonce nonce, long sequence) {
-    return Math.abs(CommandIds.low(nonce, sequence)) < below;
+    return Math.abs(CommandIds.low(nonce, sequence)) < samplingThreshold;
   }
 
   @Override
@@ -83,16 +83,16 @@ public final class CommandSpans implements CommandTracer {
   @Override
   public Ending submitted(@Nullable GroupId group, Command command, Object caller) {
     try {
-      Span around = Span.fromContext((Context) caller);
+      Span callerSpan = Span.fromContext((Context) caller);
       SpanBuilder builder =
           span("quorate.submit", SpanKind.CLIENT, command, parentOf(command))
-              .addLink(around.getSpanContext());
+              .addLink(callerSpan.getSpanContext());
       if (group != null) {
         builder.setAttribute(GROUP, group.value());
       }
       Span span = builder.startSpan();
       if (span.getSpanContext().isSampled()) {
-        around.addLink(span.getSpanContext());
+        callerSpan.addLink(span.getSpanContext());
       }
       return (receipt, failure) -> end(span, receipt, failure);
     } catch (RuntimeException e) {

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 final class CommandSpansTest {
   /** A state machine that echoes each command and throws on an empty one. */
-  private static final class Echo extends EchoMachine {
+  private static final class StrictEchoMachine extends EchoMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       if (command.length == 0) {
@@ -66,7 +66,7 @@ final class CommandSpansTest {
 
   private static final byte[] COMMAND = {7};
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private final InMemorySpanExporter exporter = InMemorySpanExporter.create();
   private final OpenTelemetry telemetry = telemetry(Sampler.parentBased(Sampler.alwaysOn()));
   private final CommandSpans spans = new CommandSpans(telemetry, 1);
@@ -92,7 +92,7 @@ final class CommandSpansTest {
         QuorateConfig.builder()
             .set("group", "orders")
             .set("backend", "raft")
-            .set("data-dir", folder.toString());
+            .set("data-dir", directory.toString());
     List<Integer> ports = FreePorts.some(members);
     for (int i = 1; i <= members; i++) {
       group.member("n" + i, "127.0.0.1:" + ports.get(i - 1));
@@ -100,8 +100,9 @@ final class CommandSpansTest {
     return group;
   }
 
-  private QuorateNode start(ConfigBuilder group, String node, CommandSpans told) {
-    QuorateNode started = QuorateNode.builder(group.node(node), new Echo()).tracer(told).start();
+  private QuorateNode start(ConfigBuilder group, String node, CommandSpans tracer) {
+    QuorateNode started =
+        QuorateNode.builder(group.node(node), new StrictEchoMachine()).tracer(tracer).start();
     nodes.add(started);
     return started;
   }
@@ -210,7 +211,7 @@ final class CommandSpansTest {
   }
 
   @Test
-  void aRepeatedCommandIsAppliedInItsTraceOnce() throws Exception {
+  void retriedCommandIsTracedOnce() throws Exception {
     QuorateNode node = start(group(1), "n1", spans);
     List<byte[]> tickets = new ArrayList<>();
     Session session = node.log().openSession().join();
@@ -224,9 +225,9 @@ final class CommandSpansTest {
   }
 
   @Test
-  void whatIsAppliedAgainAfterARestartIsNotTracedAgain() throws Exception {
+  void replayIsNotTraced() throws Exception {
     ConfigBuilder group = group(1);
-    try (QuorateNode before = QuorateNode.start(group.node("n1"), new Echo())) {
+    try (QuorateNode before = QuorateNode.start(group.node("n1"), new StrictEchoMachine())) {
       Receipt unused = before.log().openSession().join().submit(COMMAND).join();
     }
     QuorateNode node = start(group, "n1", spans);
@@ -252,7 +253,7 @@ final class CommandSpansTest {
   }
 
   @Test
-  void everyCommandOfALongListBelongsToItsCaller() throws Exception {
+  void batchSpansLinkToCaller() throws Exception {
     QuorateNode node = start(group(1), "n1", spans);
     Session session = node.log().openSession().join();
     Span request = telemetry.getTracer("test").spanBuilder("request").startSpan();
@@ -270,7 +271,7 @@ final class CommandSpansTest {
   }
 
   @Test
-  void aFailureIsNamedWithoutItsText() throws Exception {
+  void failureSpanOmitsMessage() throws Exception {
     QuorateNode node = start(group(1), "n1", spans);
     Session session = node.log().openSession().join();
     assertThatThrownBy(() -> session.submit(new byte[0]).join())
@@ -286,10 +287,10 @@ final class CommandSpansTest {
   }
 
   @Test
-  void whoHasNoTracerTellsNothing() throws Exception {
+  void nodeWithoutTracerExportsNoSpans() throws Exception {
     ConfigBuilder group = group(3);
-    nodes.add(QuorateNode.start(group.node("n1"), new Echo()));
-    nodes.add(QuorateNode.start(group.node("n2"), new Echo()));
+    nodes.add(QuorateNode.start(group.node("n1"), new StrictEchoMachine()));
+    nodes.add(QuorateNode.start(group.node("n2"), new StrictEchoMachine()));
     start(group, "n3", spans);
     Receipt receipt = nodes.getFirst().log().openSession().join().submit(COMMAND).join();
     waitForReplicas(receipt.index());
@@ -302,7 +303,7 @@ final class CommandSpansTest {
   }
 
   /** Simulates a faulty application sampler that always throws. */
-  private static final class Thrower implements Sampler {
+  private static final class ThrowingSampler implements Sampler {
     @Override
     public SamplingResult shouldSample(
         Context parent,
@@ -321,8 +322,8 @@ final class CommandSpansTest {
   }
 
   @Test
-  void aSamplerThatThrowsStopsNobody() throws Exception {
-    CommandSpans broken = new CommandSpans(telemetry(new Thrower()), 1);
+  void samplerFailureDoesNotAffectCommands() throws Exception {
+    CommandSpans broken = new CommandSpans(telemetry(new ThrowingSampler()), 1);
     QuorateNode node = start(group(1), "n1", broken);
     Session session = node.log().openSession().join();
 
@@ -332,7 +333,7 @@ final class CommandSpansTest {
   }
 
   @Test
-  void aRatioIsFrom0To1() {
+  void rejectsInvalidRatio() {
     assertThatThrownBy(() -> new CommandSpans(telemetry, 5))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("the ratio of commands to trace must be from 0 to 1, was 5.0");

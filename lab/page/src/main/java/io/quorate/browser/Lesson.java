@@ -3,7 +3,7 @@
 package io.quorate.browser;
 
 import io.quorate.sim.SimScript;
-import io.quorate.sim.fault.Times;
+import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.rule.Rule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -47,10 +47,10 @@ public record Lesson(
 
   /** A multiple-choice question. Playback pauses for a prediction, then reveals the outcome. */
   public record Question(
-      long askNanos, long untilNanos, String text, List<Option> options, String why) {}
+      long askNanos, long untilNanos, String text, List<Option> options, String explanation) {}
 
   /** A possible answer, and the condition under which it is correct. */
-  public record Option(String text, Fact fact) {}
+  public record Option(String text, AnswerCondition condition) {}
 
   /** Parses a lesson, or throws {@link IllegalArgumentException} if it is invalid. */
   public static Lesson parse(String text) {
@@ -58,19 +58,19 @@ public record Lesson(
     if (nanos > TIME_MAX_NANOS) {
       throw new IllegalArgumentException(
           "the lab supports scenarios of up to "
-              + Times.text(TIME_MAX_NANOS)
+              + ScriptDurations.text(TIME_MAX_NANOS)
               + ", but this one takes "
-              + Times.text(nanos)
+              + ScriptDurations.text(nanos)
               + ". Shorten it, or run it with ./quorate sim --scenario");
     }
-    Lesson lesson = new Reader(text).lesson();
+    Lesson lesson = new LessonParser(text).lesson();
     for (Question question : lesson.questions) {
       if (question.untilNanos() > nanos) {
         throw new IllegalArgumentException(
             "\""
                 + question.text()
                 + "\" ends after the scenario; set \"time "
-                + Times.text(question.untilNanos())
+                + ScriptDurations.text(question.untilNanos())
                 + "\" or more");
       }
     }
@@ -82,20 +82,20 @@ public record Lesson(
    *
    * @return the disabled rule, or null if all rules are enabled
    */
-  @Nullable Rule leaveOut(String protocol) {
+  @Nullable Rule disableRule(String protocol) {
     Rule rule = without != null && without.protocols().contains(protocol) ? without : null;
     Rule.leaveOut(rule);
     return rule;
   }
 
   /** Returns the indexes of the correct options for each question. */
-  List<List<Integer>> outcomes(Map<String, Recording> runs) {
+  List<List<Integer>> outcomes(Map<String, ScenarioRecording> runs) {
     List<List<Integer>> all = new ArrayList<>();
     for (Question question : questions) {
       List<Integer> held = new ArrayList<>();
       for (int i = 0; i < question.options().size(); i++) {
-        Fact fact = question.options().get(i).fact();
-        if (fact.holds(runs, question.askNanos(), question.untilNanos())) {
+        AnswerCondition condition = question.options().get(i).condition();
+        if (condition.holds(runs, question.askNanos(), question.untilNanos())) {
           held.add(i);
         }
       }
@@ -113,7 +113,7 @@ public record Lesson(
       each.put("untilNanos", question.untilNanos());
       each.put("text", question.text());
       each.put("options", question.options().stream().map(Option::text).toList());
-      each.put("why", question.why());
+      each.put("why", question.explanation());
       asked.add(each);
     }
     Map<String, Object> all = new LinkedHashMap<>();
@@ -123,7 +123,7 @@ public record Lesson(
     all.put("without", without == null ? "" : without.word());
     all.put("rules", rules());
     all.put("questions", asked);
-    return Json.write(all);
+    return JsonWriter.write(all);
   }
 
   /** Returns the rules that can be disabled in this lesson's protocols. */
@@ -141,7 +141,7 @@ public record Lesson(
     return protocols.stream().anyMatch(rule.protocols()::contains);
   }
 
-  private static final class Reader {
+  private static final class LessonParser {
     private final String script;
     private String title = "";
     private String about = "";
@@ -152,13 +152,13 @@ public record Lesson(
     private long askNanos = -1;
     private List<Option> options = new ArrayList<>();
 
-    Reader(String script) {
+    LessonParser(String script) {
       this.script = script;
     }
 
     Lesson lesson() {
-      for (String remark : remarks()) {
-        read(remark);
+      for (String comment : comments()) {
+        read(comment);
       }
       if (askNanos >= 0) {
         throw new IllegalArgumentException(
@@ -180,49 +180,49 @@ public record Lesson(
     }
 
     /** Returns the script's comments without their # prefix, with continuation lines joined. */
-    private List<String> remarks() {
-      List<String> remarks = new ArrayList<>();
+    private List<String> comments() {
+      List<String> comments = new ArrayList<>();
       for (String line : script.split("\n", -1)) {
-        if (line.startsWith("#   ") && !remarks.isEmpty()) {
-          remarks.add(remarks.removeLast() + " " + line.substring(1).trim());
+        if (line.startsWith("#   ") && !comments.isEmpty()) {
+          comments.add(comments.removeLast() + " " + line.substring(1).trim());
         } else if (line.startsWith("#")) {
-          remarks.add(line.substring(1).trim());
+          comments.add(line.substring(1).trim());
         }
       }
-      return remarks;
+      return comments;
     }
 
-    private void read(String remark) {
-      int colon = remark.indexOf(':');
-      String word = colon < 0 ? "" : remark.substring(0, colon);
-      String rest = remark.substring(colon + 1).trim();
-      if (remark.startsWith("- ")) {
-        options.add(option(remark.substring(2)));
+    private void read(String comment) {
+      int colon = comment.indexOf(':');
+      String word = colon < 0 ? "" : comment.substring(0, colon);
+      String rest = comment.substring(colon + 1).trim();
+      if (comment.startsWith("- ")) {
+        options.add(option(comment.substring(2)));
       } else if (word.equals("title")) {
         title = rest;
       } else if (word.equals("about")) {
         about = rest;
       } else if (word.equals("run")) {
         protocols = List.of(rest.split("[,\\s]+"));
-        protocols.forEach(Seeds::backend);
+        protocols.forEach(SeedRunner::backend);
       } else if (word.equals("without")) {
         without = Rule.named(rest);
       } else if (word.startsWith("ask at ")) {
-        askNanos = Times.nanos(word.substring(7).trim());
+        askNanos = ScriptDurations.nanos(word.substring(7).trim());
         question = rest;
       } else if (word.startsWith("until ") && askNanos >= 0) {
-        end(Times.nanos(word.substring(6).trim()), rest);
+        end(ScriptDurations.nanos(word.substring(6).trim()), rest);
       }
     }
 
-    private void end(long untilNanos, String why) {
+    private void end(long untilNanos, String explanation) {
       if (options.size() < 2 || untilNanos <= askNanos) {
         throw new IllegalArgumentException(
             "\""
                 + question
                 + "\" needs at least two options, and an end time after its start time");
       }
-      questions.add(new Question(askNanos, untilNanos, question, options, why));
+      questions.add(new Question(askNanos, untilNanos, question, options, explanation));
       options = new ArrayList<>();
       askNanos = -1;
     }
@@ -234,7 +234,8 @@ public record Lesson(
             "\"" + text + "\" must end with a condition, such as [raft n2 leads]");
       }
       return new Option(
-          text.substring(0, open).trim(), Fact.parse(text.substring(open + 1, text.length() - 1)));
+          text.substring(0, open).trim(),
+          AnswerCondition.parse(text.substring(open + 1, text.length() - 1)));
     }
   }
 }

@@ -34,7 +34,7 @@ class BrowserTest {
   private static final int SEEDS = Integer.getInteger("lab.seeds", 3);
 
   private HttpServer server;
-  private Chromium chromium;
+  private ChromiumDriver chromium;
   private String address;
 
   @BeforeAll
@@ -43,7 +43,7 @@ class BrowserTest {
     server = SimpleFileServer.createFileServer(any, WEB.toAbsolutePath(), OutputLevel.NONE);
     server.start();
     address = "http://localhost:" + server.getAddress().getPort() + "/";
-    chromium = new Chromium();
+    chromium = new ChromiumDriver();
   }
 
   @AfterAll
@@ -60,14 +60,14 @@ class BrowserTest {
   }
 
   private String text(String id) throws Exception {
-    return chromium.ask("document.getElementById('" + id + "').textContent").asText();
+    return chromium.evaluate("document.getElementById('" + id + "').textContent").asText();
   }
 
   private void worker(String file) throws Exception {
-    chromium.show(800, 600, false);
+    chromium.setViewport(800, 600, false);
     open("index.html");
-    chromium.ask("window.file = '" + file + "'");
-    chromium.ask(
+    chromium.evaluate("window.file = '" + file + "'");
+    chromium.evaluate(
         """
         window.simulator = new Worker(file);
         window.call = (call, ...args) => new Promise(ok => {
@@ -82,94 +82,100 @@ class BrowserTest {
     worker("worker.js");
     for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
       for (int seed = 42; seed < 42 + SEEDS; seed++) {
-        String here = chromium.ask("call('seed', '" + protocol + "', " + seed + ", 10)").asText();
-        assertThat(here).as(protocol + " " + seed).isEqualTo(Seeds.run(protocol, seed, 10));
+        String inBrowser =
+            chromium.evaluate("call('seed', '" + protocol + "', " + seed + ", 10)").asText();
+        assertThat(inBrowser)
+            .as(protocol + " " + seed)
+            .isEqualTo(SeedRunner.run(protocol, seed, 10));
       }
     }
   }
 
   @Test
-  void withoutWebAssemblyItDoesTheSame() throws Exception {
+  void javaScriptFallbackMatchesJvm() throws Exception {
     worker("worker.js?plain");
     for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
-      String here = chromium.ask("call('seed', '" + protocol + "', 7, 3)").asText();
-      assertThat(here).as(protocol).isEqualTo(Seeds.run(protocol, 7, 3));
+      String inBrowser = chromium.evaluate("call('seed', '" + protocol + "', 7, 3)").asText();
+      assertThat(inBrowser).as(protocol).isEqualTo(SeedRunner.run(protocol, 7, 3));
     }
   }
 
   @Test
-  void collectionsDoTheSameAsOnTheJvm() throws Exception {
+  void collectionsMatchJvm() throws Exception {
     worker("worker.js");
     for (String kind : List.of("map", "set", "deque")) {
       for (int seed = 0; seed < 100; seed++) {
-        String here = chromium.ask("call('collections', '" + kind + "', " + seed + ")").asText();
-        assertThat(here).as(kind + " " + seed).isEqualTo(CollectionsProbe.walk(kind, seed));
+        String inBrowser =
+            chromium.evaluate("call('collections', '" + kind + "', " + seed + ")").asText();
+        assertThat(inBrowser).as(kind + " " + seed).isEqualTo(CollectionsProbe.walk(kind, seed));
       }
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void withoutARuleTheSameGoesWrongAsOnTheJvm(Rule rule) throws Exception {
+  void disabledRuleCausesSameViolationAsOnJvm(Rule rule) throws Exception {
     worker("worker.js");
     String protocol = rule.protocols().get(0);
-    String story = WithoutItsRule.story(rule);
-    String without = "# without: " + rule.word() + "\n" + story;
+    String scenario = DisabledRuleRunner.scenario(rule);
+    String without = "# without: " + rule.word() + "\n" + scenario;
 
     assertThat(check(protocol, without))
         .contains("\"option\":\" --without " + rule.word() + "\"")
-        .contains("\"hash\":\"" + WithoutItsRule.hash(rule) + "\"")
+        .contains("\"hash\":\"" + DisabledRuleRunner.hash(rule) + "\"")
         .doesNotContain("\"failure\":null");
-    assertThat(check(protocol, story)).contains("\"option\":\"\"", "\"failure\":null");
+    assertThat(check(protocol, scenario)).contains("\"option\":\"\"", "\"failure\":null");
 
-    openStory(without);
-    toTheEnd();
-    assertThat(found(".broken")).contains(rule.heading());
+    openScenario(without);
+    seekToEnd();
+    assertThat(textOf(".broken")).contains(rule.heading());
     chromium.screenshot(SHOTS.resolve("without-" + rule.word() + ".png"));
   }
 
-  private void openStory(String script) throws Exception {
+  private void openScenario(String script) throws Exception {
     open(
         "index.html#story="
             + URLEncoder.encode(script, StandardCharsets.UTF_8).replace("+", "%20"));
   }
 
-  private String found(String selector) throws Exception {
-    return chromium.ask("document.querySelector('" + selector + "').textContent").asText();
+  private String textOf(String selector) throws Exception {
+    return chromium.evaluate("document.querySelector('" + selector + "').textContent").asText();
   }
 
   /** Presses an action button at the given time, and waits for the modified scenario to load. */
-  private void deed(int millis, String what) throws Exception {
-    chromium.ask("slider.value = " + millis + "; slider.oninput(); window.before = script.value");
-    chromium.ask("document.querySelector('[data-what=\"" + what + "\"]').focus()");
+  private void pressAction(int millis, String what) throws Exception {
+    chromium.evaluate(
+        "slider.value = " + millis + "; slider.oninput(); window.before = script.value");
+    chromium.evaluate("document.querySelector('[data-what=\"" + what + "\"]').focus()");
     chromium.key("Enter", "Enter", 13);
     chromium.await("script.value !== before && document.body.dataset.state === 'ready'");
   }
 
   private String check(String protocol, String script) throws Exception {
-    String text = Json.write(script);
-    return chromium.ask("call('check', '" + protocol + "', " + text + ")").asText();
+    String text = JsonWriter.write(script);
+    return chromium.evaluate("call('check', '" + protocol + "', " + text + ")").asText();
   }
 
   /** Uses the keyboard to re-enable the lesson's rule, and then to disable a different rule. */
   @Test
-  void aRuleIsPutBackAndTheLessonHolds() throws Exception {
-    chromium.show(1366, 900, false);
+  void reenablingRuleRemovesViolation() throws Exception {
+    chromium.setViewport(1366, 900, false);
     open("index.html#lesson=longest-wins");
     assertThat(text("without")).contains(Rule.LAST_TERM.heading(), Rule.LAST_TERM.instead());
     answer();
-    assertThat(chromium.ask("document.querySelector('.broken').textContent").asText())
+    assertThat(chromium.evaluate("document.querySelector('.broken').textContent").asText())
         .contains("without the committed", Rule.LAST_TERM.heading(), "docs/protocol/raft.md");
 
-    chromium.ask("document.getElementById('restore').focus()");
+    chromium.evaluate("document.getElementById('restore').focus()");
     chromium.key("Enter", "Enter", 13);
     chromium.await(
         "document.body.dataset.state === 'ready' && !script.value.includes('# without')");
     answer();
-    assertThat(chromium.ask("document.querySelector('.broken') === null").asBoolean()).isTrue();
-    assertThat(chromium.ask("document.getElementById('without').hidden").asBoolean()).isTrue();
+    assertThat(chromium.evaluate("document.querySelector('.broken') === null").asBoolean())
+        .isTrue();
+    assertThat(chromium.evaluate("document.getElementById('without').hidden").asBoolean()).isTrue();
 
-    chromium.ask("document.getElementById('rule').focus()");
+    chromium.evaluate("document.getElementById('rule').focus()");
     chromium.key("ArrowDown", "ArrowDown", 40);
     chromium.await("script.value.startsWith('# without: own-term\\n')");
     chromium.await("document.body.dataset.state === 'ready'");
@@ -178,41 +184,42 @@ class BrowserTest {
 
   /** Selects the first option and advances to the end of the question. */
   private void answer() throws Exception {
-    toTheEnd();
+    seekToEnd();
     chromium.await("!document.getElementById('question').hidden");
-    chromium.ask("document.querySelector('#options input').focus()");
+    chromium.evaluate("document.querySelector('#options input').focus()");
     chromium.key(" ", "Space", 32);
     chromium.key("Enter", "Enter", 13);
-    toTheEnd();
+    seekToEnd();
     chromium.await("document.querySelector('#verdict p') !== null");
   }
 
   /** Completes all lessons by keyboard, alternating screen widths and color schemes. */
   @Test
-  void everyLessonAsksAndAnswers() throws Exception {
+  void everyLessonCanBeCompleted() throws Exception {
     List<String> names = Files.readAllLines(WEB.resolve("lessons/list.txt"));
     for (int i = 0; i < names.size(); i++) {
       String name = names.get(i);
       Lesson lesson = Lesson.parse(Files.readString(WEB.resolve("lessons/" + name + ".txt")));
-      chromium.show(i % 2 == 0 ? 1366 : 360, 900, i % 4 > 1);
+      chromium.setViewport(i % 2 == 0 ? 1366 : 360, 900, i % 4 > 1);
       open("index.html#lesson=" + name);
       assertThat(text("title")).isEqualTo(lesson.title());
       for (int asked = 1; asked <= lesson.questions().size(); asked++) {
-        toTheEnd();
+        seekToEnd();
         chromium.await("!document.getElementById('question').hidden");
         assertThat(text("ask")).isEqualTo(lesson.questions().get(asked - 1).text());
         chromium.screenshot(SHOTS.resolve(name + "-" + asked + "-asked.png"));
-        chromium.ask("document.querySelector('#options input').focus()");
+        chromium.evaluate("document.querySelector('#options input').focus()");
         chromium.key(" ", "Space", 32);
         chromium.key("Enter", "Enter", 13);
-        toTheEnd();
+        seekToEnd();
         chromium.await("document.querySelectorAll('#verdict p').length === " + asked);
-        assertThat(found("#verdict p:last-child"))
+        assertThat(textOf("#verdict p:last-child"))
             .containsAnyOf("✓ Correct", "✕ Incorrect")
-            .contains(lesson.questions().get(asked - 1).why());
+            .contains(lesson.questions().get(asked - 1).explanation());
         chromium.screenshot(SHOTS.resolve(name + "-" + asked + "-answered.png"));
       }
-      assertThat(chromium.ask("document.documentElement.scrollWidth <= innerWidth").asBoolean())
+      assertThat(
+              chromium.evaluate("document.documentElement.scrollWidth <= innerWidth").asBoolean())
           .as(name + " has no horizontal overflow")
           .isTrue();
     }
@@ -220,32 +227,34 @@ class BrowserTest {
   }
 
   /** Advances to the next question, or to the end of the current one if it has been answered. */
-  private void toTheEnd() throws Exception {
-    chromium.ask("document.getElementById('slider').focus()");
+  private void seekToEnd() throws Exception {
+    chromium.evaluate("document.getElementById('slider').focus()");
     chromium.key("End", "End", 35);
   }
 
   @Test
-  void aLinkHoldsAStoryThatTheCommandLineRepeats() throws Exception {
+  void sharedLinkReproducesCommandLineTrace() throws Exception {
     String script = LessonTest.lesson("twice").script();
-    chromium.show(1366, 900, false);
+    chromium.setViewport(1366, 900, false);
     open("index.html#lesson=twice");
-    String link = chromium.ask("document.getElementById('link').click(); location.hash").asText();
+    String link =
+        chromium.evaluate("document.getElementById('link').click(); location.hash").asText();
     open("index.html" + link);
-    chromium.ask("document.getElementById('check').click()");
+    chromium.evaluate("document.getElementById('check').click()");
     chromium.await("document.querySelectorAll('#report p').length === 4");
     for (String protocol : List.of("raft", "vsr", "paxos", "s3")) {
-      String hash = Simulation.of(Seeds.backend(protocol)).run(SimScript.parse(script)).hashText();
+      String hash =
+          Simulation.of(SeedRunner.backend(protocol)).run(SimScript.parse(script)).hashText();
       assertThat(text("report")).contains(hash);
     }
   }
 
   @Test
-  void aDeedChangesTheStoryFromHereOn() throws Exception {
-    chromium.show(1366, 900, false);
+  void actionButtonForksScenario() throws Exception {
+    chromium.setViewport(1366, 900, false);
     open("index.html#story=" + "seed%209%0Atime%201s%0Anodes%203");
-    chromium.ask("document.getElementById('slider').value = 600; slider.oninput(); true");
-    chromium.ask("document.querySelector('#actions button').click()");
+    chromium.evaluate("document.getElementById('slider').value = 600; slider.oninput(); true");
+    chromium.evaluate("document.querySelector('#actions button').click()");
     chromium.await("document.getElementById('script').value.includes('crash leader')");
     chromium.await("document.body.dataset.state === 'ready'");
     assertThat(text("title")).isEqualTo("Custom scenario");
@@ -253,90 +262,93 @@ class BrowserTest {
 
   /** Selects a message with the arrow keys and drops it with the keyboard. */
   @Test
-  void oneMessageIsLostAndTheStoryHoldsIt() throws Exception {
-    chromium.show(1366, 900, false);
+  void droppedMessageIsAddedToScript() throws Exception {
+    chromium.setViewport(1366, 900, false);
     open("index.html#story=" + "seed%209%0Atime%201s%0Anodes%203%0Aclients%201");
-    chromium.ask("document.getElementById('slider').value = 600; slider.oninput(); true");
-    chromium.ask("document.activeElement.blur()");
-    for (int i = 0; i < 50 && chromium.ask("controls.hidden").asBoolean(); i++) {
+    chromium.evaluate("document.getElementById('slider').value = 600; slider.oninput(); true");
+    chromium.evaluate("document.activeElement.blur()");
+    for (int i = 0; i < 50 && chromium.evaluate("controls.hidden").asBoolean(); i++) {
       chromium.key("ArrowRight", "ArrowRight", 39);
     }
-    chromium.ask("document.getElementById('lose').focus()");
+    chromium.evaluate("document.getElementById('lose').focus()");
     chromium.key("Enter", "Enter", 13);
     chromium.await("/^at \\d+us \\w+ drop n\\d n\\d$/m.test(script.value)");
     chromium.await("document.body.dataset.state === 'ready'");
-    String script = chromium.ask("document.getElementById('script').value").asText();
+    String script = chromium.evaluate("document.getElementById('script').value").asText();
     String protocol = script.replaceAll("(?s).*us (\\w+) drop.*", "$1");
-    assertThat(Recording.of(protocol, script).events())
+    assertThat(ScenarioRecording.of(protocol, script).events())
         .filteredOn(event -> event.kind().equals("lost"))
         .hasSize(1);
   }
 
   @Test
-  void paxosStandsBesideTheOthersWhenWanted() throws Exception {
-    chromium.show(1366, 900, true);
+  void checkboxAddsPaxosGroup() throws Exception {
+    chromium.setViewport(1366, 900, true);
     open("index.html");
-    assertThat(chromium.ask("document.querySelectorAll('.group').length").asInt()).isEqualTo(3);
-    chromium.ask("document.getElementById('paxos').click()");
+    assertThat(chromium.evaluate("document.querySelectorAll('.group').length").asInt())
+        .isEqualTo(3);
+    chromium.evaluate("document.getElementById('paxos').click()");
     chromium.await("document.querySelector('.group[data-protocol=paxos]') !== null");
     assertThat(text("steps")).contains("Promise", "DoViewChange");
   }
 
   @Test
-  void quorumsThatDoNotMeetLoseAnEntry() throws Exception {
-    chromium.show(360, 900, false);
+  void disjointQuorumsLoseAnEntry() throws Exception {
+    chromium.setViewport(360, 900, false);
     open("index.html");
     assertThat(text("quorums")).contains("share a replica").doesNotContain("is lost");
-    chromium.ask("document.querySelector('[name=promise]').focus()");
+    chromium.evaluate("document.querySelector('[name=promise]').focus()");
     chromium.key("ArrowLeft", "ArrowLeft", 37);
     assertThat(text("quorums")).contains("n1, n2 and n3 can commit", "is lost");
   }
 
   @Test
-  void theChooserCountsWithThePricesOfTheComparison() throws Exception {
-    chromium.show(1366, 900, false);
+  void chooserUsesBenchmarkPrices() throws Exception {
+    chromium.setViewport(1366, 900, false);
     open("index.html");
     chromium.await("document.querySelector('#chooser .source').textContent !== ''");
     assertThat(text("chooser")).contains("S3 Standard", "$472");
-    chromium.ask("document.querySelector('[name=budget]').value = 250");
-    chromium.ask(
+    chromium.evaluate("document.querySelector('[name=budget]').value = 250");
+    chromium.evaluate(
         "document.querySelector('[name=budget]').dispatchEvent(new Event('input', {bubbles:"
             + " true}))");
     assertThat(text("chooser")).contains("Use Raft").doesNotContain("Use S3 if");
   }
 
   @Test
-  void aWrongStoryIsExplained() throws Exception {
-    chromium.show(1366, 900, false);
+  void invalidScenarioShowsError() throws Exception {
+    chromium.setViewport(1366, 900, false);
     open("index.html#story=at%201s%20explode%20n1");
     assertThat(text("error")).contains("line 1").contains("explode");
   }
 
   @Test
-  void anOwnWriteIsReadThoughItsAnswerWasLostAndItsLeaderKilled() throws Exception {
-    chromium.show(1366, 900, false);
-    openStory("# run: s3\ntime 7s\nclients 1");
-    deed(600, "s3 store-lose-answer");
-    deed(600, "write VALUE");
-    chromium.ask("slider.value = 900; slider.oninput()");
-    assertThat(found(".happened")).contains("the response was lost", "you: ");
-    deed(1000, "crash TARGET");
-    deed(4000, "read");
-    toTheEnd();
+  void userWriteSurvivesLostResponseAndLeaderCrash() throws Exception {
+    chromium.setViewport(1366, 900, false);
+    openScenario("# run: s3\ntime 7s\nclients 1");
+    pressAction(600, "s3 store-lose-answer");
+    pressAction(600, "write VALUE");
+    chromium.evaluate("slider.value = 900; slider.oninput()");
+    assertThat(textOf(".happened")).contains("the response was lost", "you: ");
+    pressAction(1000, "crash TARGET");
+    pressAction(4000, "read");
+    seekToEnd();
 
-    assertThat(found(".happened")).containsPattern("you: .*read.* = 7");
-    assertThat(found(".counters"))
+    assertThat(textOf(".happened")).containsPattern("you: .*read.* = 7");
+    assertThat(textOf(".counters"))
         .containsPattern("no leader for\\d{3,4} ms.*request cost\\$0\\.00");
-    assertThat(found(".root")).contains("epoch 2");
+    assertThat(textOf(".root")).contains("epoch 2");
     assertThat(chromium.errors()).isEmpty();
   }
 
   @Test
-  void theArrowsReachEachMessageOfAnInstantAndNameItsRule() throws Exception {
-    chromium.show(1366, 900, false);
-    openStory("# run: raft\nseed 7\ntime 1s\nclients 1");
-    chromium.ask("slider.value = 600; slider.oninput()");
-    for (int i = 0; i < 100 && !text("event").matches("Raft, n1 and n2.*\\(Append\\(.*"); i++) {
+  void arrowKeysVisitSimultaneousMessagesAndShowRules() throws Exception {
+    chromium.setViewport(1366, 900, false);
+    openScenario("# run: raft\nseed 7\ntime 1s\nclients 1");
+    chromium.evaluate("slider.value = 600; slider.oninput()");
+    for (int i = 0;
+        i < 100 && !text("event").matches("Raft, n1 and n2.*\\(AppendEntries\\(.*");
+        i++) {
       chromium.key("ArrowRight", "ArrowRight", 39);
     }
     String first = text("event");
@@ -348,18 +360,18 @@ class BrowserTest {
   }
 
   @Test
-  void aLinkThatIsCutOffIsExplained() throws Exception {
+  void truncatedLinkShowsError() throws Exception {
     open("index.html#story=seed%209%0");
     assertThat(text("title")).contains("truncated");
   }
 
   @Test
-  void noReasonGivesAnAnswerAway() throws Exception {
-    chromium.show(1366, 900, false);
+  void explanationsAreHiddenUntilQuestionIsAnswered() throws Exception {
+    chromium.setViewport(1366, 900, false);
     open("index.html#lesson=figure8");
-    toTheEnd();
-    assertThat(found(".happened")).doesNotContain("not counted");
+    seekToEnd();
+    assertThat(textOf(".happened")).doesNotContain("not counted");
     answer();
-    assertThat(found(".happened")).contains("on 2 of 3 disks, but is from term 1: not counted");
+    assertThat(textOf(".happened")).contains("on 2 of 3 disks, but is from term 1: not counted");
   }
 }

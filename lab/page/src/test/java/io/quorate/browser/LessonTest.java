@@ -29,7 +29,7 @@ class LessonTest {
    * The zero-based options that each lesson's text assumes to be correct, with all rules enabled. A
    * timing change could make another option correct and contradict the text.
    */
-  private static final Map<String, String> EXPLAINED =
+  private static final Map<String, String> EXPECTED_OUTCOMES =
       Map.ofEntries(
           entry("first", "[[0]]"),
           entry("majority", "[[1]]"),
@@ -59,7 +59,7 @@ class LessonTest {
     return Lesson.parse(Files.readString(LESSONS.resolve(name + ".txt")));
   }
 
-  static Stream<String> namesOfThoseWithoutARule() throws IOException {
+  static Stream<String> lessonsWithDisabledRule() throws IOException {
     List<String> names = new ArrayList<>();
     for (String name : names().toList()) {
       if (lesson(name).without() != null) {
@@ -79,31 +79,31 @@ class LessonTest {
 
   @ParameterizedTest
   @MethodSource("names")
-  void theRunGivesTheAnswersThatTheLessonExplains(String name) throws IOException {
+  void outcomesMatchLessonText(String name) throws IOException {
     Lesson lesson = lesson(name);
-    Map<String, Recording> runs = new LinkedHashMap<>();
+    Map<String, ScenarioRecording> runs = new LinkedHashMap<>();
     for (String protocol : lesson.protocols()) {
-      Recording run = Recording.of(protocol, lesson.script());
+      ScenarioRecording run = ScenarioRecording.of(protocol, lesson.script());
       assertThat(run.failure()).isNull();
       runs.put(protocol, run);
     }
     assertThat(lesson.title()).isNotEmpty();
     assertThat(lesson.about()).isNotEmpty();
     assertThat(lesson.questions()).isNotEmpty();
-    assertThat(lesson.outcomes(runs)).hasToString(EXPLAINED.get(name));
+    assertThat(lesson.outcomes(runs)).hasToString(EXPECTED_OUTCOMES.get(name));
   }
 
   /** Disabling a lesson's rule must cause a violation and change the correct answers. */
   @ParameterizedTest
-  @MethodSource("namesOfThoseWithoutARule")
-  void withoutItsRuleItGoesWrongAndOtherAnswersAreRight(String name) throws IOException {
+  @MethodSource("lessonsWithDisabledRule")
+  void disablingRuleCausesViolationAndChangesOutcomes(String name) throws IOException {
     Lesson lesson = lesson(name);
-    Map<String, Recording> runs = new LinkedHashMap<>();
-    lesson.protocols().forEach(each -> runs.put(each, Recording.of(each, lesson.script())));
+    Map<String, ScenarioRecording> runs = new LinkedHashMap<>();
+    lesson.protocols().forEach(each -> runs.put(each, ScenarioRecording.of(each, lesson.script())));
     List<List<Integer>> withRule = lesson.outcomes(runs);
 
     String without =
-        WithoutItsRule.outcomes(
+        DisabledRuleRunner.outcomes(
             Objects.requireNonNull(lesson.without()), names().toList().indexOf(name));
 
     assertThat(without)
@@ -114,13 +114,13 @@ class LessonTest {
   }
 
   @Test
-  void aRuleIsLeftOutOnlyOfTheProtocolsThatHaveIt() {
+  void ruleIsDisabledOnlyForItsProtocols() {
     Lesson lesson = Lesson.parse("# without: seal\nnodes 3\n");
 
     assertThat(lesson.without()).isEqualTo(Rule.SEAL);
-    assertThat(lesson.leaveOut("raft")).isNull();
+    assertThat(lesson.disableRule("raft")).isNull();
     assertThat(Rule.SEAL.isOff()).isFalse();
-    assertThat(lesson.leaveOut("s3")).isEqualTo(Rule.SEAL);
+    assertThat(lesson.disableRule("s3")).isEqualTo(Rule.SEAL);
     assertThat(Rule.SEAL.isOff()).isTrue();
     Rule.leaveOut(null);
   }
@@ -147,12 +147,12 @@ class LessonTest {
     assertThat(question.askNanos()).isEqualTo(2_000_000_000);
     assertThat(question.untilNanos()).isEqualTo(3_000_000_000L);
     assertThat(question.text()).isEqualTo("What then?");
-    assertThat(question.why()).isEqualTo("Because.");
+    assertThat(question.explanation()).isEqualTo("Because.");
     assertThat(question.options()).extracting(Lesson.Option::text).containsExactly("this", "that");
   }
 
   @Test
-  void whatIsWrongWithALessonIsNamed() {
+  void reportsInvalidLessons() {
     List<List<String>> wrong =
         List.of(
             List.of("# ask at 1s: What?", "has no end"),
@@ -181,7 +181,7 @@ class LessonTest {
   }
 
   @Test
-  void aFactAboutAProtocolThatDoesNotRunIsRefused() {
+  void rejectsConditionForProtocolThatDoesNotRun() {
     Lesson lesson =
         Lesson.parse(
             """
@@ -192,13 +192,14 @@ class LessonTest {
             # - that [vsr n1 leads]
             # until 20ms: Because.
             """);
-    Map<String, Recording> runs = Map.of("vsr", Recording.of("vsr", lesson.script()));
+    Map<String, ScenarioRecording> runs =
+        Map.of("vsr", ScenarioRecording.of("vsr", lesson.script()));
     assertThatThrownBy(() -> lesson.outcomes(runs)).hasMessageContaining("raft, which it does not");
   }
 
   @ParameterizedTest
   @CsvSource({"longest-log, n2, n1", "longest-wins, n1, n3"})
-  void theLogThatIsCalledLongerIsSo(String name, String longer, String later) throws IOException {
+  void logLengthsMatchLessonText(String name, String longer, String later) throws IOException {
     ReplicaView one = whenAsked(name, longer);
     ReplicaView other = whenAsked(name, later);
 
@@ -208,13 +209,13 @@ class LessonTest {
 
   @ParameterizedTest
   @CsvSource({"figure8, n3, 194", "old-terms, n3, 197", "lost-answer, n2, 48", "no-seal, n2, 55"})
-  void entriesHaveTheNumbersOfTheText(String name, String replica, long last) throws IOException {
+  void slotNumbersMatchLessonText(String name, String replica, long last) throws IOException {
     assertThat(whenAsked(name, replica).last()).isEqualTo(last);
   }
 
   private static ReplicaView whenAsked(String name, String replica) throws IOException {
     Lesson lesson = lesson(name);
-    return Recording.of(lesson.protocols().getFirst(), lesson.script())
+    return ScenarioRecording.of(lesson.protocols().getFirst(), lesson.script())
         .replicaAt(replica, lesson.questions().getFirst().askNanos());
   }
 }

@@ -25,7 +25,7 @@ public final class CheckedContent extends InputStream {
   private final BackupProgress progress;
   private final MessageDigest digest = Checksums.sha256();
   private long done;
-  private boolean proved;
+  private boolean verified;
 
   /**
    * Wraps a stream.
@@ -60,7 +60,7 @@ public final class CheckedContent extends InputStream {
         throw new DamagedBackup(name, "its content exceeds the expected " + sizeBytes + " bytes");
       }
       if (count < 0) {
-        proveEnd();
+        verifyEnd();
       }
       return count;
     } catch (IOException e) {
@@ -80,15 +80,15 @@ public final class CheckedContent extends InputStream {
     }
   }
 
-  private void proveEnd() throws DamagedBackup {
+  private void verifyEnd() throws DamagedBackup {
     if (done < sizeBytes) {
       throw new DamagedBackup(
           name,
           "it is truncated: only " + done + " of the " + sizeBytes + " content bytes are present");
     }
-    if (!proved && !MessageDigest.isEqual(digest.digest(), sha256)) {
+    if (!verified && !MessageDigest.isEqual(digest.digest(), sha256)) {
       throw new DamagedBackup(name, "the SHA-256 of its content does not match the manifest");
     }
-    proved = true;
+    verified = true;
   }
 }

@@ -35,16 +35,16 @@ public final class FileBackups implements BackupStore {
   /** The sync interval. One large sync at the end would stall log syncs on the same disk. */
   private static final long SYNC_BYTES = 8 << 20;
 
-  private final Path folder;
+  private final Path backupDirectory;
 
   /** Creates a store in the given directory, which need not exist yet. */
-  public FileBackups(Path folder) {
-    this.folder = folder;
+  public FileBackups(Path backupDirectory) {
+    this.backupDirectory = backupDirectory;
   }
 
   @Override
   public String describe(String name) {
-    return folder.resolve(name).toString();
+    return backupDirectory.resolve(name).toString();
   }
 
   @Override
@@ -53,7 +53,7 @@ public final class FileBackups implements BackupStore {
     for (Path file : files()) {
       String name = String.valueOf(file.getFileName());
       if (isPart(name)) {
-        found.putIfAbsent(wholeName(name), false);
+        found.putIfAbsent(finalName(name), false);
       } else if (Files.isRegularFile(file) && !name.startsWith(".")) {
         found.put(name, true);
       }
@@ -62,35 +62,35 @@ public final class FileBackups implements BackupStore {
   }
 
   private static boolean isPart(String name) {
-    return name.startsWith(".") && name.endsWith(PART) && wholeName(name).length() > 0;
+    return name.startsWith(".") && name.endsWith(PART) && finalName(name).length() > 0;
   }
 
-  private static String wholeName(String part) {
+  private static String finalName(String part) {
     int random = part.lastIndexOf('.', part.length() - PART.length() - 1);
     return random < 1 ? "" : part.substring(1, random);
   }
 
   private List<Path> files() throws IOException {
-    if (Files.notExists(folder)) {
+    if (Files.notExists(backupDirectory)) {
       return List.of();
     }
-    if (!Files.isDirectory(folder)) {
-      throw new IOException(folder + " is a file. Specify a directory for the backups");
+    if (!Files.isDirectory(backupDirectory)) {
+      throw new IOException(backupDirectory + " is a file. Specify a directory for the backups");
     }
-    try (Stream<Path> found = Files.list(folder)) {
+    try (Stream<Path> found = Files.list(backupDirectory)) {
       return found.sorted().toList();
     } catch (UncheckedIOException e) {
-      throw new IOException("cannot list " + folder + ": " + e.getMessage(), e);
+      throw new IOException("cannot list " + backupDirectory + ": " + e.getMessage(), e);
     }
   }
 
   @Override
   public Draft create(String name, byte[] manifest) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = backupDirectory.resolve(name);
     refuseExisting(file);
     try {
-      createDurably(folder.toAbsolutePath());
-      Path part = folder.resolve("." + name + "." + UUID.randomUUID() + PART);
+      createDurably(backupDirectory.toAbsolutePath());
+      Path part = backupDirectory.resolve("." + name + "." + UUID.randomUUID() + PART);
       FileDraft draft = new FileDraft(file, part);
       try {
         draft.write(manifest);
@@ -153,7 +153,7 @@ public final class FileBackups implements BackupStore {
   }
 
   private InputStream open(String name) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = backupDirectory.resolve(name);
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a directory. Specify one of the backups in it");
     }
@@ -180,14 +180,14 @@ public final class FileBackups implements BackupStore {
 
   @Override
   public void delete(String name) throws IOException {
-    Files.deleteIfExists(folder.resolve(name));
+    Files.deleteIfExists(backupDirectory.resolve(name));
     deleteParts(name);
   }
 
   private void deleteParts(String name) throws IOException {
     for (Path file : files()) {
       String part = String.valueOf(file.getFileName());
-      if (isPart(part) && wholeName(part).equals(name)) {
+      if (isPart(part) && finalName(part).equals(name)) {
         Files.deleteIfExists(file);
       }
     }
@@ -243,7 +243,7 @@ public final class FileBackups implements BackupStore {
         out.getFD().sync();
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        sync(folder.toAbsolutePath());
+        sync(backupDirectory.toAbsolutePath());
         deleteParts(String.valueOf(file.getFileName())); // other drafts are now obsolete
       } catch (IOException e) {
         throw cannotWrite(file, e);

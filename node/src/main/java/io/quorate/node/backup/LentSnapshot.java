@@ -5,9 +5,9 @@ package io.quorate.node.backup;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.snapshot.SnapshotDownload;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotInput;
-import io.quorate.core.snapshot.SnapshotLoan;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -23,21 +23,21 @@ import java.util.concurrent.ExecutionException;
  * @hidden
  */
 public final class LentSnapshot extends InputStream {
-  private static final int PIECES_AHEAD = 4;
-  private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
+  private static final int PREFETCH_CHUNKS = 4;
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   /** The retry limit, well below the time for which a replica retains an unread snapshot. */
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(40).toNanos();
+  private static final long RETRY_TIMEOUT_NANOS = Duration.ofSeconds(40).toNanos();
 
-  private record Piece(long offset, CompletableFuture<byte[]> answer) {}
+  private record ChunkRequest(long offset, CompletableFuture<byte[]> response) {}
 
-  private static final class Refused extends Exception {
+  private static final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final RefusalCode code;
 
-    Refused(Refusal refusal) {
+    RefusedException(Refusal refusal) {
       super(refusal.text());
       this.code = refusal.code();
     }
@@ -46,14 +46,14 @@ public final class LentSnapshot extends InputStream {
   private final String replica;
   private final Gateway gateway;
   private final long borrower;
-  private final SnapshotLoan loan;
-  private final ArrayDeque<Piece> ahead = new ArrayDeque<>();
+  private final SnapshotDownload loan;
+  private final ArrayDeque<ChunkRequest> ahead = new ArrayDeque<>();
   private long asked;
   private long next;
-  private byte[] piece = {};
+  private byte[] chunk = {};
   private int at;
 
-  private LentSnapshot(String replica, Gateway gateway, long borrower, SnapshotLoan loan) {
+  private LentSnapshot(String replica, Gateway gateway, long borrower, SnapshotDownload loan) {
     this.replica = replica;
     this.gateway = gateway;
     this.borrower = borrower;
@@ -70,14 +70,14 @@ public final class LentSnapshot extends InputStream {
    */
   public static LentSnapshot newest(String replica, Gateway gateway, long borrower)
       throws IOException {
-    byte[] answer =
+    byte[] response =
         await(
             replica,
             gateway,
-            new SnapshotLoan.Query(borrower, "", 0, 0),
-            ask(gateway, new SnapshotLoan.Query(borrower, "", 0, 0)));
+            new SnapshotDownload.Query(borrower, "", 0, 0),
+            ask(gateway, new SnapshotDownload.Query(borrower, "", 0, 0)));
     try {
-      return new LentSnapshot(replica, gateway, borrower, SnapshotLoan.decode(answer));
+      return new LentSnapshot(replica, gateway, borrower, SnapshotDownload.decode(response));
     } catch (IllegalArgumentException e) {
       throw new IOException(replica + " sent an invalid response: " + e.getMessage(), e);
     }
@@ -98,12 +98,12 @@ public final class LentSnapshot extends InputStream {
     if (!fill()) {
       throw new IOException("the snapshot of " + replica + " is empty");
     }
-    return new SnapshotInput(new ByteArrayInputStream(piece)).header();
+    return new SnapshotInput(new ByteArrayInputStream(chunk)).header();
   }
 
   @Override
   public int read() throws IOException {
-    return fill() ? piece[at++] & 0xFF : -1;
+    return fill() ? chunk[at++] & 0xFF : -1;
   }
 
   @Override
@@ -114,54 +114,55 @@ public final class LentSnapshot extends InputStream {
     if (!fill()) {
       return -1;
     }
-    int count = Math.min(length, piece.length - at);
-    System.arraycopy(piece, at, bytes, offset, count);
+    int count = Math.min(length, chunk.length - at);
+    System.arraycopy(chunk, at, bytes, offset, count);
     at += count;
     return count;
   }
 
   /** Refills the buffer if it is empty. Returns false at end of stream. */
   private boolean fill() throws IOException {
-    if (at < piece.length) {
+    if (at < chunk.length) {
       return true;
     }
-    while (asked < loan.sizeBytes() && ahead.size() < PIECES_AHEAD) {
-      ahead.add(new Piece(asked, ask(gateway, query(asked))));
-      asked += SnapshotLoan.PIECE_BYTES_MAX;
+    while (asked < loan.sizeBytes() && ahead.size() < PREFETCH_CHUNKS) {
+      ahead.add(new ChunkRequest(asked, ask(gateway, query(asked))));
+      asked += SnapshotDownload.CHUNK_BYTES_MAX;
     }
-    Piece first = ahead.poll();
+    ChunkRequest first = ahead.poll();
     if (first == null) {
       return false;
     }
-    piece = await(replica, gateway, query(first.offset), first.answer);
+    chunk = await(replica, gateway, query(first.offset), first.response);
     at = 0;
-    long expected = Math.min(SnapshotLoan.PIECE_BYTES_MAX, loan.sizeBytes() - next);
-    if (first.offset != next || piece.length != expected) {
+    long expected = Math.min(SnapshotDownload.CHUNK_BYTES_MAX, loan.sizeBytes() - next);
+    if (first.offset != next || chunk.length != expected) {
       throw new IOException(
-          replica + " sent " + piece.length + " bytes of its snapshot instead of " + expected);
+          replica + " sent " + chunk.length + " bytes of its snapshot instead of " + expected);
     }
-    next += piece.length;
+    next += chunk.length;
     return true;
   }
 
-  private SnapshotLoan.Query query(long offset) {
-    return new SnapshotLoan.Query(borrower, loan.id(), offset, SnapshotLoan.PIECE_BYTES_MAX);
+  private SnapshotDownload.Query query(long offset) {
+    return new SnapshotDownload.Query(
+        borrower, loan.id(), offset, SnapshotDownload.CHUNK_BYTES_MAX);
   }
 
-  private static CompletableFuture<byte[]> ask(Gateway gateway, SnapshotLoan.Query query) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+  private static CompletableFuture<byte[]> ask(Gateway gateway, SnapshotDownload.Query query) {
+    CompletableFuture<byte[]> response = new CompletableFuture<>();
     gateway.ask(
         Gateway.Subject.SNAPSHOTS,
         query.encode(),
         new Gateway.ReplySink() {
           @Override
           public void done(long tag, long index, long epoch, byte[] result) {
-            answer.complete(result);
+            response.complete(result);
           }
 
           @Override
           public void refused(long tag, Refusal refusal) {
-            answer.completeExceptionally(new Refused(refusal));
+            response.completeExceptionally(new RefusedException(refusal));
           }
 
           @Override
@@ -169,32 +170,35 @@ public final class LentSnapshot extends InputStream {
         },
         0);
     gateway.flush();
-    return answer;
+    return response;
   }
 
   private static byte[] await(
-      String replica, Gateway gateway, SnapshotLoan.Query query, CompletableFuture<byte[]> first)
+      String replica,
+      Gateway gateway,
+      SnapshotDownload.Query query,
+      CompletableFuture<byte[]> first)
       throws IOException {
-    CompletableFuture<byte[]> answer = first;
+    CompletableFuture<byte[]> response = first;
     long started = System.nanoTime();
     while (true) {
       try {
-        return Waits.on(answer, ANSWER_MAX);
+        return Waits.on(response, RESPONSE_TIMEOUT);
       } catch (ExecutionException e) {
-        if (!(Waits.cause(e) instanceof Refused refused)) {
+        if (!(Waits.cause(e) instanceof RefusedException refused)) {
           throw new IOException(replica + ": " + Waits.cause(e), e);
         }
         if (refused.code == RefusalCode.UNSUPPORTED) {
           throw new IOException(replica + " cannot provide a backup: " + refused.getMessage(), e);
         }
-        boolean mayPass =
+        boolean retryable =
             refused.code == RefusalCode.NOT_READY || refused.code == RefusalCode.OVERLOADED;
-        if (!mayPass || System.nanoTime() - started > PATIENCE_NANOS) {
+        if (!retryable || System.nanoTime() - started > RETRY_TIMEOUT_NANOS) {
           throw new IOException(replica + ": " + refused.getMessage(), e);
         }
       }
       Waits.pause(PAUSE);
-      answer = ask(gateway, query);
+      response = ask(gateway, query);
     }
   }
 }

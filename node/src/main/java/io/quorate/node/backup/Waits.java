@@ -24,10 +24,10 @@ public final class Waits {
    * @throws ExecutionException if the future failed
    * @throws IOException on timeout or interrupt
    */
-  public static <T> T on(CompletableFuture<T> answer, Duration most)
+  public static <T> T on(CompletableFuture<T> response, Duration most)
       throws IOException, ExecutionException {
     try {
-      return answer.get(most.toNanos(), TimeUnit.NANOSECONDS);
+      return response.get(most.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       throw interrupted();
     } catch (TimeoutException e) {

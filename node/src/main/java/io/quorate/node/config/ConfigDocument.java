@@ -30,12 +30,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConfigDocument {
   /** The effective value of a key that was read. */
-  private record Read(String value, boolean clusterWide) {}
+  private record EffectiveValue(String value, boolean clusterWide) {}
 
   private final Config config;
   private final Supplier<Config> source;
   private final List<String> problems = new ArrayList<>();
-  private final SortedMap<String, Read> reads = new TreeMap<>();
+  private final SortedMap<String, EffectiveValue> reads = new TreeMap<>();
   private final SortedMap<String, String> agreed = new TreeMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
   private final SortedSet<String> former = new TreeSet<>();
@@ -75,8 +75,8 @@ public final class ConfigDocument {
   }
 
   /** Adds a problem: one sentence that names the key. */
-  public void problem(String sentence) {
-    problems.add(sentence);
+  public void problem(String message) {
+    problems.add(message);
   }
 
   /** Returns the problems recorded so far, one sentence each. */
@@ -111,7 +111,7 @@ public final class ConfigDocument {
         String nearest = nearest(key, known);
         problem(
             key
-                + place(origin)
+                + location(origin)
                 + " is not a known key"
                 + (nearest == null ? "" : "; did you mean " + nearest + "?"));
       }
@@ -164,7 +164,7 @@ public final class ConfigDocument {
   }
 
   /** Reloads one section. Throws {@link ConfigurationException} if it is missing or invalid. */
-  <T> T again(String path, Function<ConfigSection, T> reading) {
+  <T> T reload(String path, Function<ConfigSection, T> reading) {
     ConfigDocument newest = new ConfigDocument(source.get(), source);
     if (newest.find(path) == null) {
       throw new ConfigurationException(path + " was removed from the configuration");
@@ -183,16 +183,16 @@ public final class ConfigDocument {
   }
 
   /** Accepts the former path of a key as known. */
-  void know(String path) {
+  void acceptAlias(String path) {
     former.add(path);
   }
 
   void read(String path, String value, boolean clusterWide) {
-    reads.put(path, new Read(value, clusterWide));
+    reads.put(path, new EffectiveValue(value, clusterWide));
   }
 
   /** Formats a location as {@code " (line 3 of quorate.conf)"}, or as empty if it is unknown. */
-  static String place(ConfigOrigin origin) {
+  static String location(ConfigOrigin origin) {
     String file = origin.filename();
     if (file == null) {
       return origin.lineNumber() > 0 ? " (line " + origin.lineNumber() + ")" : "";

@@ -119,7 +119,7 @@ public final class ConfigSection {
    *     invalid
    */
   public <T> Supplier<T> again(Function<ConfigSection, T> reading) {
-    return () -> document.again(path, reading);
+    return () -> document.reload(path, reading);
   }
 
   /** Returns true if the key is set. */
@@ -133,7 +133,7 @@ public final class ConfigSection {
       return name(key);
     }
     String old = former.apply(key);
-    document.know(old);
+    document.acceptAlias(old);
     return document.find(name(key)) == null && document.find(old) != null ? old : name(key);
   }
 
@@ -142,7 +142,7 @@ public final class ConfigSection {
     String written = written(key);
     ConfigValue value = document.find(written);
     document.problem(
-        written + (value == null ? "" : ConfigDocument.place(value.origin())) + " " + what);
+        written + (value == null ? "" : ConfigDocument.location(value.origin())) + " " + what);
   }
 
   /** Reads a string. */
@@ -256,7 +256,7 @@ public final class ConfigSection {
       return UserPath.of(text);
     } catch (InvalidPathException e) {
       // Without a locale, the JVM accepts only ASCII file names.
-      boolean letters = text.chars().anyMatch(letter -> letter > 127);
+      boolean nonAscii = text.chars().anyMatch(letter -> letter > 127);
       problem(
           key,
           "is set to "
@@ -264,7 +264,7 @@ public final class ConfigSection {
               + ", which is not a valid path on this system ("
               + e.getReason()
               + ")"
-              + (letters ? ": set LC_ALL=C.UTF-8 in the environment of this process" : ""));
+              + (nonAscii ? ": set LC_ALL=C.UTF-8 in the environment of this process" : ""));
       return Path.of("");
     }
   }
@@ -274,12 +274,12 @@ public final class ConfigSection {
    * if the directory does not exist and its name looks like a syntax mistake.
    */
   public Path newFolder(String key, String text) {
-    Path folder = path(key, text);
-    String slip = UserPath.slip(text);
-    if (slip != null && !Files.exists(folder)) {
-      problem(key, slip);
+    Path directory = path(key, text);
+    String mistake = UserPath.findMistake(text);
+    if (mistake != null && !Files.exists(directory)) {
+      problem(key, mistake);
     }
-    return folder;
+    return directory;
   }
 
   /** Reads names from a list or a comma-separated string. A missing key returns an empty list. */
@@ -344,7 +344,7 @@ public final class ConfigSection {
       problem(
           key,
           "is %s, but its former name %s%s is %s. Remove one of them"
-              .formatted(text, alias, ConfigDocument.place(value.origin()), value.unwrapped()));
+              .formatted(text, alias, ConfigDocument.location(value.origin()), value.unwrapped()));
     }
   }
 

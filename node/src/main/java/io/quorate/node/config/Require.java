@@ -9,9 +9,9 @@ public final class Require {
   private Require() {}
 
   /** Throws {@link IllegalArgumentException} with the given message if {@code holds} is false. */
-  public static void that(boolean holds, String sentence) {
+  public static void that(boolean holds, String message) {
     if (!holds) {
-      throw new IllegalArgumentException(sentence);
+      throw new IllegalArgumentException(message);
     }
   }
 

@@ -70,9 +70,9 @@ final class StrictReader extends Reader {
     CoderResult result = decoder.decode(bytes, chars, ended);
     chars.flip();
     if (chars.hasRemaining()) {
-      note();
+      trackPosition();
     } else if (result.isError()) {
-      throw foreign(result.length());
+      throw encodingError(result.length());
     } else if (!ended) {
       fill();
     }
@@ -90,36 +90,36 @@ final class StrictReader extends Reader {
   }
 
   /** Counts lines and keeps the last few characters for error messages. */
-  private void note() {
+  private void trackPosition() {
     for (int i = 0; i < chars.limit(); i++) {
-      char letter = chars.get(i);
-      if (letter == 0) {
+      char c = chars.get(i);
+      if (c == 0) {
         throw new ConfigurationException(
             name
                 + ", line "
                 + line
                 + " contains a NUL byte. Check that it is an undamaged text file");
       }
-      if (letter == '\r' || (letter == '\n' && !afterReturn)) {
+      if (c == '\r' || (c == '\n' && !afterReturn)) {
         line++;
       }
-      afterReturn = letter == '\r';
+      afterReturn = c == '\r';
     }
     before.append(chars, Math.max(0, chars.limit() - EXCERPT), chars.limit());
     before.delete(0, Math.max(0, before.length() - EXCERPT));
   }
 
-  private ConfigurationException foreign(int length) {
+  private ConfigurationException encodingError(int length) {
     String encoding = decoder.charset().name();
     StringBuilder word = new StringBuilder(before);
     int start = word.length();
-    while (start > 0 && isOfWord(word.charAt(start - 1))) {
+    while (start > 0 && isWordCharacter(word.charAt(start - 1))) {
       start--;
     }
     word.delete(0, start);
     int count = Math.min(bytes.remaining(), length + EXCERPT);
     String after = new String(bytes.array(), bytes.position(), count, LEGACY);
-    for (int i = 0; i < after.length() && (i < length || isOfWord(after.charAt(i))); i++) {
+    for (int i = 0; i < after.length() && (i < length || isWordCharacter(after.charAt(i))); i++) {
       word.append(after.charAt(i));
     }
     return new ConfigurationException(
@@ -135,8 +135,8 @@ final class StrictReader extends Reader {
             + advice);
   }
 
-  private static boolean isOfWord(char letter) {
-    return Character.isLetterOrDigit(letter) || letter == '-' || letter == '_';
+  private static boolean isWordCharacter(char c) {
+    return Character.isLetterOrDigit(c) || c == '-' || c == '_';
   }
 
   @Override

@@ -49,7 +49,7 @@ public final class TextFiles {
       throws IOException {
     byte[] start = in.readNBytes(4);
     refuseArchives(start, name);
-    Mark mark = Mark.of(start);
+    ByteOrderMark mark = ByteOrderMark.of(start);
     Charset charset = mark.charset();
     if (mark.bytes() == 0 && encoding != null) {
       charset = encoding;
@@ -80,31 +80,31 @@ public final class TextFiles {
   }
 
   /** The detected encoding and the length of the byte-order mark. */
-  private record Mark(Charset charset, int bytes) {
-    static Mark of(byte[] start) {
+  private record ByteOrderMark(Charset charset, int bytes) {
+    static ByteOrderMark of(byte[] start) {
       if (begins(start, 0xEF, 0xBB, 0xBF)) {
-        return new Mark(StandardCharsets.UTF_8, 3);
+        return new ByteOrderMark(StandardCharsets.UTF_8, 3);
       }
       if (begins(start, 0xFF, 0xFE, 0, 0)) {
-        return new Mark(Charset.forName("UTF-32LE"), 4);
+        return new ByteOrderMark(Charset.forName("UTF-32LE"), 4);
       }
       if (begins(start, 0, 0, 0xFE, 0xFF)) {
-        return new Mark(Charset.forName("UTF-32BE"), 4);
+        return new ByteOrderMark(Charset.forName("UTF-32BE"), 4);
       }
       if (begins(start, 0xFF, 0xFE)) {
-        return new Mark(StandardCharsets.UTF_16LE, 2);
+        return new ByteOrderMark(StandardCharsets.UTF_16LE, 2);
       }
       if (begins(start, 0xFE, 0xFF)) {
-        return new Mark(StandardCharsets.UTF_16BE, 2);
+        return new ByteOrderMark(StandardCharsets.UTF_16BE, 2);
       }
       // Text contains no NUL characters, so a zero byte here is half of a UTF-16 code unit.
       if (start.length >= 2 && start[0] != 0 && start[1] == 0) {
-        return new Mark(StandardCharsets.UTF_16LE, 0);
+        return new ByteOrderMark(StandardCharsets.UTF_16LE, 0);
       }
       if (start.length >= 2 && start[0] == 0 && start[1] != 0) {
-        return new Mark(StandardCharsets.UTF_16BE, 0);
+        return new ByteOrderMark(StandardCharsets.UTF_16BE, 0);
       }
-      return new Mark(StandardCharsets.UTF_8, 0);
+      return new ByteOrderMark(StandardCharsets.UTF_8, 0);
     }
   }
 }

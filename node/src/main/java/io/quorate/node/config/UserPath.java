@@ -27,7 +27,7 @@ public final class UserPath {
   }
 
   /** Describes a likely syntax mistake in a path, or returns null if there is none. */
-  static @Nullable String slip(String text) {
+  static @Nullable String findMistake(String text) {
     if (text.matches("(?s)['‘’“”„«»].*['‘’“”«»]")) {
       return "has quotes that would become part of the path. Use straight double quotes, or none";
     }

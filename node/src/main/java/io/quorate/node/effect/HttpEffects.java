@@ -60,7 +60,7 @@ public final class HttpEffects implements EffectHandler {
   /** The header that carries the fencing token. */
   public static final String FENCE = "Fencing-Token";
 
-  private static final int SAID_BYTES_MAX = 160;
+  private static final int BODY_EXCERPT_BYTES = 160;
   private static final int SEE_OTHER = 303;
 
   /** Statuses that describe the request itself, not the route to the receiver or its condition. */
@@ -237,7 +237,7 @@ public final class HttpEffects implements EffectHandler {
   private static String describe(HttpResponse<byte[]> answer) {
     byte[] body = answer.body();
     String text =
-        new String(body, 0, Math.min(body.length, SAID_BYTES_MAX), StandardCharsets.UTF_8)
+        new String(body, 0, Math.min(body.length, BODY_EXCERPT_BYTES), StandardCharsets.UTF_8)
             .replaceAll("[\\p{Cntrl}\\s]+", " ")
             .strip();
     return answer.statusCode() + (text.isEmpty() ? "" : " " + text);

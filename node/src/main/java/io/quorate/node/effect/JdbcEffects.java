@@ -140,13 +140,13 @@ public final class JdbcEffects implements EffectHandler {
         update.executeUpdate();
       }
     }
-    pass(connection, attempt);
+    checkFence(connection, attempt);
     connection.commit();
     return answer;
   }
 
   /** Advances the fence row, or fails if a higher epoch has already committed. */
-  private void pass(Connection connection, Attempt attempt) throws SQLException {
+  private void checkFence(Connection connection, Attempt attempt) throws SQLException {
     String key = attempt.key();
     String fence = key.substring(0, key.lastIndexOf('/') + 1) + "fence";
     Row last = find(connection, fence, " for update");
@@ -155,7 +155,7 @@ public final class JdbcEffects implements EffectHandler {
     } else if (last.epoch > attempt.epoch()) {
       throw new SQLException(
           ("epoch %s is stale: table %s has epoch %s in row %s. If the group was recreated, delete"
-               + " that row")
+                  + " that row")
               .formatted(attempt.epoch(), table, last.epoch, fence));
     } else if (last.epoch < attempt.epoch()) {
       try (PreparedStatement update =

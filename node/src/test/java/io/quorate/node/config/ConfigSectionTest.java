@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 final class ConfigSectionTest {
   @Test
-  void aSectionIsReadAgainAsItIsByThen() {
+  void reloadsSection() {
     AtomicReference<String> file = new AtomicReference<>("a { b.size = 1, c.other = 1 }");
     ConfigDocument document =
         new ConfigDocument(

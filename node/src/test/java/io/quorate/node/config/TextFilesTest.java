@@ -21,19 +21,19 @@ final class TextFilesTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE", "UTF-32LE", "UTF-32BE"})
-  void textWithAByteOrderMarkIsReadWhateverIsSaid(String encoding) throws IOException {
+  void byteOrderMarkOverridesEncoding(String encoding) throws IOException {
     String text = "Grüße, 👩‍🔬\r\n".repeat(20_000);
 
     assertThat(read(("\uFEFF" + text).getBytes(Charset.forName(encoding)), LEGACY)).isEqualTo(text);
   }
 
   @Test
-  void theEncodingThatIsSaidIsUsed() throws IOException {
+  void usesGivenEncoding() throws IOException {
     assertThat(read("Grüße".getBytes(LEGACY), LEGACY)).isEqualTo("Grüße");
   }
 
   @Test
-  void aLetterOfAnotherEncodingIsRefusedWithItsLineHoweverFarDown() {
+  void reportsLineOfInvalidCharacter() {
     byte[] text = ("ok\n".repeat(100_000) + "to Grüße\n").getBytes(LEGACY);
 
     assertThatThrownBy(() -> read(text, null))
@@ -41,14 +41,14 @@ final class TextFilesTest {
   }
 
   @Test
-  void aLetterThatIsCutOffIsRefused() {
+  void rejectsTruncatedCharacter() {
     byte[] text = {'a', '\r', '\n', 'b', '\r', (byte) 0xC3};
 
     assertThatThrownBy(() -> read(text, null)).hasMessageStartingWith("F, line 3 is not UTF-8");
   }
 
   @Test
-  void whatIsNoTextIsRefused() {
+  void rejectsBinaryFiles() {
     assertThatThrownBy(() -> read(new byte[] {0x1F, (byte) 0x8B, 8, 0}, null))
         .hasMessage("F is compressed with gzip. Decompress it first");
     assertThatThrownBy(() -> read(new byte[] {'P', 'K', 3, 4}, null))

@@ -41,11 +41,11 @@ public final class FakeBackendPlugin implements BackendPlugin {
 
     @Override
     public MessageCodec codec() {
-      return new NoCodec();
+      return new FakeCodec();
     }
   }
 
-  private static final class NoCodec implements MessageCodec {
+  private static final class FakeCodec implements MessageCodec {
     @Override
     public WireMessage encode(ProtocolMessage message) {
       throw new UnsupportedOperationException("not supported by this fake");

@@ -25,14 +25,14 @@ public final class FakeStoragePlugin implements StoragePlugin {
 
   @Override
   public Module configure(ConfigSection section) {
-    return binder -> binder.bind(StorageEngine.class).toInstance(new NoStorage());
+    return binder -> binder.bind(StorageEngine.class).toInstance(new FakeStorage());
   }
 
-  private static final class NoStorage implements StorageEngine {
+  private static final class FakeStorage implements StorageEngine {
     @Override
     public Opened open(Path directory, GroupId group, NodeId node, String backend) {
       open++;
-      return new NothingOpened();
+      return new FakeOpenedStorage();
     }
 
     @Override
@@ -41,7 +41,7 @@ public final class FakeStoragePlugin implements StoragePlugin {
     }
   }
 
-  private static final class NothingOpened implements StorageEngine.Opened {
+  private static final class FakeOpenedStorage implements StorageEngine.Opened {
     @Override
     public LogStore log() {
       throw new UnsupportedOperationException("not supported by this fake");

@@ -21,10 +21,10 @@ public final class FakeTransportPlugin implements TransportPlugin {
 
   @Override
   public Module configure(ConfigSection section, @Nullable TlsSettings tls) {
-    return binder -> binder.bind(Network.class).toInstance(new NoNetwork());
+    return binder -> binder.bind(Network.class).toInstance(new FakeNetwork());
   }
 
-  private static final class NoNetwork implements Network {
+  private static final class FakeNetwork implements Network {
     @Override
     public ReplicaEnd open(Place place) {
       throw new StartException("the port " + place.address() + " is in use by another process");

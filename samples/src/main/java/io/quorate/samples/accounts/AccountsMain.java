@@ -26,12 +26,12 @@ public final class AccountsMain {
     run(Path.of(arguments[0]), arguments[1], System.out);
   }
 
-  static void run(Path folder, String address, PrintStream out) {
+  static void run(Path directory, String address, PrintStream out) {
     QuorateConfig config =
         QuorateConfig.builder()
             .set("group", "accounts")
             .set("backend", "raft")
-            .set("data-dir", folder)
+            .set("data-dir", directory)
             .member("n1", address)
             .node("n1");
     Accounts accounts = new Accounts();

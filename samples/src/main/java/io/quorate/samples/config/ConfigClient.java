@@ -30,7 +30,7 @@ public final class ConfigClient implements AutoCloseable {
 
   /** Changes a setting of a service. A null value removes the setting. */
   public void set(String service, String setting, @Nullable String value) {
-    session.submit(Json.write(new Change(service, setting, value))).join();
+    session.submit(Json.write(new SettingChange(service, setting, value))).join();
   }
 
   /** Returns the current settings of a service. */
@@ -50,7 +50,7 @@ public final class ConfigClient implements AutoCloseable {
       try (Watch watch = log.watch(settings.index() + 1)) {
         while (true) {
           Event event = watch.next();
-          Change change = Json.read(event.payload(), Change.class);
+          SettingChange change = Json.read(event.payload(), SettingChange.class);
           if (change.service().equals(service)) {
             settings = settings.after(change, event.index());
             listener.accept(settings);

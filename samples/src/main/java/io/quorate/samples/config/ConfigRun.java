@@ -13,7 +13,7 @@ import java.util.List;
  * each of its changes exactly once and in order, even if replicas are killed.
  */
 public final class ConfigRun {
-  private static final int CHANGES_A_ROUND = 20;
+  private static final int CHANGES_PER_ROUND = 20;
 
   private final Run run;
 
@@ -23,10 +23,10 @@ public final class ConfigRun {
 
   /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new ConfigRun(run).tell()));
+    System.exit(Run.of(List.of(arguments), System.out, run -> new ConfigRun(run).runScenario()));
   }
 
-  private List<String> tell() throws Exception {
+  private List<String> runScenario() throws Exception {
     List<String> faults = new ArrayList<>();
     try (Replicas replicas = Replicas.start(run, ConfigReplica.class);
         ConfigClient operator = ConfigClient.open(replicas.client().log())) {
@@ -40,12 +40,12 @@ public final class ConfigRun {
       int last = 0;
       do {
         int first = last + 1;
-        last += CHANGES_A_ROUND;
+        last += CHANGES_PER_ROUND;
         for (int limit = first; limit <= last; limit++) {
           for (Child service : services) {
             operator.set(service.name(), Service.LIMIT, Integer.toString(limit));
           }
-          if (run.options().chaos() && limit == first + CHANGES_A_ROUND / 2) {
+          if (run.options().chaos() && limit == first + CHANGES_PER_ROUND / 2) {
             run.say("killed the leader, " + replicas.killLeader());
           }
         }

@@ -14,15 +14,15 @@ import java.util.TreeMap;
 
 /** A state machine that stores the settings of all services and publishes each change. */
 public final class ConfigStore implements StateMachine {
-  private final All services = new All();
+  private final SettingsByService services = new SettingsByService();
 
-  private static final class All extends TreeMap<String, Settings> {
+  private static final class SettingsByService extends TreeMap<String, Settings> {
     private static final long serialVersionUID = 1;
   }
 
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {
-    Change change = Json.read(command, Change.class);
+    SettingChange change = Json.read(command, SettingChange.class);
     services.put(change.service(), settings(change.service()).after(change, context.index()));
     context.publish(command);
     return new byte[0];
@@ -49,6 +49,6 @@ public final class ConfigStore implements StateMachine {
   @Override
   public void restore(InputStream in, int version) throws IOException {
     services.clear();
-    services.putAll(Json.readFrom(in, All.class));
+    services.putAll(Json.readFrom(in, SettingsByService.class));
   }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
  * @param index the index of the last command that the settings reflect
  */
 public record Settings(long index, TreeMap<String, String> values) {
-  Settings after(Change change, long changeIndex) {
+  Settings after(SettingChange change, long changeIndex) {
     TreeMap<String, String> changed = new TreeMap<>(values);
     if (change.value() == null) {
       changed.remove(change.setting());

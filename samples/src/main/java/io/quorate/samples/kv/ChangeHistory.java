@@ -20,7 +20,7 @@ final class ChangeHistory {
   private long characters;
 
   /** Revision of the last evicted change, or 0 if there is none. */
-  private long forgotten;
+  private long lastEvicted;
 
   void add(Change change) {
     changes.add(change);
@@ -28,7 +28,7 @@ final class ChangeHistory {
     while (changes.size() > CHANGES_MAX || (characters > CHARACTERS_MAX && changes.size() > 1)) {
       Change oldest = changes.remove();
       characters -= weight(oldest);
-      forgotten = oldest.revision();
+      lastEvicted = oldest.revision();
     }
   }
 
@@ -50,7 +50,7 @@ final class ChangeHistory {
         found.add(change);
       }
     }
-    return new Changes(found, upTo, last, since < forgotten || isUndone(since, last, index));
+    return new Changes(found, upTo, last, since < lastEvicted || isUndone(since, last, index));
   }
 
   /**
@@ -58,7 +58,7 @@ final class ChangeHistory {
    * revision of this store, and the next revision is far ahead of it.
    */
   private boolean isUndone(long position, long last, long index) {
-    if (position == forgotten || position == last) {
+    if (position == lastEvicted || position == last) {
       return false;
     }
     for (Change change : changes) {
@@ -74,14 +74,14 @@ final class ChangeHistory {
     return List.copyOf(changes);
   }
 
-  long forgotten() {
-    return forgotten;
+  long lastEvicted() {
+    return lastEvicted;
   }
 
   void restore(List<Change> kept, long forgottenBefore) {
     changes.clear();
     characters = 0;
-    forgotten = forgottenBefore;
+    lastEvicted = forgottenBefore;
     kept.forEach(this::add);
   }
 

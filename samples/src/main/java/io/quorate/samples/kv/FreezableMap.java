@@ -29,7 +29,7 @@ final class FreezableMap<V> {
   private final TreeMap<String, V> base = new TreeMap<>();
 
   /** The overlay. An empty value marks a removed key. */
-  private final TreeMap<String, Optional<V>> top = new TreeMap<>();
+  private final TreeMap<String, Optional<V>> overlay = new TreeMap<>();
 
   private final AtomicInteger openViews = new AtomicInteger();
   private int size;
@@ -39,7 +39,7 @@ final class FreezableMap<V> {
   }
 
   @Nullable V get(String key) {
-    Optional<V> changed = top.get(key);
+    Optional<V> changed = overlay.get(key);
     return changed != null ? changed.orElse(null) : base.get(key);
   }
 
@@ -48,10 +48,10 @@ final class FreezableMap<V> {
     V previous = get(key);
     size += (value == null ? 0 : 1) - (previous == null ? 0 : 1);
     if (openViews.get() > 0) {
-      top.put(key, Optional.ofNullable(value));
+      overlay.put(key, Optional.ofNullable(value));
     } else {
-      moveDown();
-      top.remove(key);
+      mergeOverlay();
+      overlay.remove(key);
       setBase(key, value);
     }
     return previous;
@@ -59,18 +59,18 @@ final class FreezableMap<V> {
 
   /** Returns the entries from key {@code first} on, in ascending order. */
   Iterator<Map.Entry<String, V>> from(String first) {
-    return new Merged<>(base.tailMap(first, true), top.tailMap(first, true));
+    return new MergingIterator<>(base.tailMap(first, true), overlay.tailMap(first, true));
   }
 
   /** Returns a view of the current contents. The caller must close it. */
   View<V> view() {
     openViews.incrementAndGet();
-    return new View<>(base, new TreeMap<>(top), openViews);
+    return new View<>(base, new TreeMap<>(overlay), openViews);
   }
 
-  private void moveDown() {
+  private void mergeOverlay() {
     for (int moved = 0; moved < MOVED_WITH_EACH_CHANGE; moved++) {
-      Map.Entry<String, Optional<V>> change = top.pollFirstEntry();
+      Map.Entry<String, Optional<V>> change = overlay.pollFirstEntry();
       if (change == null) {
         return;
       }
@@ -89,21 +89,21 @@ final class FreezableMap<V> {
   /** The content of a map at one instant. */
   static final class View<V> implements AutoCloseable {
     private final NavigableMap<String, V> base;
-    private final NavigableMap<String, Optional<V>> top;
+    private final NavigableMap<String, Optional<V>> overlay;
     private final AtomicInteger openViews;
 
     View(
         NavigableMap<String, V> base,
-        NavigableMap<String, Optional<V>> top,
+        NavigableMap<String, Optional<V>> overlay,
         AtomicInteger openViews) {
       this.base = base;
-      this.top = top;
+      this.overlay = overlay;
       this.openViews = openViews;
     }
 
     /** Returns all entries in ascending order. */
     Iterator<Map.Entry<String, V>> entries() {
-      return new Merged<>(base, top);
+      return new MergingIterator<>(base, overlay);
     }
 
     /** Allows the map to modify its base again. Must be called exactly once. */
@@ -114,16 +114,16 @@ final class FreezableMap<V> {
   }
 
   /** Iterates over the base and the overlay, merged in ascending order. */
-  private static final class Merged<V> implements Iterator<Map.Entry<String, V>> {
+  private static final class MergingIterator<V> implements Iterator<Map.Entry<String, V>> {
     private final Iterator<Map.Entry<String, V>> lower;
     private final Iterator<Map.Entry<String, Optional<V>>> upper;
     private Map.@Nullable Entry<String, V> nextLower;
     private Map.@Nullable Entry<String, Optional<V>> nextUpper;
     private Map.@Nullable Entry<String, V> next;
 
-    Merged(NavigableMap<String, V> base, NavigableMap<String, Optional<V>> top) {
+    MergingIterator(NavigableMap<String, V> base, NavigableMap<String, Optional<V>> overlay) {
       lower = base.entrySet().iterator();
-      upper = top.entrySet().iterator();
+      upper = overlay.entrySet().iterator();
       nextLower = lower.hasNext() ? lower.next() : null;
       nextUpper = upper.hasNext() ? upper.next() : null;
       next = advance();

@@ -4,8 +4,8 @@ package io.quorate.samples.kv;
 
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.samples.kv.KvResult.Change;
-import io.quorate.samples.kv.KvStateMachine.Load;
-import io.quorate.samples.kv.KvStateMachine.Versioned;
+import io.quorate.samples.kv.KvStateMachine.BulkLoadState;
+import io.quorate.samples.kv.KvStateMachine.VersionedValue;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -32,27 +32,27 @@ import java.util.TreeMap;
  * <p>Numbers take 8 bytes and counts 4, both big-endian. Strings are length-prefixed UTF-8.
  */
 record KvSnapshot(
-    FreezableMap.View<Versioned> items,
+    FreezableMap.View<VersionedValue> items,
     List<Change> changes,
-    long forgotten,
-    TreeMap<String, Load> loads,
+    long lastEvicted,
+    TreeMap<String, BulkLoadState> loads,
     long revision)
     implements SnapshotSource {
 
   /** The decoded contents of a snapshot. */
-  record Content(
-      FreezableMap<Versioned> items,
+  record DecodedSnapshot(
+      FreezableMap<VersionedValue> items,
       List<Change> changes,
-      long forgotten,
-      TreeMap<String, Load> loads,
+      long lastEvicted,
+      TreeMap<String, BulkLoadState> loads,
       long revision) {}
 
   @Override
   public void writeTo(OutputStream stream) throws IOException {
     DataOutputStream out = new DataOutputStream(stream);
-    Iterator<Map.Entry<String, Versioned>> entries = items.entries();
+    Iterator<Map.Entry<String, VersionedValue>> entries = items.entries();
     while (entries.hasNext()) {
-      Map.Entry<String, Versioned> entry = entries.next();
+      Map.Entry<String, VersionedValue> entry = entries.next();
       out.writeByte(1);
       writeText(out, entry.getKey());
       writeText(out, entry.getValue().value());
@@ -68,9 +68,9 @@ record KvSnapshot(
         writeText(out, change.value().get());
       }
     }
-    out.writeLong(forgotten);
+    out.writeLong(lastEvicted);
     out.writeInt(loads.size());
-    for (Map.Entry<String, Load> entry : loads.entrySet()) {
+    for (Map.Entry<String, BulkLoadState> entry : loads.entrySet()) {
       writeText(out, entry.getKey());
       out.writeLong(entry.getValue().lines());
       out.writeLong(entry.getValue().revision());
@@ -85,11 +85,11 @@ record KvSnapshot(
   }
 
   /** Reads what {@link #writeTo} wrote. */
-  static Content read(InputStream stream) throws IOException {
+  static DecodedSnapshot read(InputStream stream) throws IOException {
     DataInputStream in = new DataInputStream(stream);
-    FreezableMap<Versioned> items = new FreezableMap<>();
+    FreezableMap<VersionedValue> items = new FreezableMap<>();
     while (in.readByte() == 1) {
-      items.set(readText(in), new Versioned(readText(in), in.readLong()));
+      items.set(readText(in), new VersionedValue(readText(in), in.readLong()));
     }
     List<Change> changes = new ArrayList<>();
     for (int left = in.readInt(); left > 0; left--) {
@@ -99,12 +99,12 @@ record KvSnapshot(
           new Change(
               revision, key, in.readBoolean() ? Optional.of(readText(in)) : Optional.empty()));
     }
-    long forgotten = in.readLong();
-    TreeMap<String, Load> loads = new TreeMap<>();
+    long lastEvicted = in.readLong();
+    TreeMap<String, BulkLoadState> loads = new TreeMap<>();
     for (int left = in.readInt(); left > 0; left--) {
-      loads.put(readText(in), new Load(in.readLong(), in.readLong()));
+      loads.put(readText(in), new BulkLoadState(in.readLong(), in.readLong()));
     }
-    return new Content(items, changes, forgotten, loads, in.readLong());
+    return new DecodedSnapshot(items, changes, lastEvicted, loads, in.readLong());
   }
 
   private static void writeText(DataOutputStream out, String text) throws IOException {

@@ -40,18 +40,18 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   static final int LOADS_MAX = 1000;
 
   /** A value and the revision that set it. */
-  record Versioned(String value, long revision) {}
+  record VersionedValue(String value, long revision) {}
 
   /** The progress of a load, and the revision at which it last advanced. */
-  record Load(long lines, long revision) {}
+  record BulkLoadState(long lines, long revision) {}
 
   private static final Codec<KvCommand> COMMANDS = codec(KvCommand::encode, KvCommand::decode);
   private static final Codec<KvResult> RESULTS = codec(KvResult::encode, KvResult::decode);
   private static final Codec<KvQuery> QUERIES = codec(KvQuery::encode, KvQuery::decode);
 
-  private FreezableMap<Versioned> items = new FreezableMap<>();
+  private FreezableMap<VersionedValue> items = new FreezableMap<>();
   private final ChangeHistory history = new ChangeHistory();
-  private TreeMap<String, Load> loads = new TreeMap<>();
+  private TreeMap<String, BulkLoadState> loads = new TreeMap<>();
   private long revision;
   private long itemsDigest;
 
@@ -107,7 +107,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
       case KvCommand.Increment increment -> increment(increment, context);
       case KvCommand.LoadLine line -> loadLine(line, context);
       case KvCommand.EndLoad end -> {
-        Load load = loads.remove(end.load());
+        BulkLoadState load = loads.remove(end.load());
         yield new KvResult.Loaded(load == null ? 0 : load.lines(), load == null);
       }
     };
@@ -118,7 +118,8 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   }
 
   private KvResult compareAndSet(KvCommand.CompareAndSet command, ApplyContext context) {
-    Optional<String> current = Optional.ofNullable(items.get(command.key())).map(Versioned::value);
+    Optional<String> current =
+        Optional.ofNullable(items.get(command.key())).map(VersionedValue::value);
     if (!current.equals(command.expected())) {
       return new KvResult.Swap(false, revision, current);
     }
@@ -127,7 +128,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   }
 
   private KvResult increment(KvCommand.Increment command, ApplyContext context) {
-    Versioned current = items.get(command.key());
+    VersionedValue current = items.get(command.key());
     long sum;
     try {
       sum = Math.addExact(current == null ? 0 : Long.parseLong(current.value()), command.delta());
@@ -141,7 +142,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   }
 
   private KvResult loadLine(KvCommand.LoadLine command, ApplyContext context) {
-    Load load = loads.getOrDefault(command.load(), new Load(0, revision));
+    BulkLoadState load = loads.getOrDefault(command.load(), new BulkLoadState(0, revision));
     if (command.line() <= load.lines()) {
       return new KvResult.Loaded(command.line(), true);
     }
@@ -151,29 +152,30 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     }
     change(command.key(), command.value(), context);
     if (loads.size() == LOADS_MAX && !loads.containsKey(command.load())) {
-      forgetQuietestLoad();
+      evictOldestLoad();
     }
-    loads.put(command.load(), new Load(command.line(), revision));
+    loads.put(command.load(), new BulkLoadState(command.line(), revision));
     return new KvResult.Loaded(command.line(), false);
   }
 
-  private void forgetQuietestLoad() {
-    String quietest = loads.firstKey();
-    for (Map.Entry<String, Load> entry : loads.entrySet()) {
-      Load candidate = loads.get(quietest);
+  private void evictOldestLoad() {
+    String oldest = loads.firstKey();
+    for (Map.Entry<String, BulkLoadState> entry : loads.entrySet()) {
+      BulkLoadState candidate = loads.get(oldest);
       if (candidate == null || entry.getValue().revision() < candidate.revision()) {
-        quietest = entry.getKey();
+        oldest = entry.getKey();
       }
     }
-    loads.remove(quietest);
+    loads.remove(oldest);
   }
 
-  private @Nullable Versioned change(String key, @Nullable String value, ApplyContext context) {
+  private @Nullable VersionedValue change(
+      String key, @Nullable String value, ApplyContext context) {
     Change change = new Change(revision, key, Optional.ofNullable(value));
     history.add(change);
     context.publish(change.event());
-    Versioned next = value == null ? null : new Versioned(value, revision);
-    Versioned before = items.set(key, next);
+    VersionedValue next = value == null ? null : new VersionedValue(value, revision);
+    VersionedValue before = items.set(key, next);
     itemsDigest += digest(key, next) - digest(key, before);
     return before;
   }
@@ -184,7 +186,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     return ByteBuffer.allocate(2 * Long.BYTES).putLong(revision).putLong(itemsDigest).array();
   }
 
-  private static long digest(String key, @Nullable Versioned item) {
+  private static long digest(String key, @Nullable VersionedValue item) {
     if (item == null) {
       return 0;
     }
@@ -216,14 +218,14 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
               revision,
               index);
       case KvQuery.LoadProgress progress -> {
-        Load load = loads.get(progress.load());
+        BulkLoadState load = loads.get(progress.load());
         yield new KvResult.Progress(load == null ? 0 : load.lines());
       }
     };
   }
 
   private Optional<Item> find(String key) {
-    Versioned found = items.get(key);
+    VersionedValue found = items.get(key);
     return found == null
         ? Optional.empty()
         : Optional.of(new Item(key, found.value(), found.revision()));
@@ -234,9 +236,9 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     List<Item> found = new ArrayList<>();
     long characters = 0;
     String first = scan.after().compareTo(scan.prefix()) > 0 ? scan.after() : scan.prefix();
-    Iterator<Map.Entry<String, Versioned>> entries = items.from(first);
+    Iterator<Map.Entry<String, VersionedValue>> entries = items.from(first);
     while (entries.hasNext()) {
-      Map.Entry<String, Versioned> entry = entries.next();
+      Map.Entry<String, VersionedValue> entry = entries.next();
       String key = entry.getKey();
       if (key.equals(scan.after()) && !scan.after().isEmpty()) {
         continue;
@@ -257,20 +259,20 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
   @Override
   public SnapshotSource capture() {
     return new KvSnapshot(
-        items.view(), history.all(), history.forgotten(), new TreeMap<>(loads), revision);
+        items.view(), history.all(), history.lastEvicted(), new TreeMap<>(loads), revision);
   }
 
   @Override
   public void restore(InputStream in, int version) throws IOException {
-    KvSnapshot.Content content = KvSnapshot.read(in);
+    KvSnapshot.DecodedSnapshot content = KvSnapshot.read(in);
     items = content.items();
-    history.restore(content.changes(), content.forgotten());
+    history.restore(content.changes(), content.lastEvicted());
     loads = content.loads();
     revision = content.revision();
     itemsDigest = 0;
-    Iterator<Map.Entry<String, Versioned>> restored = items.from("");
+    Iterator<Map.Entry<String, VersionedValue>> restored = items.from("");
     while (restored.hasNext()) {
-      Map.Entry<String, Versioned> item = restored.next();
+      Map.Entry<String, VersionedValue> item = restored.next();
       itemsDigest += digest(item.getKey(), item.getValue());
     }
   }

@@ -12,7 +12,7 @@ final class WireWriter {
   private int length;
 
   WireWriter kind(int kind) {
-    room(1);
+    ensureCapacity(1);
     bytes[length++] = (byte) kind;
     return this;
   }
@@ -22,7 +22,7 @@ final class WireWriter {
   }
 
   WireWriter number(long value) {
-    room(10);
+    ensureCapacity(10);
     long rest = (value << 1) ^ (value >> 63);
     while ((rest & ~0x7FL) != 0) {
       bytes[length++] = (byte) (rest | 0x80);
@@ -35,7 +35,7 @@ final class WireWriter {
   WireWriter text(String text) {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     number(utf8.length);
-    room(utf8.length);
+    ensureCapacity(utf8.length);
     System.arraycopy(utf8, 0, bytes, length, utf8.length);
     length += utf8.length;
     return this;
@@ -50,7 +50,7 @@ final class WireWriter {
     return Arrays.copyOf(bytes, length);
   }
 
-  private void room(int needed) {
+  private void ensureCapacity(int needed) {
     if (length + needed > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(length + needed, bytes.length * 2));
     }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionException;
  * }</pre>
  */
 public final class LockClient implements AutoCloseable {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final ReplicatedLog log;
   private final Session session;
@@ -51,7 +51,7 @@ public final class LockClient implements AutoCloseable {
           return new Lease(lock, token, time);
         }
       }
-      Thread.sleep(LOOK_AGAIN);
+      Thread.sleep(POLL_INTERVAL);
     }
   }
 

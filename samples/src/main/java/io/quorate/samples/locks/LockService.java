@@ -18,7 +18,7 @@ import java.util.TreeMap;
 public final class LockService implements StateMachine {
   private final TreeMap<String, Long> tokens = new TreeMap<>();
 
-  private static final class Tokens extends TreeMap<String, Long> {
+  private static final class TokensByLock extends TreeMap<String, Long> {
     private static final long serialVersionUID = 1;
   }
 
@@ -30,10 +30,10 @@ public final class LockService implements StateMachine {
         switch (command) {
           case Command.Acquire acquire when holder == 0 -> {
             tokens.put(acquire.lock(), context.index());
-            yield last(acquire.lock(), context.index(), acquire.millis(), context);
+            yield scheduleExpiry(acquire.lock(), context.index(), acquire.millis(), context);
           }
           case Command.Renew renew when holder == renew.token() ->
-              last(renew.lock(), holder, renew.millis(), context);
+              scheduleExpiry(renew.lock(), holder, renew.millis(), context);
           case Command.Release release when holder == release.token() -> {
             tokens.remove(release.lock());
             boolean unused = context.cancel(release.lock());
@@ -43,7 +43,7 @@ public final class LockService implements StateMachine {
         });
   }
 
-  private static long last(String lock, long token, long millis, ApplyContext context) {
+  private static long scheduleExpiry(String lock, long token, long millis, ApplyContext context) {
     context.schedule(
         lock, context.time().plusMillis(millis), Json.write(new Command.Release(lock, token)));
     return token;
@@ -64,6 +64,6 @@ public final class LockService implements StateMachine {
   @Override
   public void restore(InputStream in, int version) throws IOException {
     tokens.clear();
-    tokens.putAll(Json.readFrom(in, Tokens.class));
+    tokens.putAll(Json.readFrom(in, TokensByLock.class));
   }
 }

@@ -23,14 +23,14 @@ public final class LocksRun {
 
   /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new LocksRun(run).tell()));
+    System.exit(Run.of(List.of(arguments), System.out, run -> new LocksRun(run).runScenario()));
   }
 
-  private List<String> tell() throws Exception {
+  private List<String> runScenario() throws Exception {
     int port = run.freePort();
     List<String> faults = new ArrayList<>();
     try (Replicas replicas = Replicas.start(run, LockReplica.class);
-        Storage storage = Storage.start(port)) {
+        FencedStorage storage = FencedStorage.start(port)) {
       String address = "http://127.0.0.1:" + port;
       Child anna = replicas.startClient("anna", Writer.class, address);
       Child ben = replicas.startClient("ben", Writer.class, address);
@@ -50,7 +50,7 @@ public final class LocksRun {
   }
 
   private List<String> round(
-      Replicas replicas, Storage storage, Child first, Child second, String text) {
+      Replicas replicas, FencedStorage storage, Child first, Child second, String text) {
     first.tell(LOCK);
     long early = Long.parseLong(first.line());
     first.pause();

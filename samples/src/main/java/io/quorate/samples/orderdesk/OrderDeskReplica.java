@@ -19,7 +19,7 @@ import java.time.Duration;
 
 /** One replica of the order desk. */
 public final class OrderDeskReplica {
-  private static final EffectOptions PATIENT =
+  private static final EffectOptions PAYMENT_OPTIONS =
       EffectOptions.DEFAULT
           .withAtOnce(32)
           .withTimeout(Duration.ofSeconds(2))
@@ -32,7 +32,7 @@ public final class OrderDeskReplica {
     QuorateConfig config = QuorateConfig.load(Path.of(arguments[0]), NodeId.of(arguments[1]));
     QuorateNode node =
         QuorateNode.builder(config, new OrderDesk())
-            .effects(OrderDesk.PAYMENTS, payments(URI.create(arguments[2])), PATIENT)
+            .effects(OrderDesk.PAYMENTS, payments(URI.create(arguments[2])), PAYMENT_OPTIONS)
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
     System.out.println(node.config().node() + " started");

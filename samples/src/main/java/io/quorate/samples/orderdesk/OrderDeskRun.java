@@ -35,7 +35,7 @@ public final class OrderDeskRun {
   private final Run run;
   private final Path ledger;
   private final int port;
-  private final Map<String, State> told = new ConcurrentHashMap<>();
+  private final Map<String, State> reported = new ConcurrentHashMap<>();
 
   private volatile boolean closing;
 
@@ -47,10 +47,10 @@ public final class OrderDeskRun {
 
   /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new OrderDeskRun(run).tell()));
+    System.exit(Run.of(List.of(arguments), System.out, run -> new OrderDeskRun(run).runScenario()));
   }
 
-  private List<String> tell() throws Exception {
+  private List<String> runScenario() throws Exception {
     Child provider = startProvider();
     try (Replicas replicas =
             Replicas.start(run, OrderDeskReplica.class, "http://127.0.0.1:" + port + "/charges");
@@ -62,13 +62,13 @@ public final class OrderDeskRun {
         customers.add(threads.submit(() -> order(log, name)));
       }
       do {
-        int before = told.size();
-        Run.await("more orders are placed", () -> told.size() >= before + ORDERS_BETWEEN_KILLS);
+        int before = reported.size();
+        Run.await("more orders are placed", () -> reported.size() >= before + ORDERS_BETWEEN_KILLS);
         if (run.options().chaos()) {
           provider.kill();
           run.say(
               "%s orders; killed the provider and the leader, %s"
-                  .formatted(told.size(), replicas.killLeader()));
+                  .formatted(reported.size(), replicas.killLeader()));
           Run.pause(Duration.ofSeconds(1));
           provider = startProvider();
           replicas.startMissing();
@@ -78,7 +78,7 @@ public final class OrderDeskRun {
       for (Future<?> customer : customers) {
         customer.get();
       }
-      run.say(told.size() + " orders; waiting until each is paid, declined or expired");
+      run.say(reported.size() + " orders; waiting until each is paid, declined or expired");
       Run.await("no order is open", () -> orders(log).values().stream().noneMatch(this::isOpen));
       return compare(orders(log));
     }
@@ -109,7 +109,7 @@ public final class OrderDeskRun {
   private void submit(Session session, Command command) {
     byte[] answer = session.submit(Json.write(command)).join().result();
     Order order = Json.read(answer, Order.class);
-    told.put(order.id(), order.state());
+    reported.put(order.id(), order.state());
   }
 
   private boolean isOpen(Order order) {
@@ -133,12 +133,12 @@ public final class OrderDeskRun {
   private List<String> compare(Map<String, Order> orders) throws IOException {
     Map<State, Integer> counts = new TreeMap<>();
     orders.values().forEach(order -> counts.merge(order.state(), 1, Integer::sum));
-    List<Ledger.Line> lines = Ledger.read(ledger);
-    long charges = lines.stream().filter(Ledger.Line::charged).count();
+    List<PaymentLedger.LedgerEntry> lines = PaymentLedger.read(ledger);
+    long charges = lines.stream().filter(PaymentLedger.LedgerEntry::charged).count();
     run.say("the group has " + orders.size() + " orders: " + counts);
     run.say(
         "the provider made %s charges and ignored %s duplicate requests"
             .formatted(charges, lines.size() - charges));
-    return Audit.faults(told, orders, lines);
+    return OrderAudit.violations(reported, orders, lines);
   }
 }

@@ -20,17 +20,17 @@ import java.util.concurrent.ThreadLocalRandom;
  * responds slowly. It does guarantee at most one charge per {@code Idempotency-Key}.
  */
 public final class PaymentProvider {
-  private static final long MOST_CENTS = 95_000;
+  private static final long MAX_CENTS = 95_000;
 
-  private final Ledger ledger;
+  private final PaymentLedger ledger;
 
-  private PaymentProvider(Ledger ledger) {
+  private PaymentProvider(PaymentLedger ledger) {
     this.ledger = ledger;
   }
 
   /** Takes the listen port and the ledger file. */
   public static void main(String[] arguments) throws IOException {
-    PaymentProvider provider = new PaymentProvider(Ledger.open(Path.of(arguments[1])));
+    PaymentProvider provider = new PaymentProvider(PaymentLedger.open(Path.of(arguments[1])));
     InetSocketAddress address =
         new InetSocketAddress(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[0]));
     HttpServer server = HttpServer.create(address, 0);
@@ -43,25 +43,25 @@ public final class PaymentProvider {
   private void charge(HttpExchange exchange) throws IOException {
     String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
     Order order = Json.read(exchange.getRequestBody().readAllBytes(), Order.class);
-    int mood = ThreadLocalRandom.current().nextInt(10);
-    if (mood == 0) {
-      answer(exchange, 503, "service unavailable");
-    } else if (order.cents() > MOST_CENTS) {
-      answer(exchange, 402, "amount exceeds the limit");
+    int behavior = ThreadLocalRandom.current().nextInt(10);
+    if (behavior == 0) {
+      respond(exchange, 503, "service unavailable");
+    } else if (order.cents() > MAX_CENTS) {
+      respond(exchange, 402, "amount exceeds the limit");
     } else {
       String receipt = ledger.charge(key, order);
-      if (mood == 1) {
+      if (behavior == 1) {
         exchange.close(); // charged, but no response is sent
       } else {
-        if (mood == 2) {
+        if (behavior == 2) {
           Run.pause(Duration.ofMillis(500));
         }
-        answer(exchange, 200, receipt);
+        respond(exchange, 200, receipt);
       }
     }
   }
 
-  private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+  private static void respond(HttpExchange exchange, int status, String text) throws IOException {
     try (exchange) {
       byte[] body = text.getBytes(StandardCharsets.UTF_8);
       exchange.sendResponseHeaders(status, body.length);

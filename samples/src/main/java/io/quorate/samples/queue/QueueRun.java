@@ -23,12 +23,12 @@ public final class QueueRun {
   private static final int PRODUCERS = 4;
   private static final int WORKERS = 8;
   private static final int MESSAGES_BETWEEN_KILLS = 200;
-  private static final int GROUPS_OF_EACH = 4;
+  private static final int GROUPS_PER_PRODUCER = 4;
   private static final int OPEN_MAX = 300;
   private static final Duration VISIBILITY_TIMEOUT = Duration.ofSeconds(1);
 
   private final Run run;
-  private final Diary diary = new Diary(VISIBILITY_TIMEOUT);
+  private final DeliveryChecker checker = new DeliveryChecker(VISIBILITY_TIMEOUT);
   private volatile boolean sending = true;
   private volatile boolean working = true;
 
@@ -38,10 +38,10 @@ public final class QueueRun {
 
   /** Takes the sample's directory and the options of {@code run.sh}. */
   public static void main(String[] arguments) {
-    System.exit(Run.of(List.of(arguments), System.out, run -> new QueueRun(run).tell()));
+    System.exit(Run.of(List.of(arguments), System.out, run -> new QueueRun(run).runScenario()));
   }
 
-  private List<String> tell() throws Exception {
+  private List<String> runScenario() throws Exception {
     try (Replicas replicas = Replicas.start(run, QueueReplica.class);
         ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       ReplicatedLog log = replicas.client().log();
@@ -55,14 +55,14 @@ public final class QueueRun {
         workers.add(threads.submit(() -> work(log)));
       }
       do {
-        int before = diary.deleted();
+        int before = checker.deleted();
         Run.await(
             "more messages are processed",
-            () -> diary.deleted() >= before + MESSAGES_BETWEEN_KILLS);
+            () -> checker.deleted() >= before + MESSAGES_BETWEEN_KILLS);
         if (run.options().chaos()) {
           run.say(
               "%s messages sent, %s done; killed the leader, %s"
-                  .formatted(diary.sent(), diary.deleted(), replicas.killLeader()));
+                  .formatted(checker.sent(), checker.deleted(), replicas.killLeader()));
           Run.pause(Duration.ofSeconds(1));
           replicas.startMissing();
         }
@@ -71,7 +71,7 @@ public final class QueueRun {
       for (Future<?> producer : producers) {
         producer.get();
       }
-      run.say(diary.sent() + " messages sent; waiting until the queue is empty");
+      run.say(checker.sent() + " messages sent; waiting until the queue is empty");
       try (QueueClient queue = QueueClient.open(log)) {
         Run.await("the queue is empty", () -> attributes(queue).messages() == 0);
         working = false;
@@ -81,8 +81,8 @@ public final class QueueRun {
         List<String> dead = attributes(queue).deadLetters();
         run.say(
             "%s done, %s dead letters, %s deliveries in total"
-                .formatted(diary.deleted(), dead.size(), diary.receives()));
-        return diary.faults(new TreeSet<>(dead));
+                .formatted(checker.deleted(), dead.size(), checker.receives()));
+        return checker.violations(new TreeSet<>(dead));
       }
     }
   }
@@ -95,13 +95,13 @@ public final class QueueRun {
   private void send(ReplicatedLog log, String name) {
     try (QueueClient queue = QueueClient.open(log)) {
       for (int i = 1; sending; i++) {
-        int number = i % GROUPS_OF_EACH;
+        int number = i % GROUPS_PER_PRODUCER;
         String group = number == 0 ? "" : name + "-" + number; // no group means no ordering
         String body = name + "-" + i + (i % 200 == 0 ? "-poison" : "");
         for (int copy = 0; copy < (i % 10 == 0 ? 2 : 1); copy++) {
-          diary.sent(queue.sendMessage(group, body, body), body);
+          checker.sent(queue.sendMessage(group, body, body), body);
         }
-        while (sending && diary.sent() - diary.deleted() > OPEN_MAX) {
+        while (sending && checker.sent() - checker.deleted() > OPEN_MAX) {
           Run.pause(Duration.ofMillis(10));
         }
       }
@@ -116,12 +116,12 @@ public final class QueueRun {
         List<Message> messages = queue.receiveMessages(1, VISIBILITY_TIMEOUT);
         long got = System.nanoTime();
         for (Message message : messages) {
-          diary.received(new Diary.Received(message, asked, got));
-          boolean forgotten = ThreadLocalRandom.current().nextInt(100) == 0;
-          if (!forgotten
+          checker.received(new DeliveryChecker.Delivery(message, asked, got));
+          boolean abandoned = ThreadLocalRandom.current().nextInt(100) == 0;
+          if (!abandoned
               && !message.body().endsWith("poison")
               && queue.deleteMessage(message.receipt())) {
-            diary.deleted(message.id());
+            checker.deleted(message.id());
           }
         }
         if (messages.isEmpty()) {

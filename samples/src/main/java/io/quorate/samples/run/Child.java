@@ -85,13 +85,14 @@ public final class Child {
     } catch (IOException e) {
       // The process was killed.
     }
-    throw new IllegalStateException(name + " exited unexpectedly. Last log lines: " + lastWords());
+    throw new IllegalStateException(name + " exited unexpectedly. Last log lines: " + logTail());
   }
 
-  private String lastWords() {
+  private String logTail() {
     try {
-      List<String> said = Files.readAllLines(log);
-      return String.join("\n", said.subList(Math.max(0, said.size() - LAST_LINES), said.size()));
+      List<String> logLines = Files.readAllLines(log);
+      return String.join(
+          "\n", logLines.subList(Math.max(0, logLines.size() - LAST_LINES), logLines.size()));
     } catch (IOException e) {
       return "nothing";
     }

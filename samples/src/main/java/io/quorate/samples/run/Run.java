@@ -24,13 +24,13 @@ public final class Run implements AutoCloseable {
   // restarts.
   private static final int LOWEST_PORT = 10_000;
   private static final int HIGHEST_PORT = 31_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+  private static final Duration AWAIT_TIMEOUT = Duration.ofSeconds(60);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   private final Options options;
   private final PrintStream out;
   private final Path files;
-  private long begun = System.nanoTime();
+  private long startNanos = System.nanoTime();
   private final List<Child> children = new ArrayList<>();
   private int nextPort;
 
@@ -57,7 +57,7 @@ public final class Run implements AutoCloseable {
    * @param arguments the sample's directory, followed by the command-line options
    * @return the exit status: 0 on success, 1 on failure, 2 on a usage error
    */
-  public static int of(List<String> arguments, PrintStream out, Story story) {
+  public static int of(List<String> arguments, PrintStream out, Story scenario) {
     Options options;
     try {
       options = Options.parse(arguments);
@@ -70,7 +70,7 @@ public final class Run implements AutoCloseable {
     try (Run run = new Run(options, out)) {
       Thread interrupted = new Thread(run::close, "clean-up");
       Runtime.getRuntime().addShutdownHook(interrupted);
-      faults = story.tell(run);
+      faults = scenario.tell(run);
       Runtime.getRuntime().removeShutdownHook(interrupted);
     } catch (IOException e) {
       faults = List.of(String.valueOf(e.getMessage()));
@@ -95,28 +95,28 @@ public final class Run implements AutoCloseable {
 
   /** Starts the run's clock. Called once the processes are up. */
   void begin() {
-    begun = System.nanoTime();
+    startNanos = System.nanoTime();
   }
 
   /** Prints a line, prefixed with the elapsed seconds. */
   public void say(String what) {
-    double seconds = (System.nanoTime() - begun) / 1e9;
+    double seconds = (System.nanoTime() - startNanos) / 1e9;
     out.println(String.format(Locale.ROOT, "%5.1f s  %s", seconds, what));
   }
 
   /** Returns true until the run's duration has elapsed. */
   public boolean goesOn() {
-    return System.nanoTime() - begun < options.time().toNanos();
+    return System.nanoTime() - startNanos < options.time().toNanos();
   }
 
   /** Waits for a condition, and fails after one minute. */
   public static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + PATIENCE.toNanos();
+    long end = System.nanoTime() + AWAIT_TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() > end) {
         throw new IllegalStateException("timed out waiting until " + what);
       }
-      pause(LOOK_AGAIN);
+      pause(POLL_INTERVAL);
     }
   }
 

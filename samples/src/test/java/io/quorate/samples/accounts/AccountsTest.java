@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class AccountsTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void theAccountsGoOnWhereTheyWere() throws IOException {
+  void balancesSurviveRestart() throws IOException {
     String address = FreePorts.address();
     assertThat(run(address)).isEqualTo("ann has 300 cents left\nben has 200\n");
     assertThat(run(address)).isEqualTo("ann has 600 cents left\nben has 400\n");
@@ -25,7 +25,7 @@ class AccountsTest {
 
   private String run(String address) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-    AccountsMain.run(folder, address, new PrintStream(bytes, true, StandardCharsets.UTF_8));
+    AccountsMain.run(directory, address, new PrintStream(bytes, true, StandardCharsets.UTF_8));
     return bytes.toString(StandardCharsets.UTF_8).replace("\r\n", "\n");
   }
 }

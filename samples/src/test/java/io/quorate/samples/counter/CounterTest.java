@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class CounterTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
-  void theCounterGoesOnWhereItWas() throws IOException {
+  void counterSurvivesRestart() throws IOException {
     int port = FreePorts.one();
     Path config =
         Files.writeString(
-            folder.resolve("quorate.conf"),
+            directory.resolve("quorate.conf"),
             """
             quorate {
               group = counting
@@ -32,7 +32,7 @@ class CounterTest {
               data-dir = "%s"
             }
             """
-                .formatted(port, folder.resolve("data")));
+                .formatted(port, directory.resolve("data")));
 
     assertThat(run(config)).endsWith("the counter is 3\n");
     assertThat(run(config)).endsWith("the counter is 6\n");

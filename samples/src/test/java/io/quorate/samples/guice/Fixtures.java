@@ -79,7 +79,7 @@ final class Fixtures {
   }
 
   /** A network without sockets, which is enough for a group with one member. */
-  static final class NoNetwork implements Network, Network.ReplicaEnd, Transport {
+  static final class StubNetwork implements Network, Network.ReplicaEnd, Transport {
     volatile boolean opened;
 
     @Override
@@ -99,7 +99,7 @@ final class Fixtures {
     }
 
     @Override
-    public void serve(ReplicaDoor door) {}
+    public void serve(ReplicaDoor handler) {}
 
     @Override
     public void stopServing() {}

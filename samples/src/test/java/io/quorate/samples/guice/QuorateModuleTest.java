@@ -49,7 +49,7 @@ import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.raft.guice.RaftModule;
 import io.quorate.samples.guice.Fixtures.MemoryStorage;
-import io.quorate.samples.guice.Fixtures.NoNetwork;
+import io.quorate.samples.guice.Fixtures.StubNetwork;
 import io.quorate.samples.guice.Shop.Command;
 import io.quorate.samples.guice.Shop.Order;
 import io.quorate.samples.guice.Shop.Paid;
@@ -146,7 +146,7 @@ class QuorateModuleTest {
   }
 
   /** A generic base class whose result type is bound only in a subclass. */
-  abstract static class Stateless<R> implements TypedStateMachine<String, R, String> {
+  abstract static class StatelessMachine<R> implements TypedStateMachine<String, R, String> {
     @Override
     public SnapshotSource capture() {
       return out -> {};
@@ -157,9 +157,9 @@ class QuorateModuleTest {
   }
 
   /** Returns the consensus time for a command and the applied index for a query. */
-  static class Time extends Stateless<Total> {
+  static class ClockMachine extends StatelessMachine<Total> {
     @Inject
-    Time() {}
+    ClockMachine() {}
 
     @Override
     public Total applyTyped(String command, ApplyContext context) {
@@ -173,14 +173,14 @@ class QuorateModuleTest {
   }
 
   @Singleton
-  static final class SharedTime extends Time {
+  static final class SingletonClockMachine extends ClockMachine {
     @Inject
-    SharedTime() {}
+    SingletonClockMachine() {}
   }
 
-  static final class OwnCodec extends Time {
+  static final class CustomCodecMachine extends ClockMachine {
     @Inject
-    OwnCodec() {}
+    CustomCodecMachine() {}
 
     @Override
     public Codec<Total> results() {
@@ -230,7 +230,9 @@ class QuorateModuleTest {
   void anInjectedLogWorksOnlyWhileTheNodeRuns() {
     Injector injector =
         Guice.createInjector(
-            QuorateModule.builder(raft("time", directory)).stateMachine(Time.class).build());
+            QuorateModule.builder(raft("time", directory))
+                .stateMachine(ClockMachine.class)
+                .build());
     TypedLog<String, Total, String> log = injector.getInstance(TIME);
     assertThat(directory).isEmptyDirectory();
     assertNotRunning(log.log());
@@ -277,15 +279,15 @@ class QuorateModuleTest {
   @ValueSource(booleans = {false, true})
   void aSharedStateMachineIsRefused(boolean strict) {
     Module rules = strict ? STRICT : Modules.EMPTY_MODULE;
-    Module singleton = binder -> binder.bind(SharedTime.class);
-    Time instance = new Time();
+    Module singleton = binder -> binder.bind(SingletonClockMachine.class);
+    ClockMachine instance = new ClockMachine();
 
     assertThatThrownBy(() ->
             Guice.createInjector(
                 rules,
                 singleton,
-                group("a").stateMachine(SharedTime.class).build(),
-                group("b").stateMachine(SharedTime.class).build()))
+                group("a").stateMachine(SingletonClockMachine.class).build(),
+                group("b").stateMachine(SingletonClockMachine.class).build()))
         .isInstanceOf(CreationException.class)
         .hasMessageContaining("the replicas a/n1 and b/n1 share one instance");
     assertThatThrownBy(() ->
@@ -303,9 +305,10 @@ class QuorateModuleTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void storageNetworkAndClockCanBeOverridden(boolean withOtherModules) {
-    Module replica = QuorateModule.builder(raft("t", directory)).stateMachine(Time.class).build();
+    Module replica =
+        QuorateModule.builder(raft("t", directory)).stateMachine(ClockMachine.class).build();
     Module production = withOtherModules ? Modules.combine(replica, new RaftModule()) : replica;
-    NoNetwork network = new NoNetwork();
+    StubNetwork network = new StubNetwork();
     Module fakes =
         binder -> {
           binder.bind(StorageEngine.class).toInstance(new MemoryStorage());
@@ -324,8 +327,8 @@ class QuorateModuleTest {
 
   @Test
   void anOverrideWithAnAnnotationAffectsOnlyItsGroup() {
-    Module a = group("a").stateMachine(Time.class).build();
-    Module b = group("b").stateMachine(Time.class).build();
+    Module a = group("a").stateMachine(ClockMachine.class).build();
+    Module b = group("b").stateMachine(ClockMachine.class).build();
     Module memory =
         binder ->
             binder.bind(Key.get(StorageEngine.class, named("a"))).toInstance(new MemoryStorage());
@@ -368,9 +371,9 @@ class QuorateModuleTest {
     Injector injector =
         Guice.createInjector(
             STRICT,
-            QuorateModule.builder(config).stateMachine(OwnCodec.class).build(),
+            QuorateModule.builder(config).stateMachine(CustomCodecMachine.class).build(),
             QuorateClientModule.builder(config.groupConfig())
-                .stateMachine(OwnCodec.class)
+                .stateMachine(CustomCodecMachine.class)
                 .annotatedWith(Eu.class)
                 .build());
 
@@ -387,7 +390,7 @@ class QuorateModuleTest {
     Module interceptor =
         binder ->
             binder.bindInterceptor(
-                Matchers.subclassesOf(Time.class),
+                Matchers.subclassesOf(ClockMachine.class),
                 method -> !method.isSynthetic(),
                 call -> {
                   intercepted.incrementAndGet();
@@ -396,14 +399,14 @@ class QuorateModuleTest {
     QuorateConfig config = raft("time", directory);
     Injector injector =
         Guice.createInjector(
-            interceptor, QuorateModule.builder(config).stateMachine(Time.class).build());
-    Time enhanced = injector.getInstance(Time.class);
+            interceptor, QuorateModule.builder(config).stateMachine(ClockMachine.class).build());
+    ClockMachine enhanced = injector.getInstance(ClockMachine.class);
     assertThat(enhanced.getClass().getName()).contains("$$EnhancerByGuice$$");
-    assertThat(enhanced.name()).isEqualTo(Time.class.getName());
+    assertThat(enhanced.name()).isEqualTo(ClockMachine.class.getName());
 
     // A release before stable names wrote the name of the generated class into its snapshots.
-    Time released =
-        new Time() {
+    ClockMachine released =
+        new ClockMachine() {
           @Override
           public String name() {
             return enhanced.getClass().getName();
@@ -421,7 +424,7 @@ class QuorateModuleTest {
       assertThat(answer.cents()).isGreaterThanOrEqualTo(index);
     }
     assertThat(intercepted).hasPositiveValue();
-    assertThatThrownBy(() -> QuorateNode.start(config, new SharedTime()).close())
+    assertThatThrownBy(() -> QuorateNode.start(config, new SingletonClockMachine()).close())
         .hasMessageContaining("snapshot was written by state machine");
   }
 }

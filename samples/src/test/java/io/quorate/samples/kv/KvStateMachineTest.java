@@ -60,7 +60,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void aPutTellsWhetherTheKeyWasThere() {
+  void putReportsWhetherKeyExisted() {
     assertThat(apply(new Put("a", "1"))).isEqualTo(new Written(1, false));
     assertThat(apply(new Put("a", "2"))).isEqualTo(new Written(2, true));
     assertThat(ask(new Get("a"))).isEqualTo(new Found(Optional.of(new Item("a", "2", 2))));
@@ -88,7 +88,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void anIncrementCountsFromNothingAndRefusesWhatIsNoNumber() {
+  void incrementStartsAtZeroAndRejectsInvalidValues() {
     apply(new Put("word", "seven"));
     apply(new Put("most", Long.toString(Long.MAX_VALUE)));
 
@@ -130,7 +130,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void whoWatchesSeesEveryChangeOnce() {
+  void watcherSeesEveryChangeOnce() {
     apply(new Put("a", "1"));
     apply(new Put("b", "2"));
     apply(new Delete("a"));
@@ -164,7 +164,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void whoWatchesTooSlowlyIsTold() {
+  void slowWatcherIsNotifiedOfLostChanges() {
     for (int i = 0; i <= ChangeHistory.CHANGES_MAX; i++) {
       apply(new Put("k", "v"));
     }
@@ -215,7 +215,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void theQuietestLoadIsForgottenWhenThereAreTooMany() {
+  void evictsLeastRecentlyActiveLoad() {
     for (int i = 0; i < KvStateMachine.LOADS_MAX; i++) {
       apply(new LoadLine("load" + i, 1, "k", "v"));
     }
@@ -227,7 +227,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void bytesThatAreNoCommandAreRefusedAndChangeNothing() {
+  void malformedCommandHasNoEffect() {
     byte[] before = snapshot(store);
 
     for (byte[] bytes : List.of(new byte[0], new byte[] {99}, new byte[] {1, 8, 'a'})) {
@@ -244,7 +244,7 @@ class KvStateMachineTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void aSnapshotHoldsTheStateOfItsInstantHoweverLateItIsWritten(long seed) throws IOException {
+  void snapshotIsIsolatedFromLaterWrites(long seed) throws IOException {
     RandomGenerator random = new SplittableRandom(seed);
     KvStateMachine disturbed = new KvStateMachine();
     for (int round = 0; round < 20; round++) {
@@ -269,7 +269,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void statesThatDifferHaveOtherDigests() {
+  void differentStatesHaveDifferentDigests() {
     List<byte[]> seen = new ArrayList<>();
     seen.add(store.digest());
     for (KvCommand command :
@@ -317,7 +317,7 @@ class KvStateMachineTest {
   }
 
   @Test
-  void aMapWithAnOpenViewBehavesAsOneWithout() {
+  void openViewsDoNotAffectMap() {
     RandomGenerator random = new SplittableRandom(3);
     FreezableMap<Integer> map = new FreezableMap<>();
     TreeMap<String, Integer> model = new TreeMap<>();

@@ -4,13 +4,13 @@ package io.quorate.samples.locks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.samples.Rehearsal;
+import io.quorate.samples.StateMachineHarness;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class LockServiceTest {
-  private final Rehearsal service = new Rehearsal(new LockService());
+  private final StateMachineHarness service = new StateMachineHarness(new LockService());
 
   private long acquire() {
     return service.apply(new Command.Acquire("lock", 1000), Long.class);
@@ -27,13 +27,13 @@ class LockServiceTest {
   }
 
   @Test
-  void aLeaseEndsByItsTimeUnlessItIsRenewed() {
+  void leaseExpiresUnlessRenewed() {
     long first = acquire();
-    service.pass(Duration.ofMillis(999));
+    service.advanceTime(Duration.ofMillis(999));
     assertThat(service.apply(new Command.Renew("lock", first, 1000), Long.class)).isEqualTo(first);
-    service.pass(Duration.ofMillis(999));
+    service.advanceTime(Duration.ofMillis(999));
     assertThat(acquire()).isZero();
-    service.pass(Duration.ofMillis(1));
+    service.advanceTime(Duration.ofMillis(1));
     long second = acquire();
     assertThat(second).isGreaterThan(first);
     assertThat(service.apply(new Command.Renew("lock", first, 1000), Long.class)).isZero();

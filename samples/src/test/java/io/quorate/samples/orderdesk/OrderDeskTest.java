@@ -5,7 +5,7 @@ package io.quorate.samples.orderdesk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.samples.Rehearsal;
+import io.quorate.samples.StateMachineHarness;
 import io.quorate.samples.json.Json;
 import io.quorate.samples.orderdesk.Order.State;
 import java.io.IOException;
@@ -13,7 +13,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class OrderDeskTest {
-  private final Rehearsal desk = new Rehearsal(new OrderDesk());
+  private final StateMachineHarness desk = new StateMachineHarness(new OrderDesk());
 
   private State apply(Command command) {
     return desk.apply(command, Order.class).state();
@@ -31,31 +31,31 @@ class OrderDeskTest {
     assertThat(desk.effects()).hasSize(1);
     assertThat(Json.read(desk.effects().get(0).payload(), Order.class).cents()).isEqualTo(500);
     assertThat(apply(new Command.Paid("o1", "r"))).isEqualTo(State.PAID);
-    desk.pass(Duration.ofMinutes(1));
+    desk.advanceTime(Duration.ofMinutes(1));
     assertThat(seen()).isEqualTo(State.PAID);
   }
 
   @Test
   void aReservationExpires() {
     apply(new Command.Reserve("o1", 500, 2000));
-    desk.pass(Duration.ofMillis(1999));
+    desk.advanceTime(Duration.ofMillis(1999));
     assertThat(seen()).isEqualTo(State.RESERVED);
-    desk.pass(Duration.ofMillis(1));
+    desk.advanceTime(Duration.ofMillis(1));
     assertThat(seen()).isEqualTo(State.EXPIRED);
     assertThat(apply(new Command.Accept("o1"))).isEqualTo(State.EXPIRED);
     assertThat(desk.effects()).isEmpty();
   }
 
   @Test
-  void itsTimeIsOverThoughNoTimerFiredYet() {
+  void reservationExpiresBeforeTimerFires() {
     apply(new Command.Reserve("o1", 500, 2000));
-    desk.passWithoutLeader(Duration.ofSeconds(2));
+    desk.advanceTimeWithoutTimers(Duration.ofSeconds(2));
     assertThat(seen()).isEqualTo(State.EXPIRED);
     assertThat(apply(new Command.Accept("o1"))).isEqualTo(State.EXPIRED);
   }
 
   @Test
-  void aDeclinedOrderStaysSo() {
+  void declinedOrderCannotBeAccepted() {
     apply(new Command.Reserve("o1", 500, 2000));
     apply(new Command.Accept("o1"));
     assertThat(apply(new Command.Declined("o1"))).isEqualTo(State.DECLINED);
@@ -64,7 +64,7 @@ class OrderDeskTest {
   }
 
   @Test
-  void anOrderThatIsNotThereIsNamed() {
+  void rejectsUnknownOrder() {
     assertThatThrownBy(() -> apply(new Command.Accept("o1"))).hasMessage("there is no order o1");
   }
 

@@ -4,7 +4,7 @@ package io.quorate.samples.queue;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.samples.Rehearsal;
+import io.quorate.samples.StateMachineHarness;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class MessageQueueTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  private final Rehearsal queue = new Rehearsal(new MessageQueue());
+  private final StateMachineHarness queue = new StateMachineHarness(new MessageQueue());
 
   private long send(String group, String body) {
     return queue.apply(new Command.Send(group, "", body), Long.class);
@@ -40,9 +40,9 @@ class MessageQueueTest {
   void aMessageIsHiddenUntilItsTimeoutIsOver() {
     send("", "a");
     Message first = receive()[0];
-    queue.pass(TIMEOUT.minusMillis(1));
+    queue.advanceTime(TIMEOUT.minusMillis(1));
     assertThat(receive()).isEmpty();
-    queue.pass(Duration.ofMillis(1));
+    queue.advanceTime(Duration.ofMillis(1));
     Message second = receive()[0];
     assertThat(second.receiveCount()).isEqualTo(2);
     assertThat(delete(first)).as("delete with an expired receipt").isFalse();
@@ -55,14 +55,14 @@ class MessageQueueTest {
   void aTimeoutCanBeChanged() {
     send("", "a");
     Message message = receive()[0];
-    queue.pass(TIMEOUT.minusMillis(1));
+    queue.advanceTime(TIMEOUT.minusMillis(1));
     Command more = new Command.ChangeVisibility(message.receipt(), TIMEOUT.toMillis());
     assertThat(queue.apply(more, Boolean.class)).isTrue();
-    queue.pass(TIMEOUT.minusMillis(1));
+    queue.advanceTime(TIMEOUT.minusMillis(1));
     assertThat(receive()).isEmpty();
     Command back = new Command.ChangeVisibility(message.receipt(), 0);
     assertThat(queue.apply(back, Boolean.class)).isTrue();
-    queue.pass(Duration.ZERO);
+    queue.advanceTime(Duration.ZERO);
     assertThat(bodies()).containsExactly("a");
     assertThat(queue.apply(more, Boolean.class))
         .as("visibility change with an expired receipt")
@@ -70,12 +70,12 @@ class MessageQueueTest {
   }
 
   @Test
-  void aMessageThatNobodyDeletesBecomesADeadLetter() {
+  void undeletedMessageBecomesDeadLetter() {
     send("g", "poison");
     send("g", "next");
     for (int i = 0; i < MessageQueue.RECEIVES_MAX; i++) {
       assertThat(bodies()).containsExactly("poison");
-      queue.pass(TIMEOUT);
+      queue.advanceTime(TIMEOUT);
     }
     assertThat(attributes().deadLetters()).containsExactly("poison");
     assertThat(bodies()).containsExactly("next");
@@ -95,18 +95,18 @@ class MessageQueueTest {
   }
 
   @Test
-  void theSecondOfTwoIsTakenForTheFirstForFiveMinutes() {
+  void deduplicatesForFiveMinutes() {
     Command send = new Command.Send("", "id", "a");
     long first = queue.apply(send, Long.class);
-    queue.pass(MessageQueue.DEDUPLICATION_INTERVAL.minusMillis(1));
+    queue.advanceTime(MessageQueue.DEDUPLICATION_INTERVAL.minusMillis(1));
     assertThat(queue.apply(send, Long.class)).isEqualTo(first);
     assertThat(attributes().messages()).isEqualTo(1);
-    queue.pass(Duration.ofMillis(1));
+    queue.advanceTime(Duration.ofMillis(1));
     assertThat(queue.apply(send, Long.class)).isGreaterThan(first);
   }
 
   @Test
-  void allOfItSurvivesInASnapshot() throws IOException {
+  void stateSurvivesSnapshot() throws IOException {
     Command once = new Command.Send("", "id", "a");
     long first = queue.apply(once, Long.class);
     send("g", "g1");

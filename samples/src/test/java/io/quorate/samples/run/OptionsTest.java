@@ -22,7 +22,7 @@ class OptionsTest {
   }
 
   @Test
-  void quietRunsAreShortAndChaosTakesAMinute() {
+  void defaultDurationDependsOnChaos() {
     assertThat(parse("").time()).isEqualTo(Duration.ofSeconds(5));
     assertThat(parse("--chaos").time()).isEqualTo(Duration.ofMinutes(1));
     assertThat(parse("--chaos --seconds 7").time()).isEqualTo(Duration.ofSeconds(7));
@@ -40,7 +40,7 @@ class OptionsTest {
           --seconds 0     | --seconds must be a number from 1 to 1000000, not 0
           --port http     | --port must be a number from 1 to 65000, not http
           """)
-  void nonsenseIsNamed(String typed, String sentence) {
+  void rejectsInvalidOptions(String typed, String sentence) {
     assertThatThrownBy(() -> parse(typed)).hasMessage(sentence);
   }
 }

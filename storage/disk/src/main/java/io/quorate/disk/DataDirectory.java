@@ -44,20 +44,21 @@ public final class DataDirectory implements AutoCloseable {
    * Directories open in this process. POSIX locks belong to the process, and closing any handle to
    * the lock file releases them, so a second open must fail before it touches the file.
    */
-  private static final Set<Path> OPEN_HERE = new HashSet<>();
+  private static final Set<Path> OPEN_IN_PROCESS = new HashSet<>();
 
   private static final String RECOVERING = "recovering";
 
   /** Names of the files that show that a replica has used the directory. */
-  private static final List<String> OWN =
+  private static final List<String> REPLICA_FILES =
       List.of("identity", "log", "marker", "members", "snapshots");
 
   private final Path path;
-  private final Identity identity;
+  private final DirectoryIdentity identity;
   private final Path realPath;
   private final RandomAccessFile lockFile;
 
-  private DataDirectory(Path path, Path realPath, Identity identity, RandomAccessFile lockFile) {
+  private DataDirectory(
+      Path path, Path realPath, DirectoryIdentity identity, RandomAccessFile lockFile) {
     this.path = path;
     this.realPath = realPath;
     this.identity = identity;
@@ -90,7 +91,7 @@ public final class DataDirectory implements AutoCloseable {
         path,
         () -> {
           Path file = path.resolve("identity");
-          Identity identity =
+          DirectoryIdentity identity =
               Files.exists(file) ? readIdentity(path) : firstStart(path, group, node, backend);
           if (!identity.group().equals(group) || !identity.node().equals(node)) {
             throw new StorageFault(
@@ -127,8 +128,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Creates a replica's files in an empty directory. */
-  interface Filler {
-    void fill(Path draft);
+  interface Initializer {
+    void fill(Path staging);
   }
 
   /**
@@ -137,7 +138,7 @@ public final class DataDirectory implements AutoCloseable {
    * subdirectory and then moved into place. The identity file is moved last, and no replica can
    * start here until then.
    */
-  static DataDirectory replaceLost(Path path, NodeId node, Filler filler) {
+  static DataDirectory replaceLost(Path path, NodeId node, Initializer initializer) {
     try {
       DurableFiles.createDirectories(path);
     } catch (IOException e) {
@@ -146,7 +147,7 @@ public final class DataDirectory implements AutoCloseable {
     return lock(
         path,
         () -> {
-          Path draft = path.resolve(RECOVERING);
+          Path staging = path.resolve(RECOVERING);
           List<String> found = filesOfReplica(path);
           if (!found.isEmpty()) {
             throw new StorageFault(
@@ -157,18 +158,18 @@ public final class DataDirectory implements AutoCloseable {
                     + node
                     + ", or cannot be repaired, move them away and retry");
           }
-          DurableFiles.delete(draft);
-          DurableFiles.createDirectories(draft);
-          fill(draft, filler);
-          for (Path made : DurableFiles.list(draft)) {
+          DurableFiles.delete(staging);
+          DurableFiles.createDirectories(staging);
+          fill(staging, initializer);
+          for (Path made : DurableFiles.list(staging)) {
             String name = made.getFileName().toString();
             if (!name.equals("identity") && !name.equals("lock")) {
               DurableFiles.delete(path.resolve(name)); // left by an interrupted attempt
               DurableFiles.rename(made, path.resolve(name));
             }
           }
-          DurableFiles.rename(draft.resolve("identity"), path.resolve("identity"));
-          DurableFiles.delete(draft);
+          DurableFiles.rename(staging.resolve("identity"), path.resolve("identity"));
+          DurableFiles.delete(staging);
           return readIdentity(path);
         });
   }
@@ -177,14 +178,14 @@ public final class DataDirectory implements AutoCloseable {
    * Fills the staging directory. On failure it is emptied but kept, so that a replica cannot
    * mistake the data directory for a new one.
    */
-  private static void fill(Path draft, Filler filler) throws IOException {
+  private static void fill(Path staging, Initializer initializer) throws IOException {
     boolean filled = false;
     try {
-      filler.fill(draft);
+      initializer.fill(staging);
       filled = true;
     } finally {
       if (!filled) {
-        for (Path piece : DurableFiles.list(draft)) {
+        for (Path piece : DurableFiles.list(staging)) {
           DurableFiles.delete(piece);
         }
       }
@@ -200,11 +201,11 @@ public final class DataDirectory implements AutoCloseable {
         Files.exists(path.resolve(RECOVERING)) && !Files.exists(path.resolve("identity"));
     return interrupted
         ? List.of()
-        : OWN.stream().filter(name -> Files.exists(path.resolve(name))).toList();
+        : REPLICA_FILES.stream().filter(name -> Files.exists(path.resolve(name))).toList();
   }
 
   /** Returns the identity of the replica that owns this directory. */
-  public Identity identity() {
+  public DirectoryIdentity identity() {
     return identity;
   }
 
@@ -245,7 +246,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private interface IdentityReader {
-    Identity read() throws IOException;
+    DirectoryIdentity read() throws IOException;
   }
 
   private static DataDirectory lock(Path path, IdentityReader reader) {
@@ -255,8 +256,8 @@ public final class DataDirectory implements AutoCloseable {
     } catch (IOException e) {
       throw cannotUse(path, "open it", e);
     }
-    synchronized (OPEN_HERE) {
-      if (!OPEN_HERE.add(realPath)) {
+    synchronized (OPEN_IN_PROCESS) {
+      if (!OPEN_IN_PROCESS.add(realPath)) {
         throw new StorageFault(path + " is already in use by this process; stop the other node");
       }
     }
@@ -271,7 +272,7 @@ public final class DataDirectory implements AutoCloseable {
                     + "its own directory")
                 .formatted(path, holder(file)));
       }
-      sign(file);
+      writePid(file);
       DataDirectory directory = new DataDirectory(path, realPath, reader.read(), file);
       opened = true;
       return directory;
@@ -286,7 +287,7 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /** Writes the process ID to the lock file. Ignores a failure caused by a full disk. */
-  private static void sign(RandomAccessFile file) throws IOException {
+  private static void writePid(RandomAccessFile file) throws IOException {
     byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.UTF_8);
     try {
       file.seek(0);
@@ -300,8 +301,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   private static void release(Path realPath) {
-    synchronized (OPEN_HERE) {
-      OPEN_HERE.remove(realPath);
+    synchronized (OPEN_IN_PROCESS) {
+      OPEN_IN_PROCESS.remove(realPath);
     }
   }
 
@@ -322,34 +323,35 @@ public final class DataDirectory implements AutoCloseable {
     return read <= 0 ? "" : " (pid " + new String(pid, 0, read, StandardCharsets.UTF_8) + ")";
   }
 
-  private static Identity firstStart(
+  private static DirectoryIdentity firstStart(
       Path path, GroupId group, NodeId node, @Nullable String backend) throws IOException {
     if (Files.exists(path.resolve(RECOVERING))) {
       throw new StorageFault(
           "the recovery of "
               + path
-              + " was interrupted; run quorate recover --amnesia or quorate admin restore "
+              + " was interrupted; run quorate recover --lost-disk or quorate admin restore "
               + "again, whichever you used");
     }
     if (Files.exists(path.resolve("log")) || Files.exists(path.resolve("marker"))) {
       throw new StorageFault(
           path
               + " contains a log but no \"identity\" file; restore the file from a backup, "
-              + "or move the directory away and run quorate recover --amnesia");
+              + "or move the directory away and run quorate recover --lost-disk");
     }
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
-    Identity identity = new Identity(group, node, HexFormat.of().formatHex(random), backend);
+    DirectoryIdentity identity =
+        new DirectoryIdentity(group, node, HexFormat.of().formatHex(random), backend);
     DurableFiles.replace(
         path.resolve("identity"), identity.toText().getBytes(StandardCharsets.UTF_8));
     return identity;
   }
 
-  private static Identity readIdentity(Path path) throws IOException {
+  private static DirectoryIdentity readIdentity(Path path) throws IOException {
     Path file = path.resolve("identity");
     try {
       // Avoid readString, which throws on malformed input. The checksum reports corruption.
-      return Identity.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
+      return DirectoryIdentity.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
       throw new StorageFault(
           "%s cannot be used: %s; restore it from a backup, or use the release that wrote it"
@@ -361,22 +363,22 @@ public final class DataDirectory implements AutoCloseable {
   /** Converts a file system error to a fault whose message suggests a fix. */
   public static StorageFault cannotUse(Path path, String operation, IOException cause) {
     String reason = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-    String mend = "check the disk";
+    String remedy = "check the disk";
     if (cause instanceof AccessDeniedException || reason.contains("Permission denied")) {
       reason = "permission denied";
-      mend = "make it writable for user " + System.getProperty("user.name");
+      remedy = "make it writable for user " + System.getProperty("user.name");
     } else if (cause instanceof FileSystemException && notADirectory(path) != null) {
       reason = notADirectory(path) + " is a file";
-      mend = "choose another data directory";
+      remedy = "choose another data directory";
     } else if (reason.contains("No space left") || reason.contains("quota exceeded")) {
       reason = "the disk is full";
-      mend = "free some space";
+      remedy = "free some space";
     } else if (reason.contains("Read-only file system")) {
       reason = "the file system is mounted read-only";
-      mend = "mount it writable";
+      remedy = "mount it writable";
     }
     return new StorageFault(
-        "cannot use %s: failed to %s, %s; %s".formatted(path, operation, reason, mend), cause);
+        "cannot use %s: failed to %s, %s; %s".formatted(path, operation, reason, remedy), cause);
   }
 
   private static @Nullable Path notADirectory(Path path) {

@@ -56,13 +56,13 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private final Map<String, Path> damaged = new LinkedHashMap<>();
 
   /** Snapshots fully read before the first {@link #list}, which need not verify them again. */
-  private final Set<SnapshotRef> proven = new HashSet<>();
+  private final Set<SnapshotRef> verified = new HashSet<>();
 
   private @Nullable List<SnapshotRef> complete;
-  private @Nullable Receiving receiving;
+  private @Nullable IncomingSnapshot receiving;
   private boolean closed;
 
-  private record Receiving(SnapshotRef snapshot, SnapshotWriter writer) {}
+  private record IncomingSnapshot(SnapshotRef snapshot, SnapshotWriter writer) {}
 
   private DiskSnapshotStore(Path directory) {
     this.directory = directory;
@@ -101,7 +101,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     List<SnapshotRef> found = new ArrayList<>();
     try {
       for (Path path : files(COMPLETE)) {
-        SnapshotRef ref = verify ? verified(path) : described(path);
+        SnapshotRef ref = verify ? verified(path) : readManifest(path);
         if (ref != null) {
           found.add(ref);
         }
@@ -115,7 +115,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
 
   @Override
   public SnapshotRef save(SnapshotRef draft, Content content) {
-    Path temporary = path(draft, SAVING);
+    Path tempFile = path(draft, SAVING);
     synchronized (this) {
       complete();
       if (!saving.add(draft.id())) {
@@ -123,7 +123,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       }
     }
     boolean saved = false;
-    try (SnapshotWriter writer = SnapshotWriter.begin(temporary)) {
+    try (SnapshotWriter writer = SnapshotWriter.begin(tempFile)) {
       content.writeTo(writer);
       long sizeBytes = writer.position();
       SnapshotRef ref = draft.completed(sizeBytes, writer.finish());
@@ -134,13 +134,13 @@ public final class DiskSnapshotStore implements SnapshotStore {
       saved = true;
       return ref;
     } catch (IOException e) {
-      throw failed(temporary, "save " + draft, e);
+      throw failed(tempFile, "save " + draft, e);
     } finally {
       synchronized (this) {
         saving.remove(draft.id());
       }
       if (!saved) {
-        deleteQuietly(temporary);
+        deleteQuietly(tempFile);
       }
     }
   }
@@ -151,7 +151,10 @@ public final class DiskSnapshotStore implements SnapshotStore {
     requireOpen();
     try {
       return new SnapshotReader(
-          path, snapshot, () -> prove(snapshot), damage -> condemn(snapshot, path, damage));
+          path,
+          snapshot,
+          () -> markVerified(snapshot),
+          damage -> markDamaged(snapshot, path, damage));
     } catch (FileNotFoundException e) {
       throw new StorageFault(
           snapshot + " was not found in " + directory + "; fetch it from another replica", e);
@@ -182,8 +185,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
       return chunk;
     } catch (FileNotFoundException e) {
       return new byte[0];
-    } catch (SnapshotFile.DamagedSnapshot e) {
-      condemn(snapshot, path, e);
+    } catch (SnapshotFile.CorruptSnapshotException e) {
+      markDamaged(snapshot, path, e);
       throw new StorageFault(
           "%s is damaged: %s; it will be replaced by a new snapshot"
               .formatted(snapshot, e.getMessage()),
@@ -205,7 +208,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
         return writer.position();
       }
       if (bytes.length > snapshot.sizeBytes() - offset) {
-        forgetReceiving();
+        discardIncoming();
         return 0;
       }
       writer.write(bytes, 0, bytes.length);
@@ -215,7 +218,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       boolean whole = Arrays.equals(writer.finish(), snapshot.sha256());
       if (!whole) {
         LOG.warn("received {} with the wrong hash; fetching it again", snapshot);
-        forgetReceiving();
+        discardIncoming();
         return 0;
       }
       receiving = null;
@@ -238,7 +241,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
 
   private SnapshotWriter writerFor(SnapshotRef snapshot, Path path, long offset)
       throws IOException {
-    Receiving current = receiving;
+    IncomingSnapshot current = receiving;
     boolean same = current != null && current.snapshot.equals(snapshot);
     if (current != null && same && offset > 0) {
       return current.writer;
@@ -256,12 +259,12 @@ public final class DiskSnapshotStore implements SnapshotStore {
     }
     SnapshotWriter writer =
         resumed ? SnapshotWriter.resume(path, snapshot.sizeBytes()) : SnapshotWriter.begin(path);
-    receiving = new Receiving(snapshot, writer);
+    receiving = new IncomingSnapshot(snapshot, writer);
     return writer;
   }
 
-  private void forgetReceiving() throws IOException {
-    Receiving current = receiving;
+  private void discardIncoming() throws IOException {
+    IncomingSnapshot current = receiving;
     if (current != null) {
       receiving = null;
       current.writer.close();
@@ -290,7 +293,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
       if (keep == 0) { // the snapshots may be wrong, so a power loss must not bring them back
         DurableFiles.syncDirectory(directory);
       }
-      forgetReceiving();
+      discardIncoming();
       for (Path piece : files(SAVING)) {
         String name = String.valueOf(piece.getFileName());
         if (!saving.contains(name.substring(0, name.length() - SAVING.length()))) {
@@ -309,7 +312,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   private void closeReceiving() {
-    Receiving current = receiving;
+    IncomingSnapshot current = receiving;
     receiving = null;
     if (current != null) {
       try {
@@ -333,53 +336,53 @@ public final class DiskSnapshotStore implements SnapshotStore {
     if (known == null) {
       known = scan(/* verify= */ true);
       complete = known;
-      proven.clear();
+      verified.clear();
     }
     return known;
   }
 
   /** Returns a file's manifest, or null if it is corrupt or does not match the file name. */
-  private @Nullable SnapshotRef described(Path path) throws IOException {
+  private @Nullable SnapshotRef readManifest(Path path) throws IOException {
     try {
       SnapshotRef ref = SnapshotFile.readManifest(path);
       if (!path.equals(path(ref, COMPLETE))) {
-        throw new SnapshotFile.DamagedSnapshot(
+        throw new SnapshotFile.CorruptSnapshotException(
             "the file name " + path + " does not match its content, " + ref);
       }
       return ref;
-    } catch (SnapshotFile.DamagedSnapshot e) {
-      passOver(path, e);
+    } catch (SnapshotFile.CorruptSnapshotException e) {
+      skipDamaged(path, e);
       return null;
     }
   }
 
   private @Nullable SnapshotRef verified(Path path) throws IOException {
-    SnapshotRef ref = described(path);
-    if (ref == null || proven.contains(ref)) {
+    SnapshotRef ref = readManifest(path);
+    if (ref == null || verified.contains(ref)) {
       return ref;
     }
     try {
       SnapshotFile.verifyBlocks(path, ref);
       return ref;
-    } catch (SnapshotFile.DamagedSnapshot e) {
-      passOver(path, e);
+    } catch (SnapshotFile.CorruptSnapshotException e) {
+      skipDamaged(path, e);
       return null;
     }
   }
 
-  private void passOver(Path path, SnapshotFile.DamagedSnapshot why) {
+  private void skipDamaged(Path path, SnapshotFile.CorruptSnapshotException reason) {
     if (damaged.put(String.valueOf(path.getFileName()), path) == null) {
-      LOG.warn("skipping a damaged snapshot: {}", why.getMessage());
+      LOG.warn("skipping a damaged snapshot: {}", reason.getMessage());
     }
   }
 
-  private synchronized void prove(SnapshotRef snapshot) {
+  private synchronized void markVerified(SnapshotRef snapshot) {
     if (complete == null) {
-      proven.add(snapshot);
+      verified.add(snapshot);
     }
   }
 
-  private synchronized void condemn(SnapshotRef snapshot, Path path, IOException cause) {
+  private synchronized void markDamaged(SnapshotRef snapshot, Path path, IOException cause) {
     if (complete().remove(snapshot)) {
       LOG.warn("no longer serving a damaged snapshot: {}", cause.getMessage());
       damaged.put(String.valueOf(path.getFileName()), path);

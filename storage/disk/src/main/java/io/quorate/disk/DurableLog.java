@@ -15,10 +15,10 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.DiskRoom;
 import io.quorate.core.port.LogStore;
 import io.quorate.disk.files.DiskSpace;
-import io.quorate.disk.files.LogChanges;
+import io.quorate.disk.files.ErrorHints;
 import io.quorate.disk.files.LogFiles;
-import io.quorate.disk.files.LogRecord;
-import io.quorate.disk.files.Mend;
+import io.quorate.disk.files.LogWriteBatch;
+import io.quorate.disk.files.MetadataRecord;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -51,14 +51,14 @@ public final class DurableLog implements LogStore {
   private final LogOptions options;
   private final LogFiles files;
   private final SyncMarker marker;
-  private final SyncMarker.@Nullable Claim claimAtOpen;
+  private final SyncMarker.@Nullable SyncedState markerAtOpen;
 
   /** Slots found faulty at startup. Later corruption is not cached: each read detects it again. */
   private final ConcurrentSkipListSet<Long> faulty = new ConcurrentSkipListSet<>();
 
   private final DiskSpace space;
-  private final LogMeter meter = new LogMeter();
-  private volatile LogSize size = new LogSize(0);
+  private final LogMetrics meter = new LogMetrics();
+  private volatile LogSizeTracker size = new LogSizeTracker(0);
   private LogBase base = LogBase.EMPTY;
   private ChainHash lastHash = ChainHash.ROOT;
   private long group;
@@ -74,12 +74,12 @@ public final class DurableLog implements LogStore {
       LogOptions options,
       LogFiles files,
       SyncMarker marker,
-      SyncMarker.@Nullable Claim claimAtOpen) {
+      SyncMarker.@Nullable SyncedState markerAtOpen) {
     this.directory = directory;
     this.options = options;
     this.files = files;
     this.marker = marker;
-    this.claimAtOpen = claimAtOpen;
+    this.markerAtOpen = markerAtOpen;
     this.space = new DiskSpace(directory.path());
   }
 
@@ -90,31 +90,31 @@ public final class DurableLog implements LogStore {
    * @throws StorageFault if the log cannot be opened or belongs to another directory
    */
   public static DurableLog open(DataDirectory directory, LogOptions options) {
-    SyncMarker.@Nullable Claim claim;
+    SyncMarker.@Nullable SyncedState markerState;
     @Nullable SyncMarker marker = null;
     @Nullable LogFiles files = null;
     boolean opened = false;
     try {
-      claim = SyncMarker.read(directory.marker());
+      markerState = SyncMarker.read(directory.marker());
       boolean markerExists = Files.exists(directory.marker());
-      if (LogFolder.kindOf(directory.log()) == null) {
-        if (markerExists && (claim == null || claim.group() > 0)) {
+      if (LogDirectory.kindOf(directory.log()) == null) {
+        if (markerExists && (markerState == null || markerState.group() > 0)) {
           throw new StorageFault(
               "the log in %s is missing, but this replica has written to it before; %s"
-                  .formatted(directory.log(), Mend.REPLACE));
+                  .formatted(directory.log(), ErrorHints.REPLACE));
         }
         if (!markerExists) {
           // Create the marker first, so that a log without a marker always means that the marker
           // was lost.
           SyncMarker.create(directory.marker());
-          claim = SyncMarker.Claim.NOTHING;
+          markerState = SyncMarker.SyncedState.EMPTY;
         }
       }
-      files = LogFolder.open(directory.log(), options, claim);
-      checkNothingDropped(files, claim);
+      files = LogDirectory.open(directory.log(), options, markerState);
+      checkNothingDropped(files, markerState);
       checkOwner(directory, files);
       marker = SyncMarker.open(directory.marker());
-      DurableLog store = new DurableLog(directory, options, files, marker, claim);
+      DurableLog store = new DurableLog(directory, options, files, marker, markerState);
       opened = true;
       return store;
     } catch (NoSpace e) {
@@ -133,20 +133,21 @@ public final class DurableLog implements LogStore {
    * write-ahead log at the first corrupt record. If that precedes data known to be synced and the
    * marker is too old, there is no record of what was lost.
    */
-  private static void checkNothingDropped(LogFiles files, SyncMarker.@Nullable Claim claim) {
+  private static void checkNothingDropped(
+      LogFiles files, SyncMarker.@Nullable SyncedState markerState) {
     long found = files.sequence();
-    long witnessed = claim == null ? 0 : claim.sequence();
+    long markerSequence = markerState == null ? 0 : markerState.sequence();
     long synced = files.syncedSequence();
-    if (found < synced && witnessed < synced) {
+    if (found < synced && markerSequence < synced) {
       throw new StorageFault(
           "the log in %s is damaged after sequence number %s, but was synced up to %s; %s"
-              .formatted(files.path(), found, synced, Mend.REPLACE));
+              .formatted(files.path(), found, synced, ErrorHints.REPLACE));
     }
   }
 
   private static void checkOwner(DataDirectory directory, LogFiles files) {
     byte[] owner = directory.identity().incarnation().getBytes(StandardCharsets.UTF_8);
-    byte @Nullable [] found = files.record(LogRecord.OWNER);
+    byte @Nullable [] found = files.record(MetadataRecord.OWNER);
     if (found != null && !Arrays.equals(found, owner)) {
       throw new StorageFault(
           ("the log in %s belongs to another data directory (incarnation %s, expected "
@@ -158,7 +159,7 @@ public final class DurableLog implements LogStore {
     }
     if (found == null) {
       files.write(changes -> {
-        changes.putRecord(LogRecord.OWNER, owner);
+        changes.putRecord(MetadataRecord.OWNER, owner);
         return true;
       });
     }
@@ -180,46 +181,46 @@ public final class DurableLog implements LogStore {
   @Override
   public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
     Check.that(!recovered, "the log in " + directory.log() + " has already been recovered");
-    long witness = claimAtOpen == null ? -1 : claimAtOpen.slot();
-    LogProof.Proven proven = LogProof.of(files, tailBytesMax, witness);
-    TailVerdict verdict = TailVerdict.of(proven, claimAtOpen);
-    adopt(proven, verdict);
+    long markerSlot = markerAtOpen == null ? -1 : markerAtOpen.slot();
+    LogVerifier.VerifiedLog verified = LogVerifier.of(files, tailBytesMax, markerSlot);
+    TailRecoveryPlan verdict = TailRecoveryPlan.of(verified, markerAtOpen);
+    adopt(verified, verdict);
     if (verdict.repairs()) {
       recordLoss(verdict);
       repair(verdict);
-      proven = LogProof.of(files, tailBytesMax, witness);
-      size = proven.size();
+      verified = LogVerifier.of(files, tailBytesMax, markerSlot);
+      size = verified.size();
     }
-    for (FaultySlot slot : proven.faulty()) {
+    for (FaultySlot slot : verified.faulty()) {
       faulty.add(slot.slot());
     }
     recovered = true;
-    witness();
+    updateMarker();
     syncMarker();
     return new DurableState(
         hardState,
         base,
-        proven.faulty().isEmpty() && proven.tail().isEmpty()
+        verified.faulty().isEmpty() && verified.tail().isEmpty()
             ? LogHead.behind(base, snapshot)
-            : proven.end(),
-        proven.epochs(),
-        proven.tail(),
-        proven.faulty(),
-        proven.configurations(),
+            : verified.end(),
+        verified.epochs(),
+        verified.tail(),
+        verified.faulty(),
+        verified.configurations(),
         snapshot,
         memory,
         committed);
   }
 
-  private void adopt(LogProof.Proven proven, TailVerdict verdict) {
-    base = proven.base();
+  private void adopt(LogVerifier.VerifiedLog verified, TailRecoveryPlan verdict) {
+    base = verified.base();
     baseSlot = base.slot();
-    lastSlot = proven.head().slot();
-    lastHash = proven.head().hash();
-    size = proven.size();
+    lastSlot = verified.head().slot();
+    lastHash = verified.head().hash();
+    size = verified.size();
     group = verdict.group();
     memory = verdict.memory();
-    committed = claimAtOpen == null ? 0 : claimAtOpen.committed();
+    committed = markerAtOpen == null ? 0 : markerAtOpen.committed();
     hardState = verdict.hardState();
   }
 
@@ -227,15 +228,15 @@ public final class DurableLog implements LogStore {
    * Records the loss in the marker before the repair. The repair makes the log's last group as new
    * as the marker's, so after a crash nothing else would show that writes were lost.
    */
-  private void recordLoss(TailVerdict verdict) {
-    if (claimAtOpen != null && claimAtOpen.memory() != verdict.memory()) {
-      writeMarker(claimAtOpen.withMemory(verdict.memory()));
+  private void recordLoss(TailRecoveryPlan verdict) {
+    if (markerAtOpen != null && markerAtOpen.memory() != verdict.memory()) {
+      writeMarker(markerAtOpen.withMemory(verdict.memory()));
       syncMarker();
     }
   }
 
   /** Restores the state that the marker recorded for the lost write groups. */
-  private void repair(TailVerdict verdict) {
+  private void repair(TailRecoveryPlan verdict) {
     long keep = verdict.keepThrough();
     DurableWrite write =
         new DurableWrite(0, hardState, keep < lastSlot ? keep + 1 : 0, null, List.of());
@@ -260,7 +261,7 @@ public final class DurableLog implements LogStore {
           memory = Memory.WHOLE; // the protocol now tracks any loss in its hard state
         }
       }
-      witness();
+      updateMarker();
       if (changed) {
         if (!Arrays.equals(before, hardState) || meter.markerSyncDue()) {
           syncMarker();
@@ -274,7 +275,7 @@ public final class DurableLog implements LogStore {
 
   /** Writes one write group. Returns false if there was nothing to write. */
   private boolean commit(List<DurableWrite> writes) {
-    LogGroup next = new LogGroup(files, base, lastSlot, lastHash);
+    WriteGroupBuilder next = new WriteGroupBuilder(files, base, lastSlot, lastHash);
     long bytes =
         files.write(changes -> {
           for (DurableWrite write : writes) {
@@ -293,19 +294,19 @@ public final class DurableLog implements LogStore {
     return true;
   }
 
-  private void putRecords(LogChanges changes, LogGroup next) {
+  private void putRecords(LogWriteBatch changes, WriteGroupBuilder next) {
     byte @Nullable [] hard = next.hardState();
     if (hard != null) {
-      changes.putRecord(LogRecord.HARD_STATE, LogFormat.sealed(hard));
+      changes.putRecord(MetadataRecord.HARD_STATE, LogFormat.withChecksum(hard));
     }
     if (!next.base().equals(base)) {
-      changes.putRecord(LogRecord.BASE, LogFormat.encode(next.base()));
+      changes.putRecord(MetadataRecord.BASE, LogFormat.encode(next.base()));
     }
     LogFormat.Head head = new LogFormat.Head(group + 1, next.lastSlot(), next.lastHash());
-    changes.putRecord(LogRecord.HEAD, LogFormat.encode(head));
+    changes.putRecord(MetadataRecord.HEAD, LogFormat.encode(head));
   }
 
-  private void publish(LogGroup written, List<DurableWrite> writes) {
+  private void publish(WriteGroupBuilder written, List<DurableWrite> writes) {
     boolean baseMoved = !written.base().equals(base);
     group++;
     byte @Nullable [] hard = written.hardState();
@@ -313,7 +314,7 @@ public final class DurableLog implements LogStore {
       hardState = hard;
     }
     for (DurableWrite write : writes) {
-      size.follow(write);
+      size.update(write);
       for (Entry entry : write.repair()) {
         faulty.remove(entry.slot());
       }
@@ -331,15 +332,15 @@ public final class DurableLog implements LogStore {
   }
 
   /** Records the latest synced state in the marker. */
-  private void witness() {
+  private void updateMarker() {
     writeMarker(
-        new SyncMarker.Claim(
+        new SyncMarker.SyncedState(
             group, lastSlot, lastHash, files.sequence(), memory, hardState, true, committed));
   }
 
-  private void writeMarker(SyncMarker.Claim claim) {
+  private void writeMarker(SyncMarker.SyncedState markerState) {
     try {
-      marker.write(claim);
+      marker.write(markerState);
     } catch (IOException e) {
       throw DataDirectory.cannotUse(directory.marker(), "write it", e);
     }
@@ -359,11 +360,11 @@ public final class DurableLog implements LogStore {
 
   @Override
   public DiskRoom room() {
-    if (files.roomForCommands() >= space.margin()) {
+    if (files.freeBytesForCommands() >= space.margin()) {
       return DiskRoom.ENOUGH;
     }
     return new DiskRoom(
-        files.room() < RESERVE_LEAST_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
+        files.freeBytes() < RESERVE_LEAST_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
         "the disk of "
             + directory.path()
             + " is full ("
@@ -378,7 +379,7 @@ public final class DurableLog implements LogStore {
     if (fromSlot <= baseSlot || fromSlot > lastSlot || throughSlot < fromSlot) {
       return new ArrayList<>();
     }
-    LogRead read = new LogRead(files, faulty, bytesMax);
+    LogRangeReader read = new LogRangeReader(files, faulty, bytesMax);
     files.walk(fromSlot, Math.min(throughSlot, lastSlot), /* ahead= */ bytesMax > 256 << 10, read);
     return read.result();
   }
@@ -389,7 +390,7 @@ public final class DurableLog implements LogStore {
   }
 
   /** Returns the counters accumulated since this store was opened. Thread-safe. */
-  public LogMeter meter() {
+  public LogMetrics meter() {
     return meter;
   }
 

@@ -19,12 +19,12 @@ public interface LogEngine {
    *
    * @throws io.quorate.core.port.LogStore.StorageFault if the files cannot be used
    */
-  LogFiles open(Path folder, LogOptions options);
+  LogFiles open(Path directory, LogOptions options);
 
   /**
    * Opens an existing log without modifying it.
    *
    * @throws io.quorate.core.port.LogStore.StorageFault if the files cannot be read
    */
-  LogFiles openReadOnly(Path folder);
+  LogFiles openReadOnly(Path directory);
 }

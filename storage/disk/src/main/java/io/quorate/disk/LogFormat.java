@@ -24,7 +24,7 @@ final class LogFormat {
   }
 
   static LogBase decodeBase(byte[] sealed) throws CorruptEntry {
-    byte[] record = opened(sealed, "base", 32);
+    byte[] record = verifyChecksum(sealed, "base", 32);
     return new LogBase(
         Bytes.getLong(record, 0), Bytes.getLong(record, 8), ChainHash.read(record, 16));
   }
@@ -38,25 +38,25 @@ final class LogFormat {
   }
 
   static Head decodeHead(byte[] sealed) throws CorruptEntry {
-    byte[] record = opened(sealed, "head", 32);
+    byte[] record = verifyChecksum(sealed, "head", 32);
     return new Head(Bytes.getLong(record, 0), Bytes.getLong(record, 8), ChainHash.read(record, 16));
   }
 
   /** Appends the checksum. */
-  static byte[] sealed(byte[] record) {
+  static byte[] withChecksum(byte[] record) {
     return new ByteWriter(record.length + 4).putRaw(record).putCrc32c().toBytes();
   }
 
   /** Verifies and strips the checksum. */
-  static byte[] opened(byte[] sealed, String name) throws CorruptEntry {
+  static byte[] verifyChecksum(byte[] sealed, String name) throws CorruptEntry {
     if (!Checksums.endsWithCrc32c(sealed)) {
       throw new CorruptEntry("checksum of the record \"" + name + "\" does not match");
     }
     return Arrays.copyOf(sealed, sealed.length - 4);
   }
 
-  private static byte[] opened(byte[] sealed, String name, int length) throws CorruptEntry {
-    byte[] record = opened(sealed, name);
+  private static byte[] verifyChecksum(byte[] sealed, String name, int length) throws CorruptEntry {
+    byte[] record = verifyChecksum(sealed, name);
     if (record.length != length) {
       throw new CorruptEntry(
           "record \"" + name + "\" has " + record.length + " bytes, expected " + length);

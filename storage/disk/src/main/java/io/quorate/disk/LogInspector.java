@@ -23,7 +23,7 @@ public final class LogInspector {
   /** Receives the findings in the order in which the methods are declared. */
   public interface Visitor {
     /** Reports the replica that owns the directory. */
-    void identity(Identity identity);
+    void identity(DirectoryIdentity identity);
 
     /** Reports the protocol's hard state, or null if there is none. */
     void hardState(byte @Nullable [] hardState);
@@ -53,10 +53,10 @@ public final class LogInspector {
   /**
    * The result of an inspection.
    *
-   * @param sound true if nothing is corrupt and no synced data is missing
+   * @param intact true if nothing is corrupt and no synced data is missing
    * @param text a one-sentence summary
    */
-  public record Verdict(boolean sound, String text) {}
+  public record InspectionResult(boolean intact, String text) {}
 
   private final DataDirectory directory;
   private final Visitor visitor;
@@ -64,8 +64,8 @@ public final class LogInspector {
   private LogBase base = LogBase.EMPTY;
   private long lastSlot;
   private ChainHash lastHash = ChainHash.ROOT;
-  private long witnessSlot = -1;
-  private @Nullable ChainHash hashAtWitness;
+  private long markerSlot = -1;
+  private @Nullable ChainHash hashAtMarker;
 
   private LogInspector(DataDirectory directory, Visitor visitor) {
     this.directory = directory;
@@ -77,39 +77,40 @@ public final class LogInspector {
    *
    * @throws StorageFault if the directory is not a replica's data directory or is in use
    */
-  public static Verdict inspect(Path path, Visitor visitor) {
+  public static InspectionResult inspect(Path path, Visitor visitor) {
     try (DataDirectory directory = DataDirectory.openExisting(path)) {
       LogInspector inspector = new LogInspector(directory, visitor);
       visitor.identity(directory.identity());
-      Verdict verdict = inspector.inspectLog();
+      InspectionResult verdict = inspector.inspectLog();
       inspector.inspectSnapshots();
       String damage = inspector.firstDamage;
-      return damage == null ? verdict : new Verdict(false, "damaged: " + damage);
+      return damage == null ? verdict : new InspectionResult(false, "damaged: " + damage);
     } catch (IOException e) {
       throw DataDirectory.cannotUse(path, "read it", e);
     }
   }
 
   /** Like {@link #inspect}, but does not read the snapshots. */
-  static Verdict inspectLogOnly(Path path, Visitor visitor) {
+  static InspectionResult inspectLogOnly(Path path, Visitor visitor) {
     try (DataDirectory directory = DataDirectory.openExisting(path)) {
       LogInspector inspector = new LogInspector(directory, visitor);
-      Verdict verdict = inspector.inspectLog();
+      InspectionResult verdict = inspector.inspectLog();
       String damage = inspector.firstDamage;
-      return damage == null ? verdict : new Verdict(false, damage);
+      return damage == null ? verdict : new InspectionResult(false, damage);
     } catch (IOException e) {
       throw DataDirectory.cannotUse(path, "read it", e);
     }
   }
 
-  private Verdict inspectLog() throws IOException {
-    SyncMarker.@Nullable Claim claim = SyncMarker.read(directory.marker());
-    witnessSlot = claim == null ? -1 : claim.slot();
-    if (LogFolder.kindOf(directory.log()) == null) {
-      boolean lost = claim != null && claim.group() > 0;
-      return new Verdict(!lost, lost ? "the log is missing" : "sound: nothing was written yet");
+  private InspectionResult inspectLog() throws IOException {
+    SyncMarker.@Nullable SyncedState markerState = SyncMarker.read(directory.marker());
+    markerSlot = markerState == null ? -1 : markerState.slot();
+    if (LogDirectory.kindOf(directory.log()) == null) {
+      boolean lost = markerState != null && markerState.group() > 0;
+      return new InspectionResult(
+          !lost, lost ? "the log is missing" : "sound: nothing was written yet");
     }
-    try (LogFiles db = LogFolder.openReadOnly(directory.log(), claim)) {
+    try (LogFiles db = LogDirectory.openReadOnly(directory.log(), markerState)) {
       LogFormat.Head head = inspectRecords(db);
       inspectEntries(db);
       if (head.slot() != lastSlot || !head.hash().equals(lastHash)) {
@@ -120,31 +121,33 @@ public final class LogInspector {
                 + head.slot());
       }
       visitor.marker(
-          claim == null ? -1 : claim.group(), claim == null ? -1 : claim.slot(), head.group());
+          markerState == null ? -1 : markerState.group(),
+          markerState == null ? -1 : markerState.slot(),
+          head.group());
       if (db.sequence() < db.syncedSequence()) {
         note("synced writes are missing from the middle of the log");
       }
-      return verdict(head, claim);
+      return verdict(head, markerState);
     }
   }
 
   private LogFormat.Head inspectRecords(LogFiles db) {
     try {
-      visitor.hardState(LogProof.readHardState(db));
+      visitor.hardState(LogVerifier.readHardState(db));
     } catch (StorageFault e) {
       note("the hard state is unreadable");
     }
     try {
-      base = LogProof.readBase(db);
+      base = LogVerifier.readBase(db);
     } catch (StorageFault e) {
       note("the base of the log is unreadable");
     }
     visitor.base(base);
     lastSlot = base.slot();
     lastHash = base.hash();
-    witness();
+    captureMarkerHash();
     try {
-      return LogProof.readHead(db);
+      return LogVerifier.readHead(db);
     } catch (StorageFault e) {
       note("the record of the last write is unreadable");
       return LogFormat.Head.NONE;
@@ -153,7 +156,7 @@ public final class LogInspector {
 
   private void inspectEntries(LogFiles db) {
     long from = base.slot() + 1;
-    LogFiles.Damage damage;
+    LogFiles.DamagedRange damage;
     do {
       damage =
           db.visitUntilDamage(
@@ -169,16 +172,16 @@ public final class LogInspector {
   }
 
   /** Reports a range of slots as unreadable, except those that have a repaired entry. */
-  private void acceptUnreadable(LogFiles db, LogFiles.Damage damage) {
+  private void acceptUnreadable(LogFiles db, LogFiles.DamagedRange damage) {
     String cause = damage.cause();
     long first = damage.firstSlot();
     for (long slot = first; slot <= damage.lastSlot(); slot++) {
-      @Nullable Entry mended = LogProof.mended(db, slot, HeaderCopies.one(db, slot));
-      if (mended != null) {
+      @Nullable Entry repaired = LogVerifier.repaired(db, slot, HeaderCopyReader.one(db, slot));
+      if (repaired != null) {
         if (first < slot) {
           unreadable(first, slot - 1, cause);
         }
-        acceptSound(mended);
+        acceptRepaired(repaired);
         first = slot + 1;
       }
     }
@@ -191,9 +194,9 @@ public final class LogInspector {
     if (slot > lastSlot + 1) {
       unreadable(lastSlot + 1, slot - 1, "missing");
     }
-    @Nullable Entry mended = LogProof.mended(db, slot, HeaderCopies.one(db, slot));
-    if (mended != null) {
-      acceptSound(mended);
+    @Nullable Entry repaired = LogVerifier.repaired(db, slot, HeaderCopyReader.one(db, slot));
+    if (repaired != null) {
+      acceptRepaired(repaired);
       return true;
     }
     Entry entry;
@@ -212,7 +215,7 @@ public final class LogInspector {
     return true;
   }
 
-  private void acceptSound(Entry entry) {
+  private void acceptRepaired(Entry entry) {
     @Nullable String damage = damageOf(entry, entry.slot());
     if (damage != null) {
       note("slot " + entry.slot() + ": " + damage);
@@ -224,7 +227,7 @@ public final class LogInspector {
   private void adopt(Entry entry) {
     lastSlot = entry.slot();
     lastHash = entry.hash();
-    witness();
+    captureMarkerHash();
   }
 
   private @Nullable String damageOf(Entry entry, long slot) {
@@ -246,25 +249,27 @@ public final class LogInspector {
     lastSlot = last;
   }
 
-  private void witness() {
-    if (lastSlot == witnessSlot) {
-      hashAtWitness = lastHash;
+  private void captureMarkerHash() {
+    if (lastSlot == markerSlot) {
+      hashAtMarker = lastHash;
     }
   }
 
-  private Verdict verdict(LogFormat.Head head, SyncMarker.@Nullable Claim claim) {
-    TailVerdict tail = TailVerdict.of(head, base, null, hashAtWitness, claim);
+  private InspectionResult verdict(
+      LogFormat.Head head, SyncMarker.@Nullable SyncedState markerState) {
+    TailRecoveryPlan tail = TailRecoveryPlan.of(head, base, null, hashAtMarker, markerState);
     String range =
         lastSlot == base.slot() ? "no entries" : "slots " + (base.slot() + 1) + " to " + lastSlot;
     if (tail.memory().isWhole()) {
-      return new Verdict(true, "sound: " + range);
+      return new InspectionResult(true, "sound: " + range);
     }
-    String why = claim == null ? "the sync marker is unreadable" : "the tail of the log was lost";
-    return new Verdict(
+    String reason =
+        markerState == null ? "the sync marker is unreadable" : "the tail of the log was lost";
+    return new InspectionResult(
         false,
         range
             + ", but "
-            + why
+            + reason
             + ". This node will not vote or lead until it has recovered its log from the "
             + "other replicas");
   }
@@ -276,12 +281,12 @@ public final class LogInspector {
         @Nullable String damage = null;
         try {
           SnapshotFile.verifyBlocks(file, ref);
-        } catch (SnapshotFile.DamagedSnapshot e) {
+        } catch (SnapshotFile.CorruptSnapshotException e) {
           damage = e.getMessage();
           note(ref + ": " + damage);
         }
         visitor.snapshot(ref, damage);
-      } catch (SnapshotFile.DamagedSnapshot e) {
+      } catch (SnapshotFile.CorruptSnapshotException e) {
         note(String.valueOf(e.getMessage()));
         visitor.unreadableSnapshot(file, String.valueOf(e.getMessage()));
       }

@@ -42,10 +42,10 @@ final class SnapshotFile {
   private SnapshotFile() {}
 
   /** Thrown if a snapshot file is corrupt. The message gives the location. */
-  static final class DamagedSnapshot extends IOException {
+  static final class CorruptSnapshotException extends IOException {
     private static final long serialVersionUID = 1L;
 
-    DamagedSnapshot(String message) {
+    CorruptSnapshotException(String message) {
       super(message);
     }
   }
@@ -55,7 +55,7 @@ final class SnapshotFile {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
       long length = file.length();
       if (length < TRAILER_BYTES) {
-        throw new DamagedSnapshot(path + " is too short to be a snapshot");
+        throw new CorruptSnapshotException(path + " is too short to be a snapshot");
       }
       byte[] trailer = new byte[TRAILER_BYTES];
       file.seek(length - TRAILER_BYTES);
@@ -64,18 +64,19 @@ final class SnapshotFile {
       if (Bytes.getLong(trailer, 8) != MAGIC
           || manifestBytes < 0
           || manifestBytes > Math.min(MANIFEST_BYTES_MAX, length - TRAILER_BYTES)) {
-        throw new DamagedSnapshot(path + " has no valid snapshot trailer");
+        throw new CorruptSnapshotException(path + " has no valid snapshot trailer");
       }
       byte[] manifest = new byte[manifestBytes];
       file.seek(length - TRAILER_BYTES - manifestBytes);
       file.readFully(manifest);
       if (Bytes.getInt(trailer, 4) != crc(0, manifest, manifestBytes)) {
-        throw new DamagedSnapshot("checksum of the manifest in " + path + " does not match");
+        throw new CorruptSnapshotException(
+            "checksum of the manifest in " + path + " does not match");
       }
       SnapshotRef ref = decode(path, manifest);
       if (blockAt(blocksOf(ref.sizeBytes()), ref.sizeBytes()) + manifestBytes + TRAILER_BYTES
           != length) {
-        throw new DamagedSnapshot(
+        throw new CorruptSnapshotException(
             path + " has " + length + " bytes, which does not match the size of " + ref);
       }
       return ref;
@@ -99,13 +100,14 @@ final class SnapshotFile {
     byte[] block = new byte[length];
     file.seek(number * (BLOCK_BYTES + BLOCK_HEADER_BYTES));
     if (file.length() - file.getFilePointer() < BLOCK_HEADER_BYTES + length) {
-      throw new DamagedSnapshot(path + " is truncated in block " + number);
+      throw new CorruptSnapshotException(path + " is truncated in block " + number);
     }
     file.readFully(header);
     file.readFully(block);
     if (Bytes.getInt(header, 0) != length
         || Bytes.getInt(header, 4) != crc(number, block, length)) {
-      throw new DamagedSnapshot("checksum of block " + number + " of " + path + " does not match");
+      throw new CorruptSnapshotException(
+          "checksum of block " + number + " of " + path + " does not match");
     }
     return block;
   }
@@ -165,7 +167,7 @@ final class SnapshotFile {
     DataInputStream in = new DataInputStream(new ByteArrayInputStream(manifest));
     int format = in.readInt();
     if (format != FORMAT) {
-      throw new DamagedSnapshot(
+      throw new CorruptSnapshotException(
           path + " has snapshot format " + format + ", but this release reads format " + FORMAT);
     }
     String id = new String(readBytes(in), StandardCharsets.UTF_8);

@@ -40,7 +40,7 @@ final class SnapshotReader extends BlockInputStream {
   protected byte @Nullable [] nextBlock() throws IOException {
     try {
       return readBlock();
-    } catch (SnapshotFile.DamagedSnapshot e) {
+    } catch (SnapshotFile.CorruptSnapshotException e) {
       onDamage.accept(e);
       throw e;
     }
@@ -52,7 +52,8 @@ final class SnapshotReader extends BlockInputStream {
     }
     if (nextBlock == SnapshotFile.blocksOf(snapshot.sizeBytes())) {
       if (!Arrays.equals(digest.digest(), snapshot.sha256())) {
-        throw new SnapshotFile.DamagedSnapshot("hash mismatch for " + snapshot + " in " + path);
+        throw new SnapshotFile.CorruptSnapshotException(
+            "hash mismatch for " + snapshot + " in " + path);
       }
       ended = true;
       onEnd.run();

@@ -24,7 +24,7 @@ final class SnapshotWriter extends OutputStream {
   private static final int BLOCKS_PER_SYNC = 8;
 
   /** A snapshot must leave {@code 1 / PART_KEPT} of the reserved disk space free for the log. */
-  private static final int PART_KEPT = 4;
+  private static final int RESERVE_DIVISOR = 4;
 
   private final Path path;
   private final RandomAccessFile file;
@@ -70,7 +70,7 @@ final class SnapshotWriter extends OutputStream {
         sinceSync.add(block);
         writer.blocks++;
       }
-    } catch (SnapshotFile.DamagedSnapshot ignored) {
+    } catch (SnapshotFile.CorruptSnapshotException ignored) {
       // The previous process stopped here, or a power loss tore this block. It is overwritten next.
     }
     long number = writer.blocks - sinceSync.size();
@@ -107,7 +107,7 @@ final class SnapshotWriter extends OutputStream {
   }
 
   private void writeBlock() throws IOException {
-    if (space.free() - filled < space.kept() / PART_KEPT) {
+    if (space.free() - filled < space.reserved() / RESERVE_DIVISOR) {
       throw new IOException("No space left for a snapshot");
     }
     SnapshotFile.writeBlock(file, blocks, block, filled);

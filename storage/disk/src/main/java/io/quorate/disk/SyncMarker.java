@@ -70,7 +70,7 @@ final class SyncMarker implements AutoCloseable {
    * @param hardStateKnown false if the hard state was too long to be copied
    * @param committed the last slot recorded as committed, or 0 if none
    */
-  record Claim(
+  record SyncedState(
       long group,
       long slot,
       ChainHash hash,
@@ -80,10 +80,12 @@ final class SyncMarker implements AutoCloseable {
       boolean hardStateKnown,
       long committed) {
     /** The marker's contents before the first write. */
-    static final Claim NOTHING = new Claim(0, 0, ChainHash.ROOT, 0, Memory.WHOLE, null, true, 0);
+    static final SyncedState EMPTY =
+        new SyncedState(0, 0, ChainHash.ROOT, 0, Memory.WHOLE, null, true, 0);
 
-    Claim withMemory(Memory other) {
-      return new Claim(group, slot, hash, sequence, other, hardState, hardStateKnown, committed);
+    SyncedState withMemory(Memory other) {
+      return new SyncedState(
+          group, slot, hash, sequence, other, hardState, hardStateKnown, committed);
     }
   }
 
@@ -99,15 +101,15 @@ final class SyncMarker implements AutoCloseable {
   /** Durably creates the marker for an empty log. */
   static void create(Path path) throws IOException {
     byte[] bytes = new byte[2 * RECORD_STRIDE];
-    encode(Claim.NOTHING, 1, bytes);
+    encode(SyncedState.EMPTY, 1, bytes);
     DurableFiles.replace(path, bytes);
   }
 
   /**
    * Returns the newest valid record, or null if the file is missing or both records are corrupt.
    */
-  static @Nullable Claim read(Path path) throws IOException {
-    return Files.isRegularFile(path) ? newest(Files.readAllBytes(path)).claim : null;
+  static @Nullable SyncedState read(Path path) throws IOException {
+    return Files.isRegularFile(path) ? newest(Files.readAllBytes(path)).state : null;
   }
 
   /** Opens a marker for writing. Corrupt records are tolerated and will be overwritten. */
@@ -129,14 +131,14 @@ final class SyncMarker implements AutoCloseable {
    * Overwrites the older record. The new record survives a process crash, but survives a power loss
    * only after a sync.
    */
-  void write(Claim claim) throws IOException {
-    int hard = claim.hardState == null ? 0 : claim.hardState.length;
+  void write(SyncedState state) throws IOException {
+    int hard = state.hardState == null ? 0 : state.hardState.length;
     int length = HARD_STATE_AT + hard + 4 + COMMITTED_BYTES;
     if (buffer.length < length && length <= RECORD_STRIDE) {
       buffer = new byte[Math.max(length, 2 * buffer.length)];
     }
     serial++;
-    length = encode(claim, serial, buffer);
+    length = encode(state, serial, buffer);
     file.seek(serial % 2 * RECORD_STRIDE);
     file.write(buffer, 0, length);
   }
@@ -151,12 +153,12 @@ final class SyncMarker implements AutoCloseable {
     file.close();
   }
 
-  private record Found(@Nullable Claim claim, long serial) {}
+  private record MarkerRecord(@Nullable SyncedState state, long serial) {}
 
-  private static Found newest(byte[] bytes) {
-    Found best = new Found(null, 0);
+  private static MarkerRecord newest(byte[] bytes) {
+    MarkerRecord best = new MarkerRecord(null, 0);
     for (int at = 0; at + RECORD_STRIDE <= bytes.length; at += RECORD_STRIDE) {
-      Found found = decode(bytes, at);
+      MarkerRecord found = decode(bytes, at);
       if (found != null && found.serial > best.serial) {
         best = found;
       }
@@ -164,25 +166,25 @@ final class SyncMarker implements AutoCloseable {
     return best;
   }
 
-  private static int encode(Claim claim, long serial, byte[] into) {
-    byte @Nullable [] hard = claim.hardState;
-    boolean fits = claim.hardStateKnown && (hard == null || hard.length <= HARD_STATE_BYTES_MAX);
+  private static int encode(SyncedState state, long serial, byte[] into) {
+    byte @Nullable [] hard = state.hardState;
+    boolean fits = state.hardStateKnown && (hard == null || hard.length <= HARD_STATE_BYTES_MAX);
     int hardBytes = hard == null || !fits ? 0 : hard.length;
     Bytes.putLong(into, 0, MAGIC);
     Bytes.putLong(into, 8, serial);
-    Bytes.putLong(into, 16, claim.group);
-    Bytes.putLong(into, 24, claim.slot);
-    claim.hash.write(into, 32);
-    Bytes.putLong(into, 48, claim.sequence);
-    Bytes.putLong(into, 56, number(claim.memory));
+    Bytes.putLong(into, 16, state.group);
+    Bytes.putLong(into, 24, state.slot);
+    state.hash.write(into, 32);
+    Bytes.putLong(into, 48, state.sequence);
+    Bytes.putLong(into, 56, number(state.memory));
     Bytes.putInt(into, 64, !fits ? TOO_LONG : hard == null ? NONE : hardBytes);
     if (hard != null && fits) {
       System.arraycopy(hard, 0, into, HARD_STATE_AT, hardBytes);
     }
     int end = HARD_STATE_AT + hardBytes;
     Bytes.putInt(into, end, Checksums.crc32c(into, 0, end));
-    Bytes.putLong(into, end + 4, claim.committed);
-    Bytes.putInt(into, end + 12, committedCrc(serial, claim.committed));
+    Bytes.putLong(into, end + 4, state.committed);
+    Bytes.putInt(into, end + 12, committedCrc(serial, state.committed));
     return end + 4 + COMMITTED_BYTES;
   }
 
@@ -210,7 +212,7 @@ final class SyncMarker implements AutoCloseable {
     return Bytes.getInt(bytes, at + Long.BYTES) == committedCrc(serial, committed) ? committed : 0;
   }
 
-  private static @Nullable Found decode(byte[] bytes, int at) {
+  private static @Nullable MarkerRecord decode(byte[] bytes, int at) {
     if (Bytes.getLong(bytes, at) != MAGIC) {
       return null;
     }
@@ -229,8 +231,8 @@ final class SyncMarker implements AutoCloseable {
       System.arraycopy(bytes, at + HARD_STATE_AT, hard, 0, length);
     }
     long serial = Bytes.getLong(bytes, at + 8);
-    Claim claim =
-        new Claim(
+    SyncedState state =
+        new SyncedState(
             Bytes.getLong(bytes, at + 16),
             Bytes.getLong(bytes, at + 24),
             ChainHash.read(bytes, at + 32),
@@ -239,6 +241,6 @@ final class SyncMarker implements AutoCloseable {
             hard,
             length != TOO_LONG,
             committed(bytes, at + HARD_STATE_AT + hardBytes + 4, serial));
-    return new Found(claim, serial);
+    return new MarkerRecord(state, serial);
   }
 }

@@ -13,7 +13,7 @@ import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
-import io.quorate.disk.segments.SegmentDamage;
+import io.quorate.disk.segments.SegmentCorruptor;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -28,20 +28,20 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests corruption, loss and recycling of segment files. */
-final class DamagedSegmentsTest extends LogScene {
+final class DamagedSegmentsTest extends LogRecoveryTestBase {
 
   private Path logFolder() {
     return path.resolve("log");
   }
 
   private List<Path> segments() {
-    return Disks.files(logFolder(), ".segment");
+    return DiskFixtures.files(logFolder(), ".segment");
   }
 
   private String inspected() {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    LogInspector.Verdict verdict = LogInspector.inspect(path, new InspectionText(out));
+    LogInspector.InspectionResult verdict = LogInspector.inspect(path, new InspectionPrinter(out));
     out.println(verdict.text());
     out.flush();
     return text.toString();
@@ -54,8 +54,8 @@ final class DamagedSegmentsTest extends LogScene {
   @Test
   void aFlippedBitMakesItsEntryFaulty() throws IOException {
     for (long slot : new long[] {1, 8, 20}) {
-      writeGroupsAndDie(20, 200);
-      SegmentDamage.flipFrame(logFolder(), Disks.claimed(path), slot, 130);
+      writeGroupsAndCrash(20, 200);
+      SegmentCorruptor.flipFrame(logFolder(), DiskFixtures.markerSequence(path), slot, 130);
       assertThat(inspected()).contains("damaged: slot " + slot);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
       try (DiskStorage storage = open()) {
@@ -66,25 +66,25 @@ final class DamagedSegmentsTest extends LogScene {
       assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
       log.truncateFrom(1);
       DurableFiles.delete(path);
-      path = Disks.fresh();
+      path = DiskFixtures.fresh();
     }
   }
 
   @Test
-  void eitherBlockOfAGroupIsEnough() throws IOException {
+  void recoversWithEitherMetadataBlock() throws IOException {
     for (long slot : new long[] {1, 8, 20}) {
-      writeGroupsAndDie(20, 200);
-      Path sound = Disks.copy(path);
+      writeGroupsAndCrash(20, 200);
+      Path sound = DiskFixtures.copy(path);
       for (boolean before : new boolean[] {true, false}) {
-        SegmentDamage.spoilBlocks(logFolder(), slot, before, !before);
+        SegmentCorruptor.corruptBlocks(logFolder(), slot, before, !before);
         assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(20, true, 20));
         DurableFiles.delete(path);
-        path = Disks.copy(sound);
+        path = DiskFixtures.copy(sound);
       }
       DurableFiles.delete(sound);
       log.truncateFrom(1);
       DurableFiles.delete(path);
-      path = Disks.fresh();
+      path = DiskFixtures.fresh();
     }
   }
 
@@ -92,8 +92,8 @@ final class DamagedSegmentsTest extends LogScene {
    * Earlier releases used the default locale's digits in file names, while newer files use ASCII.
    */
   @Test
-  void namesInOtherDigitsAreTheNumbersThatTheyMean() throws IOException {
-    writeGroupsAndDie(300, 200);
+  void parsesFileNamesWithNonAsciiDigits() throws IOException {
+    writeGroupsAndCrash(300, 200);
     List<Path> files = segments();
     assertThat(files).hasSizeGreaterThan(1);
     Path first = files.getFirst();
@@ -105,8 +105,8 @@ final class DamagedSegmentsTest extends LogScene {
 
   /** Without a locale in the environment, Java cannot decode non-ASCII file names. */
   @Test
-  void aNameThatCannotBeReadIsRefused() throws IOException {
-    writeGroupsAndDie(20, 200);
+  void rejectsUndecodableFileName() throws IOException {
+    writeGroupsAndCrash(20, 200);
     Path first = segments().getFirst();
     Files.move(first, first.resolveSibling("\ufffd\ufffd-0a0b0c0d.segment"));
     assertThatThrownBy(this::reopen)
@@ -116,9 +116,9 @@ final class DamagedSegmentsTest extends LogScene {
   }
 
   @Test
-  void aGroupThatIsLostInTheMiddleIsAFault() throws IOException {
-    writeGroupsAndDie(20, 200);
-    SegmentDamage.spoilBlocks(logFolder(), 8, true, true);
+  void failsOnLostWriteGroupInTheMiddle() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    SegmentCorruptor.corruptBlocks(logFolder(), 8, true, true);
     assertThat(inspected()).contains("damaged");
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(this::reopen)
@@ -131,8 +131,8 @@ final class DamagedSegmentsTest extends LogScene {
 
   @Test
   void aLastGroupThatIsLostMakesTheHeadUncertain() throws IOException {
-    writeGroupsAndDie(20, 200);
-    SegmentDamage.spoilLastBlocks(logFolder(), true, true);
+    writeGroupsAndCrash(20, 200);
+    SegmentCorruptor.corruptLastBlocks(logFolder(), true, true);
     assertThat(reopen()).usingRecursiveComparison().isEqualTo(found(19, false, 20));
     assertThat(reopen().certain()).isFalse();
     append(20, 20);
@@ -146,7 +146,7 @@ final class DamagedSegmentsTest extends LogScene {
    * were synced.
    */
   @Test
-  void anOldMarkerHidesNothingThatALaterGroupProves() throws IOException {
+  void detectsCorruptionDespiteStaleMarker() throws IOException {
     byte[] old;
     Path left;
     try (DiskStorage storage = open()) {
@@ -156,44 +156,44 @@ final class DamagedSegmentsTest extends LogScene {
       for (int i = 0; i < 300; i++) {
         storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
       }
-      left = Disks.copy(path);
+      left = DiskFixtures.copy(path);
     }
     DurableFiles.delete(path);
     path = left;
     Files.write(path.resolve("marker"), old);
     assertThat(segments().size()).isGreaterThan(2);
-    Path sound = Disks.copy(path);
-    assertThat(reopen()).isEqualTo(new Found(301, true, null));
+    Path sound = DiskFixtures.copy(path);
+    assertThat(reopen()).isEqualTo(new RecoveredLog(301, true, null));
     for (long slot : new long[] {1, 2, 60, 299, 300}) {
       DurableFiles.delete(path);
-      path = Disks.copy(sound);
-      SegmentDamage.flipFrame(logFolder(), Long.MAX_VALUE, slot, 130);
+      path = DiskFixtures.copy(sound);
+      SegmentCorruptor.flipFrame(logFolder(), Long.MAX_VALUE, slot, 130);
       assertThat(recoveredFaulty()).containsExactly(faulty(slot));
     }
     // Nothing proves that the last write group was acknowledged, so it is treated as torn.
     DurableFiles.delete(path);
-    path = Disks.copy(sound);
-    SegmentDamage.flipFrame(logFolder(), Long.MAX_VALUE, 301, 130);
-    assertThat(reopen()).isEqualTo(new Found(300, true, null));
+    path = DiskFixtures.copy(sound);
+    SegmentCorruptor.flipFrame(logFolder(), Long.MAX_VALUE, 301, 130);
+    assertThat(reopen()).isEqualTo(new RecoveredLog(300, true, null));
     DurableFiles.delete(sound);
   }
 
   @Test
-  void aLostFileIsNoticedUnlessItIsNotNeeded() throws IOException {
-    writeGroupsAndDie(300, 200);
-    Path sound = Disks.copy(path);
+  void detectsMissingSegment() throws IOException {
+    writeGroupsAndCrash(300, 200);
+    Path sound = DiskFixtures.copy(path);
     List<Path> all = segments();
     assertThat(all.size()).isGreaterThan(3);
     for (int i = 0; i < all.size(); i++) {
       DurableFiles.delete(path);
-      path = Disks.copy(sound);
+      path = DiskFixtures.copy(sound);
       Files.delete(segments().get(i));
       if (i < all.size() - 1) {
         assertThatThrownBy(this::reopen)
             .isInstanceOf(StorageFault.class)
             .hasMessageContaining("the entry is missing");
       } else {
-        Found found = reopen();
+        RecoveredLog found = reopen();
         assertThat(found.certain()).isFalse();
         assertThat(found.hardState()).isEqualTo(hardState(300));
         assertThat(found.entries()).isBetween(100, 299);
@@ -205,25 +205,25 @@ final class DamagedSegmentsTest extends LogScene {
 
   /** A crash can undo the rename of a recycled segment, so that an obsolete file reappears. */
   @Test
-  void aForgottenFileThatComesBackIsHarmless() throws IOException {
+  void ignoresReappearingObsoleteSegment() throws IOException {
     Path old;
     Path left;
     try (DiskStorage storage = open()) {
       storage.log().recover(null, 1 << 20);
       appendMany(storage, 300, 800);
-      old = Disks.copy(path);
+      old = DiskFixtures.copy(path);
       storage.log().write(List.of(log.write(null, 0, log.baseAt(250), List.of())));
       log.dropThrough(250);
       appendMany(storage, 20, 800);
-      left = Disks.copy(path);
+      left = DiskFixtures.copy(path);
     }
     DurableFiles.delete(path);
     path = left;
     List<Path> kept = segments();
-    List<Path> before = Disks.files(old.resolve("log"), ".segment");
+    List<Path> before = DiskFixtures.files(old.resolve("log"), ".segment");
     assertThat(before.size()).isGreaterThan(kept.size());
     Files.copy(before.getFirst(), logFolder().resolve(before.getFirst().getFileName()));
-    assertThat(reopen()).isEqualTo(new Found(70, true, null));
+    assertThat(reopen()).isEqualTo(new RecoveredLog(70, true, null));
     DurableFiles.delete(old);
   }
 
@@ -234,7 +234,7 @@ final class DamagedSegmentsTest extends LogScene {
   }
 
   @Test
-  void segmentsAreRecycledAndWhatTheyHeldIsForgotten() throws IOException {
+  void recycledSegmentsExposeNoOldEntries() throws IOException {
     byte[] hardState = {7, 7};
     try (DiskStorage storage = open()) {
       storage.log().recover(null, 1 << 20);
@@ -249,24 +249,26 @@ final class DamagedSegmentsTest extends LogScene {
       assertThat(Integer.parseInt(counts.get("segments.recycled"))).isGreaterThan(12);
       assertThat(Integer.parseInt(counts.get("segments"))).isLessThan(5);
       assertThat(segments()).hasSize(Integer.parseInt(counts.get("segments")));
-      assertThat(Disks.files(logFolder(), ".spare").size()).isLessThanOrEqualTo(3);
+      assertThat(DiskFixtures.files(logFolder(), ".spare").size()).isLessThanOrEqualTo(3);
     }
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(new Found(50, true, hardState));
+    assertThat(reopen())
+        .usingRecursiveComparison()
+        .isEqualTo(new RecoveredLog(50, true, hardState));
     assertThat(inspected()).contains("sound: slots 1152 to 1201");
   }
 
   /** Truncates the last write group at various offsets. Only a complete group may be recovered. */
   @Test
-  void aGroupThatIsCutShortWasNeverWritten() throws IOException {
+  void discardsTruncatedWriteGroup() throws IOException {
     Path before;
     try (DiskStorage storage = open()) {
       storage.log().recover(null, 1 << 20);
       storage.log().write(List.of(log.write(hardState(1), 0, null, log.random(1, 6, 100))));
-      before = Disks.copy(path);
+      before = DiskFixtures.copy(path);
       log.truncateFrom(5);
       storage.log().write(List.of(log.write(hardState(2), 5, null, log.random(2, 4, 700))));
     }
-    byte[] old = Files.readAllBytes(Disks.files(before, ".segment").getFirst());
+    byte[] old = Files.readAllBytes(DiskFixtures.files(before, ".segment").getFirst());
     byte[] whole = Files.readAllBytes(segments().getFirst());
     int first = Arrays.mismatch(old, whole);
     int end = whole.length;
@@ -277,13 +279,13 @@ final class DamagedSegmentsTest extends LogScene {
     for (int i = 0; i < 25; i++) {
       int cut = i < 8 ? end - 1 - i : first + random.nextInt(end - first);
       DurableFiles.delete(path);
-      path = Disks.copy(before);
+      path = DiskFixtures.copy(before);
       byte[] torn = Arrays.copyOf(Arrays.copyOf(whole, cut), whole.length);
       if (Arrays.equals(torn, whole)) {
         continue;
       }
       Files.write(segments().getFirst(), torn);
-      Found found = reopen();
+      RecoveredLog found = reopen();
       assertThat(found).usingRecursiveComparison().isEqualTo(found(6, true, 1));
     }
     DurableFiles.delete(before);
@@ -291,10 +293,10 @@ final class DamagedSegmentsTest extends LogScene {
 
   /** The remains of a torn write must not reappear after a shorter write at the same offset. */
   @Test
-  void theRemainsOfATornGroupDoNotOutliveIt() throws IOException {
-    writeGroupsAndDie(5, 100);
+  void erasesRemainsOfTornWrite() throws IOException {
+    writeGroupsAndCrash(5, 100);
     for (int i = 0; i < 40; i++) {
-      SegmentDamage.tear(logFolder(), i);
+      SegmentCorruptor.tear(logFolder(), i);
       try (DiskStorage storage = open()) {
         DurableState state = storage.log().recover(null, 1 << 20);
         assertThat(state.head()).isEqualTo(LogHead.of(log.entry(log.lastSlot())));
@@ -306,15 +308,15 @@ final class DamagedSegmentsTest extends LogScene {
   }
 
   @Test
-  void aTornFirstGroupOfASegmentLeavesTheOneBefore() throws IOException {
-    writeGroupsAndDie(300, 200);
+  void tornFirstWriteFallsBackToPreviousSegment() throws IOException {
+    writeGroupsAndCrash(300, 200);
     List<Path> all = segments();
     Path last = all.getLast();
     byte[] bytes = Files.readAllBytes(last);
     Arrays.fill(bytes, 100, bytes.length, (byte) 0);
     Files.write(last, bytes);
     // The last segment's write groups are lost, but the marker records that they were synced.
-    Found found = reopen();
+    RecoveredLog found = reopen();
     assertThat(found.certain()).isFalse();
     assertThat(found.hardState()).isEqualTo(hardState(300));
     int entries = found.entries();
@@ -325,10 +327,11 @@ final class DamagedSegmentsTest extends LogScene {
   }
 
   @Test
-  void aLogThatIsHardlyWrittenToIsSmallAndGrowsByDoubling() throws IOException {
+  void segmentsStartSmallAndDouble() throws IOException {
     int mebibyte = 1 << 20;
     LogOptions options = LogOptions.DEFAULT.withSegmentBytes(4L * mebibyte);
-    try (DiskStorage storage = DiskStorage.open(path, Disks.GROUP, Disks.NODE, options)) {
+    try (DiskStorage storage =
+        DiskStorage.open(path, DiskFixtures.GROUP, DiskFixtures.NODE, options)) {
       storage.log().recover(null, 1);
       appendMany(storage, 1, 800);
       assertThat(segmentSizes()).containsExactly(mebibyte);
@@ -336,7 +339,7 @@ final class DamagedSegmentsTest extends LogScene {
       assertThat(segmentSizes())
           .containsExactly(mebibyte, 2 * mebibyte, 4 * mebibyte, 4 * mebibyte, 4 * mebibyte);
     }
-    assertThat(Disks.files(logFolder(), ".allocating")).isEmpty();
+    assertThat(DiskFixtures.files(logFolder(), ".allocating")).isEmpty();
     assertThat(reopen().entries()).isEqualTo(121);
   }
 
@@ -349,11 +352,11 @@ final class DamagedSegmentsTest extends LogScene {
   }
 
   @Test
-  void largeGroupsAndMendedEntriesOutliveTheirSegments() throws IOException {
-    writeGroupsAndDie(200, 300);
+  void largeWritesAndRepairsSurviveSegmentRecycling() throws IOException {
+    writeGroupsAndCrash(200, 300);
     List<Long> slots = List.of(3L, 150L, 199L);
     for (long slot : slots) {
-      SegmentDamage.flipFrame(logFolder(), Disks.claimed(path), slot, 200);
+      SegmentCorruptor.flipFrame(logFolder(), DiskFixtures.markerSequence(path), slot, 200);
     }
     List<Entry> repair = new ArrayList<>();
     slots.forEach(slot -> repair.add(log.entry(slot)));
@@ -366,7 +369,9 @@ final class DamagedSegmentsTest extends LogScene {
       log.dropThrough(140);
       appendMany(storage, 100, 800);
     }
-    assertThat(reopen()).usingRecursiveComparison().isEqualTo(new Found(261, true, hardState(200)));
+    assertThat(reopen())
+        .usingRecursiveComparison()
+        .isEqualTo(new RecoveredLog(261, true, hardState(200)));
   }
 
   /**
@@ -374,13 +379,13 @@ final class DamagedSegmentsTest extends LogScene {
    * entries except those marked faulty. It must never return a wrong hard state.
    */
   @Test
-  void wrongBytesAnywhereAreNeverTakenForTheLog() throws IOException {
+  void randomCorruptionNeverYieldsWrongData() throws IOException {
     damageAnywhere(40);
   }
 
   @Tag("slow")
   @Test
-  void wrongBytesAnywhereAreNeverTakenForTheLogManyTimes() throws IOException {
+  void randomCorruptionNeverYieldsWrongDataForManySeeds() throws IOException {
     damageAnywhere(2000);
   }
 
@@ -401,13 +406,13 @@ final class DamagedSegmentsTest extends LogScene {
         List<Entry> added = log.random(1 + i / 9, 1 + i % 3, 10 + i % 7 * 200);
         storage.log().write(List.of(log.write(hard, truncateFrom, base, added)));
       }
-      left = Disks.copy(path);
+      left = DiskFixtures.copy(path);
     }
     int refused = 0;
     int faulty = 0;
     for (int seed = 0; seed < times; seed++) {
       DurableFiles.delete(path);
-      path = Disks.copy(left);
+      path = DiskFixtures.copy(left);
       damage(new Random(seed));
       try (DiskStorage storage = open()) {
         DurableState state = storage.log().recover(null, Long.MAX_VALUE);
@@ -447,7 +452,7 @@ final class DamagedSegmentsTest extends LogScene {
     }
   }
 
-  private static Found found(int entries, boolean certain, int hardState) {
-    return new Found(entries, certain, hardState(hardState));
+  private static RecoveredLog found(int entries, boolean certain, int hardState) {
+    return new RecoveredLog(entries, certain, hardState(hardState));
   }
 }

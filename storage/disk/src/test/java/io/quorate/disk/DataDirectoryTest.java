@@ -15,18 +15,18 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DataDirectoryTest {
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private Path path() {
-    return temporary.resolve("data").resolve("orders").resolve("n1");
+    return tempDir.resolve("data").resolve("orders").resolve("n1");
   }
 
   private DataDirectory open() {
-    return DataDirectory.open(path(), Disks.GROUP, Disks.NODE);
+    return DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE);
   }
 
   @Test
-  void theIncarnationIsDrawnOnce() {
+  void incarnationIsGeneratedOnce() {
     String incarnation;
     try (DataDirectory first = open()) {
       incarnation = first.identity().incarnation();
@@ -34,36 +34,39 @@ final class DataDirectoryTest {
     }
     try (DataDirectory second = open()) {
       assertThat(second.identity())
-          .isEqualTo(new Identity(Disks.GROUP, Disks.NODE, incarnation, null));
+          .isEqualTo(
+              new DirectoryIdentity(DiskFixtures.GROUP, DiskFixtures.NODE, incarnation, null));
     }
     try (DataDirectory elsewhere =
-        DataDirectory.open(temporary.resolve("other"), Disks.GROUP, Disks.NODE)) {
+        DataDirectory.open(tempDir.resolve("other"), DiskFixtures.GROUP, DiskFixtures.NODE)) {
       assertThat(elsewhere.identity().incarnation()).isNotEqualTo(incarnation);
     }
   }
 
   @Test
-  void aDirectoryOfAnotherNodeOrGroupIsRefusedNamingBoth() {
+  void rejectsDirectoryOfAnotherNodeOrGroup() {
     open().close();
-    assertThatThrownBy(() -> DataDirectory.open(path(), Disks.GROUP, NodeId.of("n2")))
+    assertThatThrownBy(() -> DataDirectory.open(path(), DiskFixtures.GROUP, NodeId.of("n2")))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("belongs to node n1 of group orders, not to node n2 of group orders")
         .hasMessageContaining(path().toString());
-    assertThatThrownBy(() -> DataDirectory.open(path(), GroupId.of("stock"), Disks.NODE))
+    assertThatThrownBy(() -> DataDirectory.open(path(), GroupId.of("stock"), DiskFixtures.NODE))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("not to node n1 of group stock");
     open().close();
   }
 
   @Test
-  void aDirectoryOfAnotherProtocolIsRefusedNamingBoth() {
-    DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "raft").close();
-    assertThatThrownBy(() -> DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "vsr"))
+  void rejectsDirectoryOfAnotherBackend() {
+    DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, "raft").close();
+    assertThatThrownBy(
+            () -> DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, "vsr"))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining(
             path() + " was created with backend = raft, but the configuration has backend = vsr")
         .hasMessageContaining("set backend = raft");
-    try (DataDirectory again = DataDirectory.open(path(), Disks.GROUP, Disks.NODE, "raft")) {
+    try (DataDirectory again =
+        DataDirectory.open(path(), DiskFixtures.GROUP, DiskFixtures.NODE, "raft")) {
       assertThat(again.identity().backend()).isEqualTo("raft");
     }
     // The check is skipped if the caller or the directory specifies no backend.
@@ -71,23 +74,24 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aDirectoryIsOpenedOnce() {
+  void directoryCannotBeOpenedTwice() {
     DataDirectory first = open();
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("already in use by this process");
     // An equivalent path is rejected too, and the failed open has not released the lock.
     Path detour = path().resolve("..").resolve("n1");
-    assertThatThrownBy(() -> DataDirectory.open(detour, Disks.GROUP, Disks.NODE))
+    assertThatThrownBy(() -> DataDirectory.open(detour, DiskFixtures.GROUP, DiskFixtures.NODE))
         .isInstanceOf(StorageFault.class);
     first.close();
     open().close();
   }
 
   @Test
-  void anotherProcessIsKeptOutAndNamed() throws Exception {
+  void lockErrorNamesTheOwningProcess() throws Exception {
     open().close();
-    try (Child holder = Child.start(Child.HoldDirectory.class, path().toString())) {
+    try (ChildProcess holder =
+        ChildProcess.start(ChildProcess.DirectoryLockHolder.class, path().toString())) {
       assertThat(holder.line()).isEqualTo("open");
       assertThatThrownBy(this::open)
           .isInstanceOf(StorageFault.class)
@@ -98,23 +102,23 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aFileInTheWayIsNamed() throws IOException {
-    Path file = Files.createFile(temporary.resolve("data"));
+  void reportsFileInPlaceOfDirectory() throws IOException {
+    Path file = Files.createFile(tempDir.resolve("data"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining(file + " is a file; choose another data directory");
   }
 
   @Test
-  void aDirectoryThatCannotBeMadeIsNamed() {
-    assertThatThrownBy(
-            () -> DataDirectory.open(Path.of("/proc/quorate/n1"), Disks.GROUP, Disks.NODE))
+  void reportsDirectoryCreationFailure() {
+    assertThatThrownBy(() ->
+            DataDirectory.open(Path.of("/proc/quorate/n1"), DiskFixtures.GROUP, DiskFixtures.NODE))
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("/proc/quorate");
   }
 
   @Test
-  void aDamagedIdentityIsNotGuessed() throws IOException {
+  void rejectsCorruptIdentityFile() throws IOException {
     open().close();
     Path identity = path().resolve("identity");
     String text = Files.readString(identity);
@@ -133,7 +137,7 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aFormatOfTheFutureIsRefused() throws IOException {
+  void rejectsNewerFormat() throws IOException {
     open().close();
     Path identity = path().resolve("identity");
     Files.writeString(identity, Files.readString(identity).replace("format=1", "format=2"));
@@ -143,8 +147,8 @@ final class DataDirectoryTest {
   }
 
   @Test
-  void aLogWithoutAnIdentityIsNotTakenOver() throws IOException {
-    Disks.open(path()).close();
+  void rejectsLogWithoutIdentityFile() throws IOException {
+    DiskFixtures.open(path()).close();
     Files.delete(path().resolve("identity"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)

@@ -9,6 +9,6 @@ import java.io.IOException;
 final class DiskSnapshotStoreContractTest extends SnapshotStoreContract {
   @Override
   public SnapshotDisk snapshotDisk() throws IOException {
-    return new Disks.Snapshots(Disks.fresh());
+    return new DiskFixtures.SnapshotFixtureDisk(DiskFixtures.fresh());
   }
 }

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.io.TempDir;
 final class DiskSnapshotStoreTest {
   private static final int MEBIBYTE = SnapshotFile.BLOCK_BYTES;
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private DiskStorage open() {
-    return Disks.open(temporary);
+    return DiskFixtures.open(tempDir);
   }
 
   private static SnapshotRef ref(String id, long slot, byte[] content) {
@@ -49,11 +49,11 @@ final class DiskSnapshotStoreTest {
   }
 
   private Path file(SnapshotRef snapshot) {
-    return temporary.resolve("snapshots").resolve(snapshot.id() + ".snapshot");
+    return tempDir.resolve("snapshots").resolve(snapshot.id() + ".snapshot");
   }
 
   @Test
-  void sizesAroundABlockAreStoredWhole() throws IOException {
+  void roundTripsSizesNearBlockBoundaries() throws IOException {
     int[] sizes = {0, 1, MEBIBYTE - 1, MEBIBYTE, MEBIBYTE + 1, 3 * MEBIBYTE};
     try (DiskStorage storage = open()) {
       for (int size : sizes) {
@@ -86,7 +86,7 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
-  void receivingGoesOnBehindTheWholeBlocksAfterARestart() throws IOException {
+  void transferResumesAfterLastCompleteBlock() throws IOException {
     byte[] content = content(5 * MEBIBYTE / 2);
     SnapshotRef remote = ref("remote", 9, content);
     try (DiskStorage storage = open()) {
@@ -115,7 +115,7 @@ final class DiskSnapshotStoreTest {
   void theBlocksOfTheLastSyncAreWrittenAgainAfterARestart() throws IOException {
     for (int blocks : new int[] {1, 8, 11}) {
       byte[] content = content(12 * MEBIBYTE);
-      Path file = temporary.resolve("x" + blocks);
+      Path file = tempDir.resolve("x" + blocks);
       try (SnapshotWriter writer = SnapshotWriter.begin(file)) {
         writer.write(content, 0, blocks * MEBIBYTE + 5);
       }
@@ -139,7 +139,7 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
-  void aDamagedSnapshotIsPassedOverAndDeletedOnceThereIsASoundOne() throws IOException {
+  void corruptSnapshotIsSkippedAndPruned() throws IOException {
     SnapshotRef older;
     SnapshotRef newer;
     try (DiskStorage storage = open()) {
@@ -153,13 +153,13 @@ final class DiskSnapshotStoreTest {
               .save(ref("b", 2, new byte[0]), out -> out.write(content(3 * MEBIBYTE)));
     }
     for (long at : new long[] {20, MEBIBYTE + 500, Files.size(file(newer)) - 3}) {
-      Disks.flip(file(newer), at);
+      DiskFixtures.flip(file(newer), at);
       try (DiskStorage storage = open()) {
         assertThat(storage.snapshots().list()).containsExactly(older);
       }
-      Disks.flip(file(newer), at);
+      DiskFixtures.flip(file(newer), at);
     }
-    Disks.flip(file(newer), 20);
+    DiskFixtures.flip(file(newer), 20);
     try (DiskStorage storage = open()) {
       storage.snapshots().prune(2);
       assertThat(file(newer)).doesNotExist();
@@ -169,7 +169,7 @@ final class DiskSnapshotStoreTest {
 
   /** Startup already reads the latest snapshot to restore it, and a second pass would be slow. */
   @Test
-  void whatWasReadToItsEndIsNotReadAgain() throws IOException {
+  void fullyReadSnapshotIsNotVerifiedAgain() throws IOException {
     SnapshotRef older;
     SnapshotRef newer;
     try (DiskStorage storage = open()) {
@@ -182,8 +182,8 @@ final class DiskSnapshotStoreTest {
       try (InputStream in = storage.snapshots().open(newer)) {
         assertThat(in.readAllBytes()).hasSize(3 * MEBIBYTE);
       }
-      Disks.flip(file(newer), 20);
-      Disks.flip(file(older), 20);
+      DiskFixtures.flip(file(newer), 20);
+      DiskFixtures.flip(file(older), 20);
       assertThat(storage.snapshots().list())
           .as("only the older snapshot is verified")
           .containsExactly(newer);
@@ -196,12 +196,12 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
-  void damageThatComesLaterIsFoundOnReading() throws IOException {
+  void readDetectsLaterCorruption() throws IOException {
     try (DiskStorage storage = open()) {
       byte[] content = content(2 * MEBIBYTE);
       SnapshotRef saved =
           storage.snapshots().save(ref("a", 1, new byte[0]), out -> out.write(content));
-      Disks.flip(file(saved), MEBIBYTE + 4000);
+      DiskFixtures.flip(file(saved), MEBIBYTE + 4000);
       assertThat(storage.snapshots().list()).containsExactly(saved);
       try (InputStream in = storage.snapshots().open(saved)) {
         assertThat(in.readNBytes(MEBIBYTE)).isEqualTo(Arrays.copyOf(content, MEBIBYTE));
@@ -214,9 +214,9 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
-  void whatACrashLeftIsRemoved() throws IOException {
+  void openRemovesIncompleteSnapshots() throws IOException {
     open().close();
-    Path abandoned = temporary.resolve("snapshots").resolve("x.saving");
+    Path abandoned = tempDir.resolve("snapshots").resolve("x.saving");
     Files.write(abandoned, content(100));
     try (DiskStorage storage = open()) {
       assertThat(abandoned).doesNotExist();
@@ -225,7 +225,7 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
-  void aNameFromElsewhereCannotLeaveTheDirectory() {
+  void snapshotIdCannotEscapeTheDirectory() {
     try (DiskStorage storage = open()) {
       for (String id : new String[] {"../identity", "a/b", "", ".hidden", "..", "a\0b"}) {
         SnapshotRef remote = ref(id, 1, new byte[] {1});
@@ -239,7 +239,7 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
-  void aClosedStoreRefuses() {
+  void closedStoreRejectsCalls() {
     DiskStorage storage = open();
     storage.close();
     assertThatThrownBy(() -> storage.snapshots().list())

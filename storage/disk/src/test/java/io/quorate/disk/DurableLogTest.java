@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests disk-specific log behavior that the contract suite does not cover, for each log format. */
 class DurableLogTest {
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private final LogFixture log = LogFixture.empty();
 
@@ -42,10 +42,10 @@ class DurableLogTest {
   }
 
   @Test
-  void aGroupIsOneSync() {
-    try (DiskStorage storage = Disks.open(temporary, kind())) {
+  void writeGroupNeedsOneSync() {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
       DurableLog store = recovered(storage);
-      LogMeter meter = store.meter();
+      LogMetrics meter = store.meter();
       store.write(
           List.of(
               log.append(log.random(1, 3, 100)),
@@ -68,7 +68,7 @@ class DurableLogTest {
 
   @Test
   void aClosedStoreRefusesInsteadOfTouchingFreedMemory() throws Exception {
-    DiskStorage storage = Disks.open(temporary, kind());
+    DiskStorage storage = DiskFixtures.open(tempDir, kind());
     DurableLog store = recovered(storage);
     append(store, 200, 1000);
     AtomicBoolean started = new AtomicBoolean();
@@ -102,8 +102,8 @@ class DurableLogTest {
   }
 
   @Test
-  void nothingIsWrittenBeforeTheLogIsProved() {
-    try (DiskStorage storage = Disks.open(temporary, kind())) {
+  void rejectsAccessBeforeRecovery() {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
       assertThatThrownBy(() -> append(storage.log(), 1, 1))
           .isInstanceOf(InvariantViolation.class)
           .hasMessageContaining("before recover()");
@@ -112,13 +112,13 @@ class DurableLogTest {
   }
 
   @Test
-  void aLargeHardStateIsKeptThoughTheMarkerHasNoRoomForIt() {
+  void storesHardStateTooLargeForMarker() {
     byte[] hardState = new byte[SyncMarker.HARD_STATE_BYTES_MAX + 1];
     hardState[7] = 7;
-    try (DiskStorage storage = Disks.open(temporary, kind())) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
       recovered(storage).write(List.of(log.write(hardState, 0, null, log.random(1, 1, 10))));
     }
-    try (DiskStorage storage = Disks.open(temporary, kind())) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
       DurableState state = storage.log().recover(null, 1 << 20);
       assertThat(state.hardState()).isEqualTo(hardState);
       assertThat(state.headCertain()).isTrue();

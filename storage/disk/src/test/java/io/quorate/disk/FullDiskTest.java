@@ -45,11 +45,11 @@ final class FullDiskTest {
     }
   }
 
-  static void run(Path disk, Class<?> scene) throws IOException {
+  static void run(Path disk, Class<?> mainClass) throws IOException {
     List<String> before = new ArrayList<>(ON_SMALL_DISK);
     before.add(disk.toString());
     assumeTrue(succeeds(before), "no file system can be mounted here");
-    try (Child child = Child.start(before, scene, disk.toString())) {
+    try (ChildProcess child = ChildProcess.start(before, mainClass, disk.toString())) {
       String last = null;
       for (String line = child.line(); line != null; line = child.line()) {
         last = line;
@@ -60,21 +60,24 @@ final class FullDiskTest {
 
   @Test
   void segmentsKeepAReserveForVotes() throws IOException {
-    run(disk, Segments.class);
+    run(disk, VoteOnFullDiskMain.class);
   }
 
   @Test
-  void aSnapshotThatDoesNotFitLeavesNothing() throws IOException {
-    run(disk, Snapshots.class);
+  void oversizedSnapshotLeavesNoFiles() throws IOException {
+    run(disk, OversizedSnapshotMain.class);
   }
 
   static DiskStorage open(Path disk, LogKind kind) {
     return DiskStorage.open(
-        disk.resolve("n1"), Disks.GROUP, Disks.NODE, LogOptions.DEFAULT.withKind(kind));
+        disk.resolve("n1"),
+        DiskFixtures.GROUP,
+        DiskFixtures.NODE,
+        LogOptions.DEFAULT.withKind(kind));
   }
 
   /** Appends entries until the log reports low disk space, and returns their count. */
-  static int writeWhileThereIsRoom(DurableLog store, LogFixture log) {
+  static int writeUntilLowOnSpace(DurableLog store, LogFixture log) {
     int written = 0;
     while (store.room().level() == Level.ENOUGH) {
       store.write(List.of(log.append(List.of(log.random(1, 64 << 10)))));
@@ -100,14 +103,14 @@ final class FullDiskTest {
   }
 
   /** Child process that checks that votes can still be written on a full disk. */
-  static final class Segments {
+  static final class VoteOnFullDiskMain {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
       Path filler;
       try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
         storage.log().recover(null, 1);
-        int written = writeWhileThereIsRoom(storage.log(), log);
+        int written = writeUntilLowOnSpace(storage.log(), log);
         assertThat(written).isBetween(100, 180); // most of the disk was used
         assertThat(storage.log().room().text())
             .contains("the disk of " + disk.resolve("n1") + " is full", "free some space");
@@ -139,7 +142,7 @@ final class FullDiskTest {
   }
 
   /** Child process that checks the cleanup of a snapshot that does not fit. */
-  static final class Snapshots {
+  static final class OversizedSnapshotMain {
     public static void main(String[] arguments) throws IOException {
       Path disk = Path.of(arguments[0]);
       LogFixture log = LogFixture.empty();
@@ -152,7 +155,7 @@ final class FullDiskTest {
                     .save(log.snapshotDraft(1), out -> out.write(new byte[13 << 20])))
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("the disk is full; free some space");
-        assertThat(Disks.files(disk.resolve("n1/snapshots"), "")).isEmpty();
+        assertThat(DiskFixtures.files(disk.resolve("n1/snapshots"), "")).isEmpty();
         vote(storage.log(), log, 1); // the snapshot was aborted before it filled the disk
         assertThat(storage.log().room().level()).isEqualTo(Level.ENOUGH);
 

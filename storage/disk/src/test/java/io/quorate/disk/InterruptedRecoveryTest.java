@@ -30,8 +30,8 @@ final class InterruptedRecoveryTest {
   }
 
   static void crashAfterTheRepair(LogKind kind) throws IOException {
-    Path path = Disks.fresh();
-    try (LogDisk disk = new Disks.Log(path, kind)) {
+    Path path = DiskFixtures.fresh();
+    try (LogDisk disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
       LogFixture log = LogFixture.empty();
       replaceFrom(disk, log, 1, 1);
       disk.rememberLog();
@@ -47,8 +47,8 @@ final class InterruptedRecoveryTest {
 
   @Test
   void aCrashBeforeTheRecoveryDoesNotHideALostMarker() throws IOException {
-    Path path = Disks.fresh();
-    try (LogDisk disk = new Disks.Log(path, LogKind.SEGMENTS)) {
+    Path path = DiskFixtures.fresh();
+    try (LogDisk disk = new DiskFixtures.LogFixtureDisk(path, LogKind.SEGMENTS)) {
       replaceFrom(disk, LogFixture.empty(), 1, 1);
       Files.delete(path.resolve("marker"));
 
@@ -60,7 +60,7 @@ final class InterruptedRecoveryTest {
 
   @Test
   @Tag("full")
-  void aStoreThatRepairsFirstIsNoticed() {
+  void detectsMutantThatRepairsBeforeRecordingLoss() {
     SourceMutant mutant =
         SourceMutant.named("repair the log before the loss is recorded")
             .replace(DurableLog.class, "recordLoss(verdict);", "");
@@ -70,7 +70,7 @@ final class InterruptedRecoveryTest {
 
   @Test
   @Tag("full")
-  void aStoreThatReplacesALostMarkerIsNoticed() {
+  void detectsMutantThatRecreatesLostMarker() {
     SourceMutant mutant =
         SourceMutant.named("replace a lost marker with that of a new log")
             .replace(
@@ -103,6 +103,6 @@ final class InterruptedRecoveryTest {
     int second = bytes.length / 2;
     boolean firstIsNewer =
         Bytes.getLong(bytes, SERIAL_OFFSET) > Bytes.getLong(bytes, second + SERIAL_OFFSET);
-    Disks.flip(marker, (firstIsNewer ? 0 : second) + SERIAL_OFFSET);
+    DiskFixtures.flip(marker, (firstIsNewer ? 0 : second) + SERIAL_OFFSET);
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KilledProcessTest {
   private static final String MANY = "1000000";
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   /** Returns the kind of log under test. The tests of the RocksDB module override it. */
   LogKind kind() {
@@ -23,31 +23,36 @@ class KilledProcessTest {
   }
 
   @Test
-  void nothingAnnouncedIsMissingAfterAKill() throws IOException {
-    Path path = temporary.resolve("n1");
+  void acknowledgedWritesSurviveKill() throws IOException {
+    Path path = tempDir.resolve("n1");
     int[] groupsBeforeKill = {1, 40, 200};
     long reached = 0;
     for (int groups : groupsBeforeKill) {
-      String announced = runAndKill(path, groups);
+      String acknowledged = runAndKill(path, groups);
       DurableState found = recover(path);
 
       assertThat(found.headCertain()).isTrue();
-      long group = groupIn(announced);
+      long group = groupIn(acknowledged);
       assertThat(group).isGreaterThanOrEqualTo(reached + groups);
-      assertThat(ChildLog.group(found)).isBetween(group, Long.MAX_VALUE);
-      if (ChildLog.group(found) == group) {
-        assertThat(new ChildLog(found).describe()).isEqualTo(announced);
+      assertThat(LogWorkload.group(found)).isBetween(group, Long.MAX_VALUE);
+      if (LogWorkload.group(found) == group) {
+        assertThat(new LogWorkload(found).describe()).isEqualTo(acknowledged);
       }
-      reached = ChildLog.group(found);
+      reached = LogWorkload.group(found);
     }
     assertThat(reached).isGreaterThan(240);
   }
 
   /** Returns the last line that the child had printed when it was killed. */
   private String runAndKill(Path path, int groups) throws IOException {
-    try (Child child =
-        Child.start(
-            Child.WriteUntilKilled.class, path.toString(), MANY, "700", "65536", kind().name())) {
+    try (ChildProcess child =
+        ChildProcess.start(
+            ChildProcess.WriteUntilKilled.class,
+            path.toString(),
+            MANY,
+            "700",
+            "65536",
+            kind().name())) {
       assertThat(child.line()).isEqualTo("certain true");
       String last = "";
       for (int i = 0; i < groups; i++) {
@@ -62,12 +67,12 @@ class KilledProcessTest {
     }
   }
 
-  private static long groupIn(String announced) {
-    return Long.parseLong(announced.substring(0, announced.indexOf(' ')));
+  private static long groupIn(String acknowledged) {
+    return Long.parseLong(acknowledged.substring(0, acknowledged.indexOf(' ')));
   }
 
   private DurableState recover(Path path) {
-    try (DiskStorage storage = Disks.open(path, kind())) {
+    try (DiskStorage storage = DiskFixtures.open(path, kind())) {
       return storage.log().recover(null, Long.MAX_VALUE);
     }
   }
@@ -75,33 +80,33 @@ class KilledProcessTest {
   /** Simulates a full disk with a file size limit. */
   @Test
   void aFullDiskStopsTheStoreAndLosesNothing() throws IOException {
-    Path path = temporary.resolve("n1");
+    Path path = tempDir.resolve("n1");
     List<String> limited = List.of("bash", "-c", "ulimit -f 300; exec \"$@\"", "limited");
     // Small segments stay below the limit, so use writes that need a larger segment of their own.
     String payloadBytes = kind() == LogKind.SEGMENTS ? "150000" : "30000";
     // Extract the native library now, because it exceeds the file size limit.
     recover(path);
-    String announced = "";
-    try (Child child =
-        Child.start(
+    String acknowledged = "";
+    try (ChildProcess child =
+        ChildProcess.start(
             limited,
-            Child.WriteUntilKilled.class,
+            ChildProcess.WriteUntilKilled.class,
             path.toString(),
             MANY,
             payloadBytes,
             "67108864",
             kind().name())) {
       for (String line = child.line(); line != null; line = child.line()) {
-        announced = line;
+        acknowledged = line;
       }
       assertThat(child.errors()).contains("StorageFault").contains(path.toString());
     }
     DurableState found = recover(path);
     assertThat(found.headCertain()).isTrue();
-    long group = groupIn(announced);
-    assertThat(ChildLog.group(found)).isBetween(group, group + 1);
-    if (ChildLog.group(found) == group) {
-      assertThat(new ChildLog(found).describe()).isEqualTo(announced);
+    long group = groupIn(acknowledged);
+    assertThat(LogWorkload.group(found)).isBetween(group, group + 1);
+    if (LogWorkload.group(found) == group) {
+      assertThat(new LogWorkload(found).describe()).isEqualTo(acknowledged);
     }
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogInspectorTest {
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   final LogFixture log = LogFixture.empty();
   Path path;
@@ -32,8 +32,8 @@ class LogInspectorTest {
 
   @BeforeEach
   void write() {
-    path = temporary.resolve("n1");
-    try (DiskStorage storage = Disks.open(path, kind())) {
+    path = tempDir.resolve("n1");
+    try (DiskStorage storage = DiskFixtures.open(path, kind())) {
       storage.log().recover(null, 1);
       storage
           .log()
@@ -44,21 +44,22 @@ class LogInspectorTest {
     }
   }
 
-  record Inspected(LogInspector.Verdict verdict, String text) {}
+  record InspectionOutput(LogInspector.InspectionResult verdict, String text) {}
 
-  Inspected inspect() {
+  InspectionOutput inspect() {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text);
-    LogInspector.Verdict verdict = LogInspector.inspect(path, new InspectionText(out));
+    LogInspector.InspectionResult verdict = LogInspector.inspect(path, new InspectionPrinter(out));
     out.flush();
-    return new Inspected(verdict, text.toString());
+    return new InspectionOutput(verdict, text.toString());
   }
 
   @Test
-  void aSoundDirectoryIsDescribed() throws IOException {
-    long before = Disks.size(path.resolve("log"));
-    Inspected found = inspect();
-    assertThat(found.verdict()).isEqualTo(new LogInspector.Verdict(true, "sound: slots 21 to 45"));
+  void describesIntactDirectory() throws IOException {
+    long before = DiskFixtures.size(path.resolve("log"));
+    InspectionOutput found = inspect();
+    assertThat(found.verdict())
+        .isEqualTo(new LogInspector.InspectionResult(true, "sound: slots 21 to 45"));
     assertThat(found.text())
         .startsWith("group orders, node n1, incarnation ")
         .contains("hard state: 2 bytes, 0a0b")
@@ -69,18 +70,18 @@ class LogInspectorTest {
         .contains("snapshot " + snapshot.id() + " slot 20 ");
     assertThat(found.text().lines().filter(line -> line.startsWith("slot "))).hasSize(25);
     // Inspection must not modify the log.
-    assertThat(Disks.size(path.resolve("log"))).isEqualTo(before);
+    assertThat(DiskFixtures.size(path.resolve("log"))).isEqualTo(before);
     assertThat(inspect()).isEqualTo(found);
   }
 
   @Test
-  void everyDamagedPlaceIsNamed() throws IOException {
-    Disks.Log disk = new Disks.Log(path, kind());
+  void reportsEveryCorruptSlot() throws IOException {
+    DiskFixtures.LogFixtureDisk disk = new DiskFixtures.LogFixtureDisk(path, kind());
     disk.corrupt(25, 300);
     disk.corrupt(30, 20);
     disk.corrupt(44, 300);
-    Inspected found = inspect();
-    assertThat(found.verdict().sound()).isFalse();
+    InspectionOutput found = inspect();
+    assertThat(found.verdict().intact()).isFalse();
     assertThat(found.verdict().text()).startsWith("damaged: slot 25: checksum of the body");
     assertThat(found.text())
         .contains("slots 30 to 30 DAMAGED: checksum of the entry header")
@@ -89,19 +90,19 @@ class LogInspectorTest {
   }
 
   @Test
-  void aDamagedSnapshotIsNamed() throws IOException {
-    Disks.flip(path.resolve("snapshots").resolve(snapshot.id() + ".snapshot"), 3000);
-    Inspected found = inspect();
-    assertThat(found.verdict().sound()).isFalse();
+  void reportsCorruptSnapshot() throws IOException {
+    DiskFixtures.flip(path.resolve("snapshots").resolve(snapshot.id() + ".snapshot"), 3000);
+    InspectionOutput found = inspect();
+    assertThat(found.verdict().intact()).isFalse();
     assertThat(found.verdict().text()).contains("checksum of block 0");
     assertThat(found.text()).containsPattern("snapshot .* DAMAGED");
   }
 
   @Test
-  void aLostMarkerIsNotSound() throws IOException {
+  void reportsMissingMarker() throws IOException {
     Files.delete(path.resolve("marker"));
-    Inspected found = inspect();
-    assertThat(found.verdict().sound()).isFalse();
+    InspectionOutput found = inspect();
+    assertThat(found.verdict().intact()).isFalse();
     assertThat(found.verdict().text())
         .isEqualTo(
             "slots 21 to 45, but the sync marker is unreadable. This node will not "
@@ -109,8 +110,8 @@ class LogInspectorTest {
   }
 
   @Test
-  void aDirectoryInUseIsLeftAlone() {
-    try (DiskStorage storage = Disks.open(path, kind())) {
+  void rejectsDirectoryInUse() {
+    try (DiskStorage storage = DiskFixtures.open(path, kind())) {
       assertThat(storage.directory().path()).isEqualTo(path);
       assertThatThrownBy(this::inspect)
           .isInstanceOf(StorageFault.class)
@@ -119,8 +120,8 @@ class LogInspectorTest {
   }
 
   @Test
-  void anyOtherDirectoryIsRefused() {
-    path = temporary;
+  void rejectsNonDataDirectory() {
+    path = tempDir;
     assertThatThrownBy(this::inspect)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is not the data directory of a replica");

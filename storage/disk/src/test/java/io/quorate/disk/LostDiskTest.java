@@ -45,7 +45,7 @@ final class LostDiskTest {
   }
 
   @Test
-  void theRootOfAVolumeWillDo() throws IOException {
+  void acceptsVolumeRootWithUnrelatedFiles() throws IOException {
     Files.createDirectory(volume.resolve("lost+found"));
     Files.writeString(volume.resolve("stray"), "of another tool");
 
@@ -57,7 +57,7 @@ final class LostDiskTest {
   }
 
   @Test
-  void filesOfAReplicaAreNotTouched() {
+  void doesNotOverwriteReplicaFiles() {
     DiskStorage.open(volume, GROUP, NODE, "vsr", LogOptions.DEFAULT).close();
 
     assertThatThrownBy(this::replace)
@@ -66,7 +66,7 @@ final class LostDiskTest {
   }
 
   @Test
-  void whereverItIsInterruptedNothingStartsUntilItIsDoneAgain() throws IOException {
+  void interruptedRecoveryBlocksStartupUntilRepeated() throws IOException {
     for (int moved = 0; moved < 4; moved++) {
       for (Path each : DurableFiles.list(volume)) {
         DurableFiles.delete(each);
@@ -87,7 +87,7 @@ final class LostDiskTest {
               () -> DiskStorage.open(volume, GROUP, NODE, "vsr", LogOptions.DEFAULT).close())
           .as("%s files were moved", moved)
           .isInstanceOf(StorageFault.class)
-          .hasMessageContaining("run quorate recover --amnesia or quorate admin restore again");
+          .hasMessageContaining("run quorate recover --lost-disk or quorate admin restore again");
       replace();
       assertThatItIsWhole();
     }

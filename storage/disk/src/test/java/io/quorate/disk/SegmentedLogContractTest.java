@@ -10,6 +10,6 @@ import java.io.IOException;
 final class SegmentedLogContractTest extends LogStoreContract {
   @Override
   public LogDisk disk() throws IOException {
-    return new Disks.Log(Disks.fresh(), LogKind.SEGMENTS);
+    return new DiskFixtures.LogFixtureDisk(DiskFixtures.fresh(), LogKind.SEGMENTS);
   }
 }

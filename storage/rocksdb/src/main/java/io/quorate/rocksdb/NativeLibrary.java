@@ -47,13 +47,13 @@ final class NativeLibrary {
     if (!loaded) {
       Path beside = log.resolveSibling("native");
       if (!isLoadedFrom(NativeLibrary::temporary) && !isLoadedFrom(crc -> created(beside))) {
-        loadAsRocksDoes(beside);
+        loadWithDefaultLoader(beside);
       }
       loaded = true;
     }
   }
 
-  private static void loadAsRocksDoes(Path beside) {
+  private static void loadWithDefaultLoader(Path beside) {
     try {
       RocksDB.loadLibrary();
     } catch (UnsatisfiedLinkError | RuntimeException e) {
@@ -67,11 +67,11 @@ final class NativeLibrary {
   }
 
   /** Provides an existing directory that is private to the current user. */
-  private interface Home {
+  private interface DirectoryProvider {
     Path directory(long crc) throws IOException;
   }
 
-  private static boolean isLoadedFrom(Home home) {
+  private static boolean isLoadedFrom(DirectoryProvider home) {
     Path directory = unpacked(home);
     if (directory == null) {
       return false;
@@ -85,7 +85,7 @@ final class NativeLibrary {
   }
 
   /** Extracts the library if necessary. Returns its directory, or null on failure. */
-  private static @Nullable Path unpacked(Home home) {
+  private static @Nullable Path unpacked(DirectoryProvider home) {
     try {
       String name = Environment.getJniLibraryFileName("rocksdb");
       URL resource = RocksDB.class.getClassLoader().getResource(name);

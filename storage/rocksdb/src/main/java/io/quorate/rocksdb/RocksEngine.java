@@ -20,12 +20,12 @@ public final class RocksEngine implements LogEngine {
   }
 
   @Override
-  public LogFiles open(Path folder, LogOptions options) {
-    return RocksFiles.open(folder, options);
+  public LogFiles open(Path directory, LogOptions options) {
+    return RocksLogFiles.open(directory, options);
   }
 
   @Override
-  public LogFiles openReadOnly(Path folder) {
-    return RocksFiles.openReadOnly(folder);
+  public LogFiles openReadOnly(Path directory) {
+    return RocksLogFiles.openReadOnly(directory);
   }
 }

@@ -22,7 +22,7 @@ final class RocksKeys {
    * Column family of repaired entries and header copies. It is separate because RocksDB would
    * compact an overlapping table file with the corrupt one, and that compaction would fail.
    */
-  static final byte[] MENDED = utf8("mended");
+  static final byte[] REPAIRED = utf8("mended");
 
   /** Length of an entry's key. */
   private static final int KEY_BYTES = 8;
@@ -36,17 +36,17 @@ final class RocksKeys {
   }
 
   /** Returns the key of a repaired entry. */
-  static byte[] mendedKey(long slot) {
+  static byte[] repairedKey(long slot) {
     return prefixed('e', slot);
   }
 
   /** Returns the key of a repaired header copy. */
-  static byte[] mendedHeaderKey(long slot) {
+  static byte[] repairedHeaderKey(long slot) {
     return prefixed('h', slot);
   }
 
   /** Extracts the slot from the key of a repaired entry or header copy. */
-  static long slotOfMended(byte[] key) {
+  static long slotOfRepaired(byte[] key) {
     byte[] plain = new byte[KEY_BYTES];
     System.arraycopy(key, 1, plain, 0, KEY_BYTES);
     return slotOf(plain);

@@ -56,32 +56,32 @@ public final class RocksState implements AutoCloseable {
     boolean visit(byte[] key, byte[] value);
   }
 
-  private final StateFolder folder;
+  private final StateDirectory directory;
   private final long cacheBytes;
   private final long largeBytes;
   private final MessageDigest sha256 = Checksums.sha256();
-  private StateTable table;
+  private StateDatabase table;
 
   /** A running hash of all changes. Its cost does not depend on the size of the state. */
   private byte[] digest = new byte[sha256.getDigestLength()];
 
   private boolean marked;
 
-  private RocksState(StateFolder folder, long cacheBytes, long largeBytes) {
-    this.folder = folder;
+  private RocksState(StateDirectory directory, long cacheBytes, long largeBytes) {
+    this.directory = directory;
     this.cacheBytes = cacheBytes;
     this.largeBytes = largeBytes;
-    this.table = StateTable.open(folder.live(), cacheBytes);
+    this.table = StateDatabase.open(directory.live(), cacheBytes);
   }
 
   /**
    * Opens an empty state.
    *
-   * @param folder a directory used only by this state on this replica; created if missing
+   * @param directory a directory used only by this state on this replica; created if missing
    * @throws StorageFault if the directory is in use, contains unrelated files or is not writable
    */
-  public static RocksState open(Path folder) {
-    return open(folder, CACHE_BYTES);
+  public static RocksState open(Path directory) {
+    return open(directory, CACHE_BYTES);
   }
 
   /**
@@ -89,12 +89,12 @@ public final class RocksState implements AutoCloseable {
    *
    * @param cacheBytes the size of the off-heap read cache; the default is 64 MiB
    */
-  public static RocksState open(Path folder, long cacheBytes) {
-    return open(folder, cacheBytes, LARGE_BYTES);
+  public static RocksState open(Path directory, long cacheBytes) {
+    return open(directory, cacheBytes, LARGE_BYTES);
   }
 
-  static RocksState open(Path folder, long cacheBytes, long largeBytes) {
-    StateFolder opened = StateFolder.open(folder);
+  static RocksState open(Path directory, long cacheBytes, long largeBytes) {
+    StateDirectory opened = StateDirectory.open(directory);
     boolean whole = false;
     try {
       NativeLibrary.load(opened.live());
@@ -106,7 +106,7 @@ public final class RocksState implements AutoCloseable {
       whole = true;
       return state;
     } catch (IOException e) {
-      throw DataDirectory.cannotUse(folder, "clear it", e);
+      throw DataDirectory.cannotUse(directory, "clear it", e);
     } finally {
       if (!whole) {
         opened.close();
@@ -175,16 +175,16 @@ public final class RocksState implements AutoCloseable {
       marked = true;
     }
     boolean large = table.sizeBytes() >= largeBytes;
-    return new Captured(table, table.view(large), digest, large);
+    return new StateSnapshot(table, table.view(large), digest, large);
   }
 
   /** See {@link RocksStateMachine#restore}. */
   public void restore(InputStream in) throws IOException {
-    StateStream.Reader snapshot = new StateStream.Reader(in);
+    StateSnapshotFormat.Reader snapshot = new StateSnapshotFormat.Reader(in);
     byte[] wanted = snapshot.digest();
     table.close();
     try {
-      if (!isTakenFromCopy(wanted)) {
+      if (!restoreFromCheckpoint(wanted)) {
         load(snapshot, wanted);
       }
     } catch (IOError e) { // not fatal outside a command: another snapshot may work
@@ -197,40 +197,40 @@ public final class RocksState implements AutoCloseable {
   /**
    * Tries to restore from a checkpoint, which is used only if its digest matches the snapshot's.
    */
-  private boolean isTakenFromCopy(byte[] wanted) throws IOException {
-    Path copy = folder.copyOf(wanted);
-    if (copy == null) {
+  private boolean restoreFromCheckpoint(byte[] wanted) throws IOException {
+    Path checkpoint = directory.findCheckpoint(wanted);
+    if (checkpoint == null) {
       return false;
     }
     try {
-      folder.takeOver(copy);
-      table = StateTable.open(folder.live(), cacheBytes);
+      directory.restoreCheckpoint(checkpoint);
+      table = StateDatabase.open(directory.live(), cacheBytes);
       if (MessageDigest.isEqual(wanted, table.get(MARK))) {
         return true;
       }
-      LOG.debug("checkpoint {} contains later changes; restoring from the snapshot", copy);
+      LOG.debug("checkpoint {} contains later changes; restoring from the snapshot", checkpoint);
       table.close();
     } catch (IOException | StorageFault | IOError e) {
       LOG.warn(
           "cannot use checkpoint {}, restoring from the snapshot instead: {}",
-          copy,
+          checkpoint,
           e.getMessage());
       table.close();
     }
-    folder.drop(copy);
+    directory.drop(checkpoint);
     return false;
   }
 
-  private void load(StateStream.Reader snapshot, byte[] wanted) throws IOException {
-    folder.clearLive();
-    table = StateTable.open(folder.live(), cacheBytes);
+  private void load(StateSnapshotFormat.Reader snapshot, byte[] wanted) throws IOException {
+    directory.clearLive();
+    table = StateDatabase.open(directory.live(), cacheBytes);
     while (snapshot.next()) {
       table.put(snapshot.key(), snapshot.value());
     }
     table.put(MARK, wanted);
     if (table.sizeBytes() >= largeBytes) {
       table.view(true).close();
-      folder.keep(table, wanted);
+      directory.createCheckpoint(table, wanted);
     }
   }
 
@@ -238,17 +238,17 @@ public final class RocksState implements AutoCloseable {
   @Override
   public void close() {
     table.close();
-    folder.close();
+    directory.close();
   }
 
   /** A point-in-time view of the state. */
-  private final class Captured implements SnapshotSource {
-    private final StateTable of;
-    private final StateTable.View view;
+  private final class StateSnapshot implements SnapshotSource {
+    private final StateDatabase of;
+    private final StateDatabase.View view;
     private final byte[] digest;
     private final boolean large;
 
-    Captured(StateTable of, StateTable.View view, byte[] digest, boolean large) {
+    StateSnapshot(StateDatabase of, StateDatabase.View view, byte[] digest, boolean large) {
       this.of = of;
       this.view = view;
       this.digest = digest;
@@ -258,14 +258,14 @@ public final class RocksState implements AutoCloseable {
     @Override
     public void writeTo(OutputStream out) throws IOException {
       // Create the checkpoint first, to reduce the chance that later changes are flushed into it.
-      Path copy = large ? folder.keep(of, digest) : null;
+      Path checkpoint = large ? directory.createCheckpoint(of, digest) : null;
       boolean written = false;
       try {
-        StateStream.write(out, digest, view::scan);
+        StateSnapshotFormat.write(out, digest, view::scan);
         written = true;
       } finally {
-        if (!written && copy != null) {
-          folder.drop(copy);
+        if (!written && checkpoint != null) {
+          directory.drop(checkpoint);
         }
       }
     }

@@ -33,24 +33,24 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /** Tests recovery of a RocksDB log from corrupt, truncated and missing files. */
-final class DamagedLogTest extends LogScene {
+final class DamagedLogTest extends LogRecoveryTestBase {
   @Override
   LogKind kind() {
     return LogKind.ROCKSDB;
   }
 
   private Path writeAheadLog() throws IOException {
-    List<Path> logs = Disks.files(path.resolve("log"), ".log");
+    List<Path> logs = DiskFixtures.files(path.resolve("log"), ".log");
     return logs.get(logs.size() - 1);
   }
 
   @Test
   void aFlippedBitInTheLastGroupIsNoticed() throws IOException {
-    writeGroupsAndDie(20, 200);
+    writeGroupsAndCrash(20, 200);
     Path wal = writeAheadLog();
-    Disks.flip(wal, Disks.find(wal, log.entry(20).frame()) + 130);
+    DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(20).frame()) + 130);
 
-    Found found = reopen();
+    RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(19);
     assertThat(found.certain()).isFalse();
     assertThat(found.hardState()).isEqualTo(hardState(20));
@@ -58,11 +58,11 @@ final class DamagedLogTest extends LogScene {
 
   @Test
   void aFlippedBitInTheMiddleIsNoticedByTheMarker() throws IOException {
-    writeGroupsAndDie(20, 200);
+    writeGroupsAndCrash(20, 200);
     Path wal = writeAheadLog();
-    Disks.flip(wal, Disks.find(wal, log.entry(8).frame()) + 130);
+    DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(8).frame()) + 130);
 
-    Found found = reopen();
+    RecoveredLog found = reopen();
     assertThat(found.entries()).isEqualTo(7);
     assertThat(found.certain()).isFalse();
     assertThat(found.hardState()).isEqualTo(hardState(20));
@@ -75,24 +75,24 @@ final class DamagedLogTest extends LogScene {
   @Test
   void aFlippedBitInTheMiddleIsNoticedWithAnOldMarker() throws IOException {
     Path left;
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
       byte[] old = Files.readAllBytes(path.resolve("marker"));
       for (int i = 0; i < 300; i++) {
         storage.log().write(List.of(log.append(List.of(log.random(1, 100)))));
       }
-      left = Disks.copy(path);
+      left = DiskFixtures.copy(path);
       Files.write(left.resolve("marker"), old);
     }
     DurableFiles.delete(path);
     path = left;
-    Path sound = Disks.copy(path);
-    assertThat(reopen()).isEqualTo(new Found(301, true, null));
+    Path sound = DiskFixtures.copy(path);
+    assertThat(reopen()).isEqualTo(new RecoveredLog(301, true, null));
     for (long slot : new long[] {2, 60, 299, 300}) {
-      path = Disks.copy(sound);
+      path = DiskFixtures.copy(sound);
       Path wal = writeAheadLog();
-      Disks.flip(wal, Disks.find(wal, log.entry(slot).frame()) + 130);
+      DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
       assertThatThrownBy(this::reopen)
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(path.toString())
@@ -105,9 +105,9 @@ final class DamagedLogTest extends LogScene {
 
   @Test
   void aLostWriteAheadLogIsNoticed() throws IOException {
-    writeGroupsAndDie(20, 200);
+    writeGroupsAndCrash(20, 200);
     Files.delete(writeAheadLog());
-    Found found = reopen();
+    RecoveredLog found = reopen();
     assertThat(found.entries()).isZero();
     assertThat(found.certain()).isFalse();
     assertThat(found.hardState()).isEqualTo(hardState(20));
@@ -115,26 +115,26 @@ final class DamagedLogTest extends LogScene {
 
   /** Writes 300 entries of 2 KB each and flushes them all to table files. */
   private void writeTableFiles() throws IOException {
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       for (int i = 0; i < 300; i++) {
         storage.log().write(List.of(log.append(List.of(log.random(1, 2000)))));
       }
     }
     // Opening moves everything from the write-ahead log into table files.
-    Disks.open(path, LogKind.ROCKSDB).close();
+    DiskFixtures.open(path, LogKind.ROCKSDB).close();
   }
 
   private void flipInTableFile(byte[] bytes, int offset) throws IOException {
     Path table = null;
-    for (Path file : Disks.files(path, ".sst")) {
+    for (Path file : DiskFixtures.files(path, ".sst")) {
       try {
-        table = Disks.find(file, bytes) >= 0 ? file : table;
+        table = DiskFixtures.find(file, bytes) >= 0 ? file : table;
       } catch (NoSuchFileException gone) {
         // A compaction moved the data to another file.
       }
     }
-    Disks.flip(table, Disks.find(table, bytes) + offset);
+    DiskFixtures.flip(table, DiskFixtures.find(table, bytes) + offset);
   }
 
   /**
@@ -142,10 +142,10 @@ final class DamagedLogTest extends LogScene {
    */
   private void flipCopyOfHeader(long slot) throws IOException {
     byte[] copy = EntryHeader.copyOf(log.entry(slot));
-    for (Path file : Disks.files(path, ".sst")) {
-      int at = Disks.find(file, copy);
-      if (at >= 0 && Disks.find(file, log.entry(slot).frame()) < 0) {
-        Disks.flip(file, at + 30);
+    for (Path file : DiskFixtures.files(path, ".sst")) {
+      int at = DiskFixtures.find(file, copy);
+      if (at >= 0 && DiskFixtures.find(file, log.entry(slot).frame()) < 0) {
+        DiskFixtures.flip(file, at + 30);
         return;
       }
     }
@@ -155,7 +155,7 @@ final class DamagedLogTest extends LogScene {
   @Test
   void damageInATableFileIsFoundOnReading() throws IOException {
     writeTableFiles();
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       flipInTableFile(log.entry(150).frame(), 500);
       DamagedEntries damage =
@@ -173,13 +173,13 @@ final class DamagedLogTest extends LogScene {
 
   /** Corrupts blocks at both ends and in the middle. The rest of the log must stay usable. */
   @Test
-  void damagedBlocksAreFaultyAndMended() throws IOException {
+  void corruptBlocksAreReportedAndRepaired() throws IOException {
     writeTableFiles();
     for (long slot : new long[] {1, 150, 151, 300}) {
       flipInTableFile(log.entry(slot).frame(), 500);
     }
     List<FaultySlot> found;
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       DurableState state = storage.log().recover(null, 1 << 20);
       found = state.faulty();
       assertThat(found).contains(faulty(1), faulty(150), faulty(151), faulty(300));
@@ -193,7 +193,7 @@ final class DamagedLogTest extends LogScene {
       storage.log().write(List.of(log.append(log.random(1, 100, 2000))));
     }
     assertThat(recoveredFaulty()).isEqualTo(found);
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
       // Flushes and compactions around the damaged files do not touch them.
@@ -202,8 +202,8 @@ final class DamagedLogTest extends LogScene {
       }
       assertThat(storage.log().read(1, 600, Integer.MAX_VALUE)).hasSize(600);
     }
-    assertThat(reopen()).isEqualTo(new Found(600, true, null));
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    assertThat(reopen()).isEqualTo(new RecoveredLog(600, true, null));
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(log.write(null, 0, log.baseAt(310), List.of())));
     }
@@ -211,13 +211,13 @@ final class DamagedLogTest extends LogScene {
   }
 
   @Test
-  void damagedCopiesOfHeadersAreWrittenElsewhere() throws IOException {
+  void corruptHeaderCopiesAreRewritten() throws IOException {
     writeTableFiles();
     for (long slot : new long[] {1, 150, 300}) {
       flipCopyOfHeader(slot);
     }
     List<FaultySlot> found = recoveredFaulty();
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       storage.log().write(List.of(DurableWrite.repairing(1, entriesOf(found))));
       for (int i = 0; i < 200; i++) {
@@ -228,14 +228,14 @@ final class DamagedLogTest extends LogScene {
   }
 
   @Test
-  void anEntryAndTheCopyOfItsHeaderDamagedTogetherAreAFault() throws IOException {
+  void failsIfEntryAndHeaderCopyAreBothCorrupt() throws IOException {
     writeTableFiles();
     byte[] frame = log.entry(150).frame();
     byte[] header = EntryHeader.copyOf(log.entry(150));
-    for (Path table : Disks.files(path, ".sst")) {
-      int at = Disks.find(table, header);
+    for (Path table : DiskFixtures.files(path, ".sst")) {
+      int at = DiskFixtures.find(table, header);
       if (at >= 0) {
-        Disks.flip(table, at + 30);
+        DiskFixtures.flip(table, at + 30);
       }
     }
     assertThat(frame).startsWith(header);
@@ -247,13 +247,14 @@ final class DamagedLogTest extends LogScene {
 
   /** Logs from earlier releases have no header copies, so recovery adds them. */
   @Test
-  void aLogWithoutCopiesOfHeadersGetsThem() throws Exception {
+  void addsHeaderCopiesToLegacyLog() throws Exception {
     writeTableFiles();
     removeFamilies();
-    assertThat(LogInspector.inspect(path, new InspectionText(new PrintWriter(new StringWriter()))))
-        .isEqualTo(new LogInspector.Verdict(true, "sound: slots 1 to 300"));
+    assertThat(
+            LogInspector.inspect(path, new InspectionPrinter(new PrintWriter(new StringWriter()))))
+        .isEqualTo(new LogInspector.InspectionResult(true, "sound: slots 1 to 300"));
     assertThat(reopen().entries()).isEqualTo(300);
-    Disks.open(path, LogKind.ROCKSDB).close();
+    DiskFixtures.open(path, LogKind.ROCKSDB).close();
     flipInTableFile(Arrays.copyOfRange(log.entry(150).frame(), 200, 2000), 500);
     assertThat(recoveredFaulty()).contains(faulty(150));
   }
@@ -282,31 +283,31 @@ final class DamagedLogTest extends LogScene {
 
   /** Write-ahead log files are recycled, so stale records may follow the last write. */
   @Test
-  void remainsOfAnOverwrittenLogAreNeitherEntriesNorEvidence() throws IOException {
+  void ignoresStaleRecordsInRecycledWal() throws IOException {
     byte[] old;
     Path left;
-    try (DiskStorage storage = Disks.open(path, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(path, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1 << 20);
       do {
         old = Files.readAllBytes(path.resolve("marker"));
         for (int i = 0; i < 4; i++) {
           storage.log().write(List.of(log.append(List.of(log.random(1, 500)))));
         }
-        left = Disks.copy(path);
+        left = DiskFixtures.copy(path);
       } while (!endsAmongRemains(left) && discard(left));
     }
     DurableFiles.delete(path);
     path = left;
-    Path sound = Disks.copy(path);
-    assertThat(reopen()).isEqualTo(new Found((int) log.lastSlot(), true, null));
+    Path sound = DiskFixtures.copy(path);
+    assertThat(reopen()).isEqualTo(new RecoveredLog((int) log.lastSlot(), true, null));
 
     DurableFiles.delete(path);
-    path = Disks.copy(sound);
+    path = DiskFixtures.copy(sound);
     damage(log.lastSlot() - 1);
-    assertThat(reopen()).isEqualTo(new Found((int) log.lastSlot() - 2, false, null));
+    assertThat(reopen()).isEqualTo(new RecoveredLog((int) log.lastSlot() - 2, false, null));
 
     DurableFiles.delete(path);
-    path = Disks.copy(sound);
+    path = DiskFixtures.copy(sound);
     damage(log.lastSlot() - 1);
     Files.write(path.resolve("marker"), old);
     assertThatThrownBy(this::reopen)
@@ -317,14 +318,14 @@ final class DamagedLogTest extends LogScene {
 
   private void damage(long slot) throws IOException {
     Path wal = walWith(path, slot);
-    Disks.flip(wal, Disks.find(wal, log.entry(slot).frame()) + 130);
+    DiskFixtures.flip(wal, DiskFixtures.find(wal, log.entry(slot).frame()) + 130);
   }
 
   private boolean endsAmongRemains(Path copy) throws IOException {
     Path wal = walWith(copy, log.lastSlot());
     return wal != null
         && wal.equals(walWith(copy, log.lastSlot() - 3))
-        && Files.size(wal) - Disks.find(wal, log.entry(log.lastSlot()).frame()) > 20_000;
+        && Files.size(wal) - DiskFixtures.find(wal, log.entry(log.lastSlot()).frame()) > 20_000;
   }
 
   private static boolean discard(Path copy) throws IOException {
@@ -334,8 +335,8 @@ final class DamagedLogTest extends LogScene {
 
   /** Returns the write-ahead log that contains the unfragmented entry, or null if there is none. */
   private Path walWith(Path copy, long slot) throws IOException {
-    for (Path wal : Disks.files(copy, ".log")) {
-      if (Disks.find(wal, log.entry(slot).frame()) >= 0) {
+    for (Path wal : DiskFixtures.files(copy, ".log")) {
+      if (DiskFixtures.find(wal, log.entry(slot).frame()) >= 0) {
         return wal;
       }
     }

@@ -22,19 +22,19 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests log behavior that is specific to RocksDB. */
 final class RocksFilesTest {
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private final LogFixture log = LogFixture.empty();
 
   @Test
-  void aTruncatedBeginningGivesItsFilesBackAndNothingIsRewritten() {
-    try (DiskStorage storage = Disks.open(temporary, LogKind.ROCKSDB)) {
+  void prefixTruncationDropsFilesWithoutRewriting() {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, LogKind.ROCKSDB)) {
       DurableLog store = storage.log();
       store.recover(null, 1);
       for (int i = 0; i < 500; i++) {
         store.write(List.of(log.append(log.random(1, 1, 20_000))));
       }
-      long grown = Disks.size(temporary.resolve("log"));
+      long grown = DiskFixtures.size(tempDir.resolve("log"));
       assertThat(grown).isGreaterThan(9L << 20);
       // Files that are still in level 0 are dropped only by a later truncation.
       long base = 480;
@@ -43,10 +43,10 @@ final class RocksFilesTest {
         log.dropThrough(base);
         store.write(List.of(log.write(null, 0, next, log.random(1, 1, 20_000))));
         base++;
-      } while (Disks.size(temporary.resolve("log")) > grown / 4 && base < 2000);
+      } while (DiskFixtures.size(tempDir.resolve("log")) > grown / 4 && base < 2000);
       base--;
 
-      assertThat(Disks.size(temporary.resolve("log"))).isLessThan(grown / 3);
+      assertThat(DiskFixtures.size(tempDir.resolve("log"))).isLessThan(grown / 3);
       assertThat(store.sizeBytes()).isBetween(21L * 20_000, 21L * 20_300);
       assertThat(store.read(base, base, 1 << 20)).isEmpty();
       assertThat(store.read(base + 1, base + 1, 1 << 20)).hasSize(1);
@@ -54,7 +54,7 @@ final class RocksFilesTest {
       assertThat(statistics.get("compaction.L6.MovedGB")).isNotEqualTo("0.000000");
       assertThat(statistics).containsEntry("compaction.L6.WriteGB", "0.000000");
     }
-    try (DiskStorage storage = Disks.open(temporary, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, LogKind.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.tail()).hasSize(21);
       assertThat(state.base()).isEqualTo(log.base());
@@ -66,30 +66,30 @@ final class RocksFilesTest {
    * cache, where no later sync flushes it. The reopened log must not depend on either file.
    */
   @Test
-  void whatIsReadWhenTheLogIsOpenedIsWrittenToNewFiles() throws IOException {
+  void recoveryWritesDataToNewFiles() throws IOException {
     Path left;
-    try (DiskStorage storage = Disks.open(temporary, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(tempDir, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
       for (int i = 0; i < 10; i++) {
         storage.log().write(List.of(log.append(log.random(1, 1, 900))));
       }
-      left = Disks.copy(temporary);
+      left = DiskFixtures.copy(tempDir);
     }
-    List<Path> found = new ArrayList<>(Disks.files(left.resolve("log"), ".log"));
+    List<Path> found = new ArrayList<>(DiskFixtures.files(left.resolve("log"), ".log"));
     found.addAll(
-        Disks.files(left.resolve("log"), "").stream()
+        DiskFixtures.files(left.resolve("log"), "").stream()
             .filter(file -> file.getFileName().toString().startsWith("MANIFEST"))
             .toList());
     assertThat(found).hasSizeGreaterThan(1);
     Path lost;
-    try (DiskStorage storage = Disks.open(left, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(left, LogKind.ROCKSDB)) {
       storage.log().recover(null, 1);
-      lost = Disks.copy(left);
+      lost = DiskFixtures.copy(left);
     }
     for (Path file : found) {
       Files.deleteIfExists(lost.resolve(left.relativize(file)));
     }
-    try (DiskStorage storage = Disks.open(lost, LogKind.ROCKSDB)) {
+    try (DiskStorage storage = DiskFixtures.open(lost, LogKind.ROCKSDB)) {
       DurableState state = storage.log().recover(null, Long.MAX_VALUE);
       assertThat(state.tail()).hasSize(10);
       assertThat(state.headCertain()).isTrue();
@@ -104,8 +104,8 @@ final class RocksFilesTest {
   }
 
   @Test
-  void aLogInRocksDbRefusesEarlyAndOpensAgain() throws IOException {
-    FullDiskTest.run(temporary, FillDisk.class);
+  void reportsFullDiskEarlyAndReopens() throws IOException {
+    FullDiskTest.run(tempDir, FillDisk.class);
   }
 
   /** Runs in a child process on a small disk. */
@@ -115,7 +115,7 @@ final class RocksFilesTest {
       LogFixture log = LogFixture.empty();
       try (DiskStorage storage = FullDiskTest.open(disk, LogKind.ROCKSDB)) {
         storage.log().recover(null, 1);
-        assertThat(FullDiskTest.writeWhileThereIsRoom(storage.log(), log)).isGreaterThan(30);
+        assertThat(FullDiskTest.writeUntilLowOnSpace(storage.log(), log)).isGreaterThan(30);
         for (int term = 1; term <= 100; term++) {
           FullDiskTest.vote(storage.log(), log, term);
         }

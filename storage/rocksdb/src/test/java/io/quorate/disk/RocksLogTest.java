@@ -20,7 +20,7 @@ final class RocksLogTest {
   final class Contract extends LogStoreContract {
     @Override
     public LogDisk disk() throws IOException {
-      return new Disks.Log(Disks.fresh(), LogKind.ROCKSDB);
+      return new DiskFixtures.LogFixtureDisk(DiskFixtures.fresh(), LogKind.ROCKSDB);
     }
   }
 
@@ -33,7 +33,7 @@ final class RocksLogTest {
   }
 
   @Nested
-  final class LostEnd extends LostEndTest {
+  final class LostTail extends LostTailTest {
     @Override
     LogKind kind() {
       return LogKind.ROCKSDB;
@@ -49,10 +49,15 @@ final class RocksLogTest {
 
     @Test
     void neitherRocksNorTheJvmWritesToTheTerminal() throws IOException {
-      Path path = temporary.resolve("n1");
-      try (Child child =
-          Child.start(
-              Child.WriteUntilKilled.class, path.toString(), "20", "100", "65536", kind().name())) {
+      Path path = tempDir.resolve("n1");
+      try (ChildProcess child =
+          ChildProcess.start(
+              ChildProcess.WriteUntilKilled.class,
+              path.toString(),
+              "20",
+              "100",
+              "65536",
+              kind().name())) {
         assertThat(child.line()).isEqualTo("certain true");
         for (int i = 1; i <= 20; i++) {
           assertThat(child.line()).startsWith(i + " ");
@@ -74,51 +79,52 @@ final class RocksLogTest {
     @Test
     void aDamagedTableFileIsReadBeyondTheDamage() throws IOException {
       // Opening moves everything into table files.
-      Disks.open(path, kind()).close();
+      DiskFixtures.open(path, kind()).close();
       byte[] frame = log.entry(30).frame();
-      for (Path table : Disks.files(path, ".sst")) {
-        int at = Disks.find(table, frame);
+      for (Path table : DiskFixtures.files(path, ".sst")) {
+        int at = DiskFixtures.find(table, frame);
         if (at >= 0) {
-          Disks.flip(table, at + 200);
+          DiskFixtures.flip(table, at + 200);
         }
       }
-      Inspected found = inspect();
-      assertThat(found.verdict().sound()).isFalse();
+      InspectionOutput found = inspect();
+      assertThat(found.verdict().intact()).isFalse();
       assertThat(found.text()).contains("DAMAGED").containsPattern("slot 45 .* ok");
     }
   }
 
   @Nested
-  final class BothKinds extends LogScene {
+  final class FormatSelection extends LogRecoveryTestBase {
     @Test
-    void theOtherKindOfLogIsRefused() throws IOException {
-      writeGroupsAndDie(3, 10);
-      assertThatThrownBy(() -> Disks.open(path, LogKind.ROCKSDB))
+    void rejectsMismatchedLogFormat() throws IOException {
+      writeGroupsAndCrash(3, 10);
+      assertThatThrownBy(() -> DiskFixtures.open(path, LogKind.ROCKSDB))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining(
               "was created with disk.log = segments, but the configuration has disk.log "
                   + "= rocksdb; set disk.log = segments");
       assertThat(reopen().entries()).isEqualTo(3);
-      Path other = Disks.fresh();
-      Disks.open(other, LogKind.ROCKSDB).close();
-      assertThatThrownBy(() -> Disks.open(other, LogKind.SEGMENTS))
+      Path other = DiskFixtures.fresh();
+      DiskFixtures.open(other, LogKind.ROCKSDB).close();
+      assertThatThrownBy(() -> DiskFixtures.open(other, LogKind.SEGMENTS))
           .isInstanceOf(StorageFault.class)
           .hasMessageContaining("was created with disk.log = rocksdb");
       DurableFiles.delete(other);
     }
 
     @Test
-    void unlessItIsSaidALogStaysWhatItIsAndANewOneIsOfSegments() throws IOException {
+    void defaultsToExistingFormatOrSegments() throws IOException {
       for (LogKind kind : LogKind.values()) {
-        Path there = Disks.fresh();
-        Disks.open(there, kind).close();
-        DiskStorage.open(there, Disks.GROUP, Disks.NODE, Disks.SMALL).close();
-        assertThat(LogFolder.kindOf(there.resolve("log"))).isEqualTo(kind);
-        DurableFiles.delete(there);
+        Path existing = DiskFixtures.fresh();
+        DiskFixtures.open(existing, kind).close();
+        DiskStorage.open(existing, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL)
+            .close();
+        assertThat(LogDirectory.kindOf(existing.resolve("log"))).isEqualTo(kind);
+        DurableFiles.delete(existing);
       }
-      Path fresh = Disks.fresh();
-      DiskStorage.open(fresh, Disks.GROUP, Disks.NODE, Disks.SMALL).close();
-      assertThat(LogFolder.kindOf(fresh.resolve("log"))).isEqualTo(LogKind.SEGMENTS);
+      Path fresh = DiskFixtures.fresh();
+      DiskStorage.open(fresh, DiskFixtures.GROUP, DiskFixtures.NODE, DiskFixtures.SMALL).close();
+      assertThat(LogDirectory.kindOf(fresh.resolve("log"))).isEqualTo(LogKind.SEGMENTS);
       DurableFiles.delete(fresh);
     }
   }

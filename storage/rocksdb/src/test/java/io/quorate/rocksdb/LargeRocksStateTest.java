@@ -37,7 +37,7 @@ final class LargeRocksStateTest {
   private static final int SNAPSHOTS = 3;
   private static final long CHANGE_EVERY_NANOS = 100_000;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final SplittableRandom random = new SplittableRandom(1);
   private final List<Long> changes = new ArrayList<>();
@@ -54,7 +54,7 @@ final class LargeRocksStateTest {
   }
 
   /** Writes one key, paced at 10,000 writes per second. */
-  private void putInTime(RocksState state) {
+  private void putPaced(RocksState state) {
     due = Math.max(due + CHANGE_EVERY_NANOS, System.nanoTime() - 1000 * CHANGE_EVERY_NANOS);
     while (System.nanoTime() < due) {
       LockSupport.parkNanos(due - System.nanoTime());
@@ -63,19 +63,19 @@ final class LargeRocksStateTest {
   }
 
   @Test
-  void snapshotsAreOfTheirMomentWhileTheStateChanges() throws IOException {
-    Path snapshot = folder.resolve("snapshot");
+  void snapshotsAreConsistentUnderConcurrentWrites() throws IOException {
+    Path snapshot = directory.resolve("snapshot");
     byte[] captured = {};
     List<Long> captures = new ArrayList<>();
     AtomicLong stopped = new AtomicLong();
     AtomicBoolean ended = new AtomicBoolean();
     Thread.ofPlatform().daemon().start(() -> watch(stopped, ended));
-    try (RocksState state = RocksState.open(folder.resolve("n1"))) {
+    try (RocksState state = RocksState.open(directory.resolve("n1"))) {
       long begun = System.nanoTime();
       for (long key = 0; key < KEYS; key++) {
         put(state, key);
       }
-      say("%d MiB written in %d ms", KEYS / 1024, millisSince(begun));
+      print("%d MiB written in %d ms", KEYS / 1024, millisSince(begun));
       for (int i = 0; i < SNAPSHOTS; i++) {
         changes.clear();
         stopped.set(0);
@@ -85,13 +85,13 @@ final class LargeRocksStateTest {
         captures.add(System.nanoTime() - begun);
         CompletableFuture<Void> written = CompletableFuture.runAsync(() -> write(source, snapshot));
         while (!written.isDone()) {
-          putInTime(state);
+          putPaced(state);
         }
         written.join();
-        say("snapshot written in %d ms; concurrent writes: %s", millisSince(begun), of(changes));
-        say("longest pause of an idle thread: %.1f ms", stopped.get() / 1e6);
+        print("snapshot written in %d ms; concurrent writes: %s", millisSince(begun), of(changes));
+        print("longest pause of an idle thread: %.1f ms", stopped.get() / 1e6);
       }
-      say("captures: %s", of(captures));
+      print("captures: %s", of(captures));
     }
     ended.set(true);
     restore("n1", snapshot, captured, "from the checkpoint");
@@ -100,10 +100,10 @@ final class LargeRocksStateTest {
 
   private void restore(String node, Path snapshot, byte[] digest, String how) throws IOException {
     long begun = System.nanoTime();
-    try (RocksState state = RocksState.open(folder.resolve(node));
+    try (RocksState state = RocksState.open(directory.resolve(node));
         InputStream in = Files.newInputStream(snapshot)) {
       state.restore(in);
-      say("restored %s in %d ms", how, millisSince(begun));
+      print("restored %s in %d ms", how, millisSince(begun));
       assertThat(state.digest()).isEqualTo(digest);
       assertThat(state.get(new byte[Long.BYTES])).hasSize(VALUE_BYTES);
     }
@@ -142,7 +142,7 @@ final class LargeRocksStateTest {
     return (System.nanoTime() - nanos) / 1_000_000;
   }
 
-  private static void say(String line, Object... values) {
+  private static void print(String line, Object... values) {
     System.out.printf(Locale.ROOT, line + "%n", values);
   }
 }

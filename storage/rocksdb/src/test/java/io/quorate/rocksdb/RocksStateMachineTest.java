@@ -28,8 +28,8 @@ final class RocksStateMachineTest {
     private static final Codec<Balance> BALANCE = Codec.of(Balance.class);
     private final RocksState state;
 
-    Accounts(Path folder) {
-      state = RocksState.open(folder);
+    Accounts(Path directory) {
+      state = RocksState.open(directory);
     }
 
     @Override
@@ -56,17 +56,17 @@ final class RocksStateMachineTest {
     }
   }
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void aTypedServiceKeepsItsStateOnTheDisk() throws IOException {
-    Accounts accounts = new Accounts(folder.resolve("n1"));
-    Accounts copy = new Accounts(folder.resolve("n2"));
+    Accounts accounts = new Accounts(directory.resolve("n1"));
+    Accounts copy = new Accounts(directory.resolve("n2"));
     try (RocksState one = accounts.state();
         RocksState two = copy.state()) {
-      byte[] answer =
+      byte[] response =
           new TestContext().apply(accounts, accounts.commands().encode(new Pay("ann", "ben", 200)));
-      assertThat(accounts.results().decode(answer)).isEqualTo(new Balance(-200));
+      assertThat(accounts.results().decode(response)).isEqualTo(new Balance(-200));
 
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       try (SnapshotSource source = accounts.capture()) {

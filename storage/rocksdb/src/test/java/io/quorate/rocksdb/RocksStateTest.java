@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.disk.Child;
+import io.quorate.disk.ChildProcess;
 import io.quorate.disk.files.DurableFiles;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -31,11 +31,11 @@ final class RocksStateTest {
   /** The size of the snapshot header. */
   private static final int HEAD_BYTES = 40;
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   /** Opens a state that creates checkpoints regardless of its size. */
   private RocksState open(String name) {
-    return RocksState.open(temporary.resolve(name), CACHE_BYTES, 0);
+    return RocksState.open(tempDir.resolve(name), CACHE_BYTES, 0);
   }
 
   private static byte[] bytes(String text) {
@@ -71,7 +71,7 @@ final class RocksStateTest {
   }
 
   private List<Path> copies(String name) throws IOException {
-    return DurableFiles.list(temporary.resolve(name).resolve("kept"));
+    return DurableFiles.list(tempDir.resolve(name).resolve("kept"));
   }
 
   @Test
@@ -96,7 +96,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aSnapshotIsOfItsMomentWhateverChangesMeanwhile() throws IOException {
+  void snapshotIgnoresLaterChanges() throws IOException {
     try (RocksState state = open("a");
         RocksState other = open("b")) {
       put(state, "x", "1");
@@ -115,7 +115,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void replicasWriteTheSameBytesWhereverTheyTookSnapshots() throws IOException {
+  void snapshotBytesDoNotDependOnEarlierSnapshots() throws IOException {
     try (RocksState one = open("a");
         RocksState two = open("b")) {
       for (int i = 0; i < 100; i++) {
@@ -133,7 +133,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aRestartTakesTheCopyAndReadsNoEntry() throws IOException {
+  void restartRestoresFromCheckpoint() throws IOException {
     byte[] snapshot;
     try (RocksState state = open("a")) {
       put(state, "x", "1");
@@ -151,7 +151,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aReplicaThatWasSentAStateHasACopyOfIt() throws IOException {
+  void restoringSnapshotCreatesCheckpoint() throws IOException {
     byte[] snapshot;
     try (RocksState state = open("a")) {
       put(state, "x", "1");
@@ -167,7 +167,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void theCopiesOfTheLastTwoSnapshotsAreKept() throws IOException {
+  void keepsLastTwoCheckpoints() throws IOException {
     try (RocksState state = open("a")) {
       List<byte[]> snapshots = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
@@ -187,7 +187,7 @@ final class RocksStateTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"MANIFEST", "CURRENT", ".sst"})
-  void aDamagedCopyIsPassedOver(String file) throws IOException {
+  void skipsCorruptCheckpoint(String file) throws IOException {
     byte[] snapshot;
     try (RocksState state = open("a")) {
       put(state, "x", "1");
@@ -205,7 +205,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aCopyWithLaterChangesIsPassedOver() throws IOException {
+  void skipsCheckpointWithLaterChanges() throws IOException {
     try (RocksState state = open("a")) {
       put(state, "x", "1");
       byte[] snapshot;
@@ -224,7 +224,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aSnapshotUnderWayEndsWhenItsStateIsReplaced() throws IOException {
+  void restoreAbortsSnapshotInProgress() throws IOException {
     try (RocksState state = open("a")) {
       put(state, "x", "1");
       byte[] snapshot = written(state.capture());
@@ -240,7 +240,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aSnapshotThatIsCutOffIsRefusedAndAnotherMayFollow() throws IOException {
+  void restoreCanBeRetriedAfterTruncatedSnapshot() throws IOException {
     try (RocksState state = open("a");
         RocksState other = open("b")) {
       put(state, "x", "1");
@@ -268,12 +268,12 @@ final class RocksStateTest {
     state.close();
     assertThatThrownBy(() -> put(state, "x", "1"))
         .isInstanceOf(IOError.class)
-        .hasMessageContaining(temporary.resolve("a").toString())
+        .hasMessageContaining(tempDir.resolve("a").toString())
         .hasMessageContaining("it is closed");
   }
 
   @Test
-  void mistakesInACommandChangeNothing() {
+  void invalidArgumentsLeaveStateUnchanged() {
     try (RocksState state = open("a")) {
       byte[] digest = state.digest();
       assertThatThrownBy(() -> put(state, "", "1")).isInstanceOf(IllegalArgumentException.class);
@@ -286,7 +286,7 @@ final class RocksStateTest {
   }
 
   @Test
-  void aFolderHasOneStateAndNothingElse() throws IOException {
+  void rejectsLockedOrForeignDirectory() throws IOException {
     try (RocksState state = open("a")) {
       put(state, "x", "1");
       assertThatThrownBy(() -> open("a"))
@@ -295,7 +295,7 @@ final class RocksStateTest {
       assertThat(entries(state)).containsExactly("x=1");
     }
     open("a").close();
-    Path letter = Files.createDirectories(temporary.resolve("home")).resolve("letter");
+    Path letter = Files.createDirectories(tempDir.resolve("home")).resolve("letter");
     Files.writeString(letter, "dear");
     assertThatThrownBy(() -> open("home"))
         .isInstanceOf(StorageFault.class)
@@ -304,10 +304,10 @@ final class RocksStateTest {
   }
 
   @Test
-  void aKilledProcessGoesOnFromItsSnapshot() throws IOException {
+  void killedProcessResumesFromSnapshot() throws IOException {
     for (int snapshots : new int[] {1, 5, 3}) {
       String last = "";
-      try (Child child = Child.start(StateUntilKilled.class, temporary.toString())) {
+      try (ChildProcess child = ChildProcess.start(StateWriterProcess.class, tempDir.toString())) {
         for (int i = 0; i < snapshots; i++) {
           last = child.line();
         }
@@ -315,11 +315,11 @@ final class RocksStateTest {
       }
       try (RocksState state = open("state");
           RocksState expected = open("expected")) {
-        StateUntilKilled.restore(state, temporary);
-        long count = StateUntilKilled.count(state);
+        StateWriterProcess.restore(state, tempDir);
+        long count = StateWriterProcess.count(state);
         assertThat(count).isGreaterThanOrEqualTo(Long.parseLong(last) - 1);
         for (long i = 1; i <= count; i++) {
-          StateUntilKilled.change(expected, i);
+          StateWriterProcess.change(expected, i);
         }
         assertThat(state.digest()).isEqualTo(expected.digest());
         assertThat(written(state.capture())).isEqualTo(written(expected.capture()));

@@ -2,7 +2,7 @@
 
 package io.quorate.sim;
 
-import io.quorate.sim.fault.Times;
+import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.trace.SpaceTime;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.trace.TraceLine;
@@ -14,7 +14,7 @@ import java.util.Locale;
  * failure, the earlier faults and role changes, and the last events with one column per replica.
  */
 public final class AnnotatedTrace {
-  private static final int STORY_LINES_MAX = 100;
+  private static final int KEY_EVENTS_MAX = 100;
   private static final int LAST_LINES_MAX = 200;
 
   private AnnotatedTrace() {}
@@ -23,24 +23,24 @@ public final class AnnotatedTrace {
    * Returns the annotated script.
    *
    * @param found the original failing run
-   * @param smaller the minimized run, with its full trace
+   * @param minimized the minimized run, with its full trace
    * @param replay the shell command that runs the script
    */
-  public static String of(SimResult found, SimResult smaller, String replay) {
+  public static String of(SimResult found, SimResult minimized, String replay) {
     StringBuilder text = new StringBuilder();
-    comment(text, smaller.verdict() + ": " + smaller.failure());
+    comment(text, minimized.verdict() + ": " + minimized.failure());
     comment(text, "found by   " + found.reproduce());
     comment(text, "replay     " + replay);
-    comment(text, "minimized  " + difference(found.plan(), smaller.plan()));
-    text.append(SimScript.text(smaller.plan()));
-    List<TraceLine> lines = smaller.trace();
+    comment(text, "minimized  " + difference(found.plan(), minimized.plan()));
+    text.append(SimScript.text(minimized.plan()));
+    List<TraceLine> lines = minimized.trace();
     int last = Math.max(0, lines.size() - LAST_LINES_MAX);
-    List<TraceLine> story =
-        lines.subList(0, last).stream().filter(line -> isStory(line.kind())).toList();
+    List<TraceLine> keyEvents =
+        lines.subList(0, last).stream().filter(line -> isKeyEvent(line.kind())).toList();
     comment(text, "");
     comment(text, "Earlier faults, restarts, role changes and snapshots:");
     for (TraceLine line :
-        story.subList(Math.max(0, story.size() - STORY_LINES_MAX), story.size())) {
+        keyEvents.subList(Math.max(0, keyEvents.size() - KEY_EVENTS_MAX), keyEvents.size())) {
       comment(text, line.toString());
     }
     comment(text, "");
@@ -50,20 +50,20 @@ public final class AnnotatedTrace {
   }
 
   /** Returns a one-line summary of what minimization removed. */
-  public static String difference(SimPlan found, SimPlan smaller) {
+  public static String difference(SimPlan found, SimPlan minimized) {
     return String.format(
         Locale.ROOT,
         "%s instead of %s, %d faults instead of %d, %d clients instead of %d%s",
-        Times.text(smaller.timeNanos()),
-        Times.text(found.timeNanos()),
-        smaller.faults().size(),
+        ScriptDurations.text(minimized.timeNanos()),
+        ScriptDurations.text(found.timeNanos()),
+        minimized.faults().size(),
         found.faults().size(),
-        smaller.workload().clients(),
+        minimized.workload().clients(),
         found.workload().clients(),
-        smaller.hasCalmNetwork() && !found.hasCalmNetwork() ? ", a reliable network" : "");
+        minimized.hasCalmNetwork() && !found.hasCalmNetwork() ? ", a reliable network" : "");
   }
 
-  private static boolean isStory(TraceKind kind) {
+  private static boolean isKeyEvent(TraceKind kind) {
     return switch (kind) {
       case FAULT, LIFE, ROLE, SNAPSHOT, VIOLATION -> true;
       case SEND, DELIVER, DROP, PERSIST, COMMIT, CALL, REPLY, NOTE, STORE, EFFECT, IGNORED -> false;

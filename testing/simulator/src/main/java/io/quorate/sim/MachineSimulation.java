@@ -5,12 +5,12 @@ package io.quorate.sim;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.machine.CommandFailureTracker;
+import io.quorate.sim.machine.Diagnosis;
 import io.quorate.sim.machine.Draw;
-import io.quorate.sim.machine.FailedCommands;
-import io.quorate.sim.machine.Finding;
-import io.quorate.sim.machine.MachineWork;
-import io.quorate.sim.machine.Setup;
-import io.quorate.sim.machine.Upgrade;
+import io.quorate.sim.machine.MachineTestConfig;
+import io.quorate.sim.machine.StateMachineWorkload;
+import io.quorate.sim.machine.UpgradeSpec;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -31,16 +31,17 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> the query type
  */
 public final class MachineSimulation<M extends StateMachine, C, Q> {
-  private static final Duration SMALLER_MAX = Duration.ofSeconds(10);
-  private static final int SMALLER_RUNS_MAX = 300;
-  private static final int ROOM_BYTES = 64 << 20;
+  private static final Duration MINIMIZE_TIMEOUT = Duration.ofSeconds(10);
+  private static final int MINIMIZE_RUNS_MAX = 300;
+  private static final int COMMAND_BYTES_MAX = 64 << 20;
 
   private final Simulation simulation;
-  private final Setup<M, C, Q> setup;
+  private final MachineTestConfig<M, C, Q> setup;
   private final long firstSeed;
   private final long lastSeed;
 
-  MachineSimulation(Simulation simulation, Setup<M, C, Q> setup, long firstSeed, long lastSeed) {
+  MachineSimulation(
+      Simulation simulation, MachineTestConfig<M, C, Q> setup, long firstSeed, long lastSeed) {
     this.simulation = simulation;
     this.setup = setup;
     this.firstSeed = firstSeed;
@@ -87,7 +88,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
 
   /** Returns a copy that uses the given function to format commands in reports. */
   public MachineSimulation<M, C, Q> words(Function<byte[], String> command) {
-    return with(setup.withWords(command));
+    return with(setup.withCommandFormatter(command));
   }
 
   /**
@@ -111,7 +112,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * @param newCode creates an empty state machine with the same name and a higher version
    */
   public MachineSimulation<M, C, Q> upgradeTo(Supplier<? extends StateMachine> newCode) {
-    return with(setup.withUpgrade(new Upgrade(setup.kind(), newCode, null)));
+    return with(setup.withUpgrade(new UpgradeSpec(setup.factory(), newCode, null)));
   }
 
   /**
@@ -122,7 +123,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    */
   public MachineSimulation<M, C, Q> upgradeTo(
       Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
-    return with(setup.withUpgrade(new Upgrade(setup.kind(), newCode, newCommands)));
+    return with(setup.withUpgrade(new UpgradeSpec(setup.factory(), newCode, newCommands)));
   }
 
   /** Returns a copy that injects faults for the given virtual time per seed. */
@@ -144,7 +145,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return new MachineSimulation<>(simulation, setup, first, last);
   }
 
-  private MachineSimulation<M, C, Q> with(Setup<M, C, Q> other) {
+  private MachineSimulation<M, C, Q> with(MachineTestConfig<M, C, Q> other) {
     return new MachineSimulation<>(simulation, other, firstSeed, lastSeed);
   }
 
@@ -164,23 +165,23 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
       throw new IllegalStateException(
           "no clients are configured; call clients(3, (random, client) -> …)");
     }
-    Upgrade upgrade = setup.upgrade();
+    UpgradeSpec upgrade = setup.upgrade();
     String problem = upgrade == null ? null : upgrade.problem();
     if (problem != null) {
       return problem;
     }
-    FailedCommands failed = new FailedCommands();
+    CommandFailureTracker failed = new CommandFailureTracker();
     for (long seed = firstSeed; seed <= lastSeed; seed++) {
-      Stage<M, C, Q> stage = new Stage<>(simulation.seed(seed), setup);
-      SimResult result = stage.run(roomy(withFixedMembers(stage.simulation.plan())));
-      if (stage.last != null) {
-        stage.last.addTo(failed);
+      SeedRun<M, C, Q> seedRun = new SeedRun<>(simulation.seed(seed), setup);
+      SimResult result = seedRun.run(withRaisedLimits(withFixedMembers(seedRun.simulation.plan())));
+      if (seedRun.last != null) {
+        seedRun.last.addTo(failed);
       }
       if (failed.isConclusive()) {
         break;
       }
       if (!result.passed()) {
-        return report(stage, result);
+        return report(seedRun, result);
       }
     }
     return failed.problem();
@@ -197,25 +198,27 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   }
 
   /** Raises the randomly chosen limits, which may be too small for the user's commands. */
-  private SimPlan roomy(SimPlan plan) {
+  private SimPlan withRaisedLimits(SimPlan plan) {
     ClusterOptions drawn = plan.cluster();
-    SimPlan roomy =
-        plan.withCluster(drawn.withRoom(ROOM_BYTES).withSessionLimits(SessionLimits.DEFAULT));
+    SimPlan raised =
+        plan.withCluster(
+            drawn.withRoom(COMMAND_BYTES_MAX).withSessionLimits(SessionLimits.DEFAULT));
     return setup.clients() == 0
-        ? roomy
-        : roomy.withWorkload(roomy.workload().withClients(setup.clients()));
+        ? raised
+        : raised.withWorkload(raised.workload().withClients(setup.clients()));
   }
 
   /** The simulation of one seed and the workload of its latest run. */
-  private static final class Stage<M extends StateMachine, C, Q> {
+  private static final class SeedRun<M extends StateMachine, C, Q> {
     private final Simulation simulation;
-    private @Nullable MachineWork<M, C, Q> last;
+    private @Nullable StateMachineWorkload<M, C, Q> last;
 
-    Stage(Simulation simulation, Setup<M, C, Q> setup) {
+    SeedRun(Simulation simulation, MachineTestConfig<M, C, Q> setup) {
       long timeNanos = simulation.plan().timeNanos();
       this.simulation =
-          simulation.works((world, options) -> {
-            MachineWork<M, C, Q> work = new MachineWork<>(world, options, setup, timeNanos);
+          simulation.workloadFactory((world, options) -> {
+            StateMachineWorkload<M, C, Q> work =
+                new StateMachineWorkload<>(world, options, setup, timeNanos);
             last = work;
             return work;
           });
@@ -226,28 +229,31 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     }
   }
 
-  private String report(Stage<M, C, Q> stage, SimResult failed) {
-    Finding found = stage.last == null ? null : stage.last.examine();
+  private String report(SeedRun<M, C, Q> seedRun, SimResult failed) {
+    Diagnosis found = seedRun.last == null ? null : seedRun.last.diagnose();
     SimResult smaller =
-        new Minimiser(stage.simulation, SMALLER_RUNS_MAX, SMALLER_MAX).minimise(failed);
-    SimResult told = smaller.passed() ? failed : smaller; // the bug may be nondeterministic
-    Finding again = stage.last == null ? null : stage.last.examine();
-    Finding finding = again == null ? found : again;
-    int clients = told.plan().workload().clients();
+        new Minimiser(seedRun.simulation, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);
+    SimResult reported = smaller.passed() ? failed : smaller; // the bug may be nondeterministic
+    Diagnosis again = seedRun.last == null ? null : seedRun.last.diagnose();
+    Diagnosis finding = again == null ? found : again;
+    int clients = reported.plan().workload().clients();
     StringBuilder text = new StringBuilder();
-    text.append(stage.simulation.backend()).append(", seed ").append(failed.plan().seed());
-    text.append(": ").append(told.failure());
+    text.append(seedRun.simulation.backend()).append(", seed ").append(failed.plan().seed());
+    text.append(": ").append(reported.failure());
     if (finding != null) {
       text.append("\n  likely cause: ").append(finding.cause().text());
-      text.append("\n  seen at: ").append(finding.what());
+      text.append("\n  seen at: ").append(finding.symptom());
     }
     text.append("\n  smallest failing run: ")
-        .append(Math.ceilDiv(told.plan().timeNanos(), 1_000_000))
+        .append(Math.ceilDiv(reported.plan().timeNanos(), 1_000_000))
         .append(" ms, ")
         .append(clients == 1 ? "1 client, " : clients + " clients, ")
-        .append(told.plan().faults().isEmpty() ? "no faults" : "faults " + told.plan().faults());
-    if (stage.last != null) {
-      stage.last.story().forEach(line -> text.append("\n    ").append(line));
+        .append(
+            reported.plan().faults().isEmpty()
+                ? "no faults"
+                : "faults " + reported.plan().faults());
+    if (seedRun.last != null) {
+      seedRun.last.recentCommands().forEach(line -> text.append("\n    ").append(line));
     }
     text.append("\n  reproduce with seeds(")
         .append(failed.plan().seed())

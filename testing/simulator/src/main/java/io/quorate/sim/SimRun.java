@@ -3,8 +3,8 @@
 package io.quorate.sim;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.group.ChangeRules;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MembershipChangeRules;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
@@ -12,8 +12,8 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.fault.FaultInjector;
 import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.workload.DeadClient;
-import io.quorate.sim.workload.Work;
+import io.quorate.sim.workload.SessionExpiryProbe;
+import io.quorate.sim.workload.SimWorkload;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -28,27 +28,32 @@ final class SimRun {
   /** Far above the rate of the busiest groups. Sustaining it indicates a livelock. */
   private static final long EVENTS_PER_SECOND_MAX = 50_000;
 
-  private static final long ANSWER_WITHIN_NANOS = 20_000_000_000L;
+  private static final long RESPONSE_TIMEOUT_NANOS = 20_000_000_000L;
 
   /** After a long pause, a leader waits a while before it expires sessions. */
-  private static final long FORGET_WITHIN_NANOS = 90_000_000_000L;
+  private static final long SESSION_EXPIRY_TIMEOUT_NANOS = 90_000_000_000L;
 
   private final SimPlan plan;
   private final World world;
   private final SimCluster cluster;
-  private final Work work;
+  private final SimWorkload workload;
   private final FaultInjector injector;
   private final String reproduce;
 
-  SimRun(SimBackend backend, SimPlan plan, boolean capture, Work.Maker works, String reproduce) {
+  SimRun(
+      SimBackend backend,
+      SimPlan plan,
+      boolean capture,
+      SimWorkload.Factory workloadFactory,
+      String reproduce) {
     this.plan = plan;
     this.reproduce = reproduce;
     long eventsMax = EVENTS_MAX + plan.timeNanos() / 1_000_000_000 * EVENTS_PER_SECOND_MAX;
     world = new World(plan.seed(), eventsMax, new TraceLog(capture));
-    work = works.make(world, plan.workload());
-    cluster = new SimCluster(world, plan.cluster(), configured(backend), work::stateMachine);
-    work.connect(cluster);
-    injector = new FaultInjector(world, cluster, work);
+    workload = workloadFactory.create(world, plan.workload());
+    cluster = new SimCluster(world, plan.cluster(), configured(backend), workload::stateMachine);
+    workload.connect(cluster);
+    injector = new FaultInjector(world, cluster, workload);
   }
 
   private SimBackend configured(SimBackend backend) {
@@ -68,17 +73,17 @@ final class SimRun {
   SimResult run() {
     try {
       cluster.start();
-      work.start();
+      workload.start();
       injector.plan(plan.faults());
       world.runUntil(plan.timeNanos());
       if (world.failure() == null) { // otherwise the trace should end at the failure
         injector.stop();
-        prove();
+        checkLiveness();
       }
       if (world.failure() == null) {
-        work.checkAll();
+        workload.checkAll();
       }
-      if (world.failure() == null && work.applied() == 0) {
+      if (world.failure() == null && workload.applied() == 0) {
         world.fail("nothing was committed in the whole run");
       }
     } catch (RuntimeException bug) {
@@ -89,26 +94,26 @@ final class SimRun {
   }
 
   /** Checks liveness: now that the faults have ended, the group must serve every client. */
-  private void prove() {
-    work.stop();
-    work.prove();
+  private void checkLiveness() {
+    workload.stop();
+    workload.startLivenessCheck();
     long until = world.now() + plan.proofNanos();
-    boolean proved =
+    boolean recovered =
         world.runUntil(
             () ->
-                work.hasProved()
-                    && work.inFlight() == 0
-                    && work.waiting() == null
+                workload.hasRecovered()
+                    && workload.inFlight() == 0
+                    && workload.waiting() == null
                     && differences() == null,
             until);
-    if (!proved) {
+    if (!recovered) {
       String what = differences();
-      if (!work.hasProved()) {
+      if (!workload.hasRecovered()) {
         what = "a client cannot commit a command; " + what;
-      } else if (work.inFlight() > 0) {
-        what = work.inFlight() + " client requests got no response";
-      } else if (work.waiting() != null) {
-        what = work.waiting();
+      } else if (workload.inFlight() > 0) {
+        what = workload.inFlight() + " client requests got no response";
+      } else if (workload.waiting() != null) {
+        what = workload.waiting();
       }
       world.fail("no recovery within " + plan.proofNanos() / 1_000_000_000 + " s: " + what);
       return;
@@ -116,22 +121,22 @@ final class SimRun {
     // A replica must eventually respond to every call. Check only the calls received so far,
     // because clients keep sending keep-alives.
     long asked = world.now();
-    world.runUntil(() -> cluster.oldestOpenCallNanos() > asked, asked + ANSWER_WITHIN_NANOS);
+    world.runUntil(() -> cluster.oldestOpenCallNanos() > asked, asked + RESPONSE_TIMEOUT_NANOS);
     long oldest = cluster.oldestOpenCallNanos();
     if (oldest <= asked) {
       world.fail(
           "a replica never answered a request that it received at " + oldest / 1_000_000 + " ms");
       return;
     }
-    DeadClient dead = new DeadClient(world, cluster, Duration.ofSeconds(1));
-    if (!world.runUntil(dead::isForgotten, world.now() + FORGET_WITHIN_NANOS)) {
+    SessionExpiryProbe dead = new SessionExpiryProbe(world, cluster, Duration.ofSeconds(1));
+    if (!world.runUntil(dead::isExpired, world.now() + SESSION_EXPIRY_TIMEOUT_NANOS)) {
       world.fail("consensus time is not advancing: the session of a dead client never expired");
       return;
     }
-    proveTimers();
+    checkTimersFire();
     if (world.failure() == null
         && isChanging()
-        && !world.runUntil(() -> !isChanging(), world.now() + ANSWER_WITHIN_NANOS)) {
+        && !world.runUntil(() -> !isChanging(), world.now() + RESPONSE_TIMEOUT_NANOS)) {
       world.fail("a membership change never completed: " + cluster.oracle().members());
     }
   }
@@ -142,14 +147,14 @@ final class SimRun {
     return cluster.bucket() == null
         && members != null
         && members.members().stream().allMatch(member -> cluster.node(member.node()).isLive())
-        && !ChangeRules.course(members).getLast().equals(members);
+        && !MembershipChangeRules.steps(members).getLast().equals(members);
   }
 
   /** Checks that all timers fire that were due when the dead client's session expired. */
-  private void proveTimers() {
+  private void checkTimersFire() {
     long timeNanos = cluster.oracle().lastTimeNanos();
-    world.runUntil(() -> work.overdue(timeNanos) == null, world.now() + ANSWER_WITHIN_NANOS);
-    String late = work.overdue(timeNanos);
+    world.runUntil(() -> workload.overdue(timeNanos) == null, world.now() + RESPONSE_TIMEOUT_NANOS);
+    String late = workload.overdue(timeNanos);
     if (late != null) {
       world.fail(late);
     }
@@ -186,16 +191,16 @@ final class SimRun {
       if (!leader.id().equals(status.leader())) {
         return node.id() + " does not follow " + leader.id() + "; its leader is " + status.leader();
       }
-      if (work.stateIndex(node) != work.stateIndex(leader)) {
+      if (workload.stateIndex(node) != workload.stateIndex(leader)) {
         return node.id()
             + " is at index "
-            + work.stateIndex(node)
+            + workload.stateIndex(node)
             + ", "
             + leader.id()
             + " at "
-            + work.stateIndex(leader);
+            + workload.stateIndex(leader);
       }
-      if (work.stateDigest(node) != work.stateDigest(leader)) {
+      if (workload.stateDigest(node) != workload.stateDigest(leader)) {
         world.fail("states differ: " + node.id() + " and " + leader.id());
         return "states differ";
       }
@@ -215,15 +220,15 @@ final class SimRun {
         world.now(),
         reproduce,
         world.trace().hash(),
-        work.undecided(),
+        workload.undecided(),
         new SimResult.Counts(
             world.events(),
             cluster.network().sent(),
             cluster.network().lost(),
             injector.injected(),
-            work.called(),
-            work.completed(),
-            work.applied(),
+            workload.called(),
+            workload.completed(),
+            workload.applied(),
             world.coverage().count("leader.elected")),
         world.coverage().counts(),
         world.trace().lines());

@@ -4,7 +4,7 @@ package io.quorate.sim;
 
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.fault.Fault;
-import io.quorate.sim.fault.Times;
+import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.fault.Trigger;
 import io.quorate.sim.workload.WorkloadOptions;
 import java.util.ArrayList;
@@ -96,7 +96,7 @@ public final class SimScript {
       case "base" -> {
         base = value;
         if (!base.equals(SimPlan.CALM)) {
-          Swarm.checkNames(base);
+          SwarmPlanGenerator.checkNames(base);
         }
       }
       case "network" -> {
@@ -142,44 +142,44 @@ public final class SimScript {
   }
 
   private static long timeOf(String value) {
-    long nanos = Times.nanos(value);
+    long nanos = ScriptDurations.nanos(value);
     if (nanos <= 0) {
       throw new IllegalArgumentException("time must be positive, was \"" + value + "\"");
     }
     return nanos;
   }
 
-  private static int number(String name, String value, int most) {
+  private static int number(String name, String value, int max) {
     try {
       int number = Integer.parseInt(value);
-      if (number >= 1 && number <= most) {
+      if (number >= 1 && number <= max) {
         return number;
       }
     } catch (NumberFormatException e) {
-      throw wrongNumber(name, value, most);
+      throw invalidNumber(name, value, max);
     }
-    throw wrongNumber(name, value, most);
+    throw invalidNumber(name, value, max);
   }
 
-  private static IllegalArgumentException wrongNumber(String name, String value, int most) {
+  private static IllegalArgumentException invalidNumber(String name, String value, int max) {
     return new IllegalArgumentException(
-        name + " must be a number from 1 to " + most + ", was \"" + value + "\"");
+        name + " must be a number from 1 to " + max + ", was \"" + value + "\"");
   }
 
   private SimPlan plan() {
     long drawn = seed.orElse(1);
-    long nanos = time.orElse(Times.nanos("20s"));
+    long nanos = time.orElse(ScriptDurations.nanos("20s"));
     SimPlan plan =
         base.equals(SimPlan.CALM)
             ? new SimPlan(
                 drawn,
                 base,
                 nanos,
-                Swarm.PROOF_NANOS,
+                SwarmPlanGenerator.RECOVERY_TIMEOUT_NANOS,
                 ClusterOptions.calm(3),
                 WorkloadOptions.CALM,
                 List.of())
-            : Swarm.drawAgain(drawn, nanos, base);
+            : SwarmPlanGenerator.regenerate(drawn, nanos, base);
     if (nodes != 0) {
       plan = plan.withCluster(plan.cluster().withNodes(nodes));
     }
@@ -188,7 +188,7 @@ public final class SimScript {
     }
     // Override the seed's choice, so that scripts older than these options behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
-    checkPlaces(plan);
+    checkTargets(plan);
     if (quorum > plan.cluster().nodes()) {
       throw new IllegalArgumentException(
           "line "
@@ -202,7 +202,7 @@ public final class SimScript {
   }
 
   /** Checks that faults refer only to replicas and clients that exist. */
-  private void checkPlaces(SimPlan plan) {
+  private void checkTargets(SimPlan plan) {
     for (int i = 0; i < faults.size(); i++) {
       Fault fault = faults.get(i);
       checkTrigger(fault.when(), plan, faultLines.get(i));
@@ -219,13 +219,13 @@ public final class SimScript {
                 fault));
       }
       if (fault.kind().isOfReplicas()) {
-        for (String place : (fault.place() + "+" + fault.other()).split("\\+")) {
-          if (!isThere(place, plan) && !joins(place)) {
+        for (String target : (fault.place() + "+" + fault.other()).split("\\+")) {
+          if (!targetExists(target, plan) && !joins(target)) {
             throw new IllegalArgumentException(
                 "line "
                     + faultLines.get(i)
                     + ": \""
-                    + place
+                    + target
                     + "\" is not a valid target; use leader, follower, n1 to n"
                     + plan.cluster().nodes()
                     + " or c1 to c"
@@ -237,7 +237,7 @@ public final class SimScript {
   }
 
   private void checkTrigger(@Nullable Trigger when, SimPlan plan, int line) {
-    if (when != null && when.who().matches("n[1-9]") && !isThere(when.who(), plan)) {
+    if (when != null && when.who().matches("n[1-9]") && !targetExists(when.who(), plan)) {
       if (!joins(when.who())) {
         throw new IllegalArgumentException(
             "line "
@@ -250,32 +250,32 @@ public final class SimScript {
     }
   }
 
-  private boolean joins(String place) {
+  private boolean joins(String target) {
     return faults.stream()
         .anyMatch(fault ->
             switch (fault.kind()) {
-              case ADD, ADD_LEARNER -> fault.place().equals(place);
-              case REPLACE -> fault.other().equals(place);
+              case ADD, ADD_LEARNER -> fault.place().equals(target);
+              case REPLACE -> fault.other().equals(target);
               default -> false;
             });
   }
 
-  private static boolean isThere(String place, SimPlan plan) {
-    if (place.equals("-") || place.equals("leader") || place.equals("follower")) {
+  private static boolean targetExists(String target, SimPlan plan) {
+    if (target.equals("-") || target.equals("leader") || target.equals("follower")) {
       return true;
     }
-    if (!place.matches("[nc][1-9][0-9]{0,2}")) {
+    if (!target.matches("[nc][1-9][0-9]{0,2}")) {
       return false;
     }
-    int number = Integer.parseInt(place.substring(1));
-    return number <= (place.startsWith("n") ? plan.cluster().nodes() : plan.workload().clients());
+    int number = Integer.parseInt(target.substring(1));
+    return number <= (target.startsWith("n") ? plan.cluster().nodes() : plan.workload().clients());
   }
 
   /** Formats a plan as a script that {@link #parse} accepts. */
   public static String text(SimPlan plan) {
     StringBuilder text = new StringBuilder();
     text.append("seed ").append(plan.seed()).append('\n');
-    text.append("time ").append(Times.text(plan.timeNanos())).append('\n');
+    text.append("time ").append(ScriptDurations.text(plan.timeNanos())).append('\n');
     text.append("base ").append(plan.base()).append('\n');
     if (!plan.base().equals(SimPlan.CALM) && plan.hasCalmNetwork()) {
       text.append("network calm\n");

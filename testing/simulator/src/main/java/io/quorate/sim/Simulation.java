@@ -5,16 +5,16 @@ package io.quorate.sim;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.TypedStateMachine;
 import io.quorate.core.apply.DeterminismAudit;
-import io.quorate.sim.Swarm.Ground;
+import io.quorate.sim.SwarmPlanGenerator.StorageModel;
 import io.quorate.sim.cluster.ConfigurableBackend;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.fault.Fault;
-import io.quorate.sim.fault.Times;
-import io.quorate.sim.machine.Setup;
-import io.quorate.sim.machine.Words;
+import io.quorate.sim.fault.ScriptDurations;
+import io.quorate.sim.machine.MachineTestConfig;
+import io.quorate.sim.machine.ValueFormatters;
 import io.quorate.sim.rule.Rule;
-import io.quorate.sim.workload.Work;
-import io.quorate.sim.workload.Workload;
+import io.quorate.sim.workload.KvWorkload;
+import io.quorate.sim.workload.SimWorkload;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -32,11 +32,11 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Simulation {
   private final SimBackend backend;
-  private final Ground ground;
+  private final StorageModel storageModel;
   private final long seed;
   private final Duration time;
   private final String faults;
-  private final Extras extras;
+  private final RunOptions runOptions;
 
   /**
    * Less common options.
@@ -45,23 +45,28 @@ public final class Simulation {
    * @param audit whether to apply every command twice
    * @param command the shell command that reproduces the run, or null to derive it from the seed
    * @param nodes the group size, or 0 for a random size
-   * @param works the workload, or null for the register workload that tests the protocol
+   * @param workloadFactory the workload, or null for the register workload that tests the protocol
    */
-  private record Extras(
+  private record RunOptions(
       boolean capture,
       boolean audit,
       @Nullable String command,
       int nodes,
-      Work.@Nullable Maker works) {}
+      SimWorkload.@Nullable Factory workloadFactory) {}
 
   private Simulation(
-      SimBackend backend, Ground ground, long seed, Duration time, String faults, Extras extras) {
+      SimBackend backend,
+      StorageModel storageModel,
+      long seed,
+      Duration time,
+      String faults,
+      RunOptions runOptions) {
     this.backend = backend;
-    this.ground = ground;
+    this.storageModel = storageModel;
     this.seed = seed;
     this.time = time;
     this.faults = faults;
-    this.extras = extras;
+    this.runOptions = runOptions;
   }
 
   /** Creates a simulation of a built-in backend with seed 1 and 20 seconds of swarm faults. */
@@ -71,9 +76,9 @@ public final class Simulation {
 
   /** Creates a simulation with seed 1 and 20 seconds of swarm faults. */
   public static Simulation of(SimBackend backend) {
-    Extras none = new Extras(false, false, null, 0, null);
+    RunOptions none = new RunOptions(false, false, null, 0, null);
     return new Simulation(
-        backend, Ground.of(backend.traits()), 1, Duration.ofSeconds(20), "swarm", none);
+        backend, StorageModel.of(backend.traits()), 1, Duration.ofSeconds(20), "swarm", none);
   }
 
   /**
@@ -81,17 +86,17 @@ public final class Simulation {
    * faults on every backend.
    */
   public Simulation alike() {
-    return new Simulation(backend, Ground.ALL, seed, time, faults, extras);
+    return new Simulation(backend, StorageModel.ALL, seed, time, faults, runOptions);
   }
 
   /** Returns a copy with the given seed. */
   public Simulation seed(long other) {
-    return new Simulation(backend, ground, other, time, faults, extras);
+    return new Simulation(backend, storageModel, other, time, faults, runOptions);
   }
 
   /** Returns a copy that injects faults for the given virtual time. */
   public Simulation time(Duration other) {
-    return new Simulation(backend, ground, seed, other, faults, extras);
+    return new Simulation(backend, storageModel, seed, other, faults, runOptions);
   }
 
   /**
@@ -101,12 +106,18 @@ public final class Simulation {
    *     crash,partition}
    */
   public Simulation faults(String names) {
-    return new Simulation(backend, ground, seed, time, names, extras);
+    return new Simulation(backend, storageModel, seed, time, names, runOptions);
   }
 
   /** Returns a copy that keeps the full trace. */
   public Simulation capture() {
-    return with(new Extras(true, extras.audit, extras.command, extras.nodes, extras.works));
+    return with(
+        new RunOptions(
+            true,
+            runOptions.audit,
+            runOptions.command,
+            runOptions.nodes,
+            runOptions.workloadFactory));
   }
 
   /**
@@ -115,18 +126,32 @@ public final class Simulation {
    * is unaffected.
    */
   public Simulation audit() {
-    return with(new Extras(extras.capture, true, extras.command, extras.nodes, extras.works));
+    return with(
+        new RunOptions(
+            runOptions.capture,
+            true,
+            runOptions.command,
+            runOptions.nodes,
+            runOptions.workloadFactory));
   }
 
   /** Returns a copy that reports the given shell command as the way to reproduce a run. */
   public Simulation reproducedBy(String command) {
-    return with(new Extras(extras.capture, extras.audit, command, extras.nodes, extras.works));
+    return with(
+        new RunOptions(
+            runOptions.capture,
+            runOptions.audit,
+            command,
+            runOptions.nodes,
+            runOptions.workloadFactory));
   }
 
   /** Returns a copy with a fixed group size. No shell command reproduces such a run. */
   public Simulation nodes(int number) {
     String command = "a test with " + number + " replicas and seed " + seed;
-    return with(new Extras(extras.capture, extras.audit, command, number, extras.works));
+    return with(
+        new RunOptions(
+            runOptions.capture, runOptions.audit, command, number, runOptions.workloadFactory));
   }
 
   /**
@@ -138,7 +163,8 @@ public final class Simulation {
       Supplier<? extends M> kind) {
     return new MachineSimulation<>(
         this,
-        new Setup<M, byte[], byte[]>(kind, bytes -> bytes, bytes -> bytes, Words.BYTES),
+        new MachineTestConfig<M, byte[], byte[]>(
+            kind, bytes -> bytes, bytes -> bytes, ValueFormatters.BYTES),
         seed,
         seed);
   }
@@ -154,22 +180,24 @@ public final class Simulation {
     M sample = kind.get();
     return new MachineSimulation<>(
         this,
-        new Setup<M, C, Q>(
+        new MachineTestConfig<M, C, Q>(
             kind,
             sample.commands()::encode,
             sample.queries()::encode,
-            Words.typed(sample.commands(), sample.results(), sample.queries())),
+            ValueFormatters.typed(sample.commands(), sample.results(), sample.queries())),
         seed,
         seed);
   }
 
   /** Returns a copy with the given workload. */
-  Simulation works(Work.Maker other) {
-    return with(new Extras(extras.capture, extras.audit, extras.command, extras.nodes, other));
+  Simulation workloadFactory(SimWorkload.Factory other) {
+    return with(
+        new RunOptions(
+            runOptions.capture, runOptions.audit, runOptions.command, runOptions.nodes, other));
   }
 
-  private Simulation with(Extras other) {
-    return new Simulation(backend, ground, seed, time, faults, other);
+  private Simulation with(RunOptions other) {
+    return new Simulation(backend, storageModel, seed, time, faults, other);
   }
 
   /** Returns the name of the backend. */
@@ -179,12 +207,13 @@ public final class Simulation {
 
   /** Returns the plan generated from the seed and options. */
   public SimPlan plan() {
-    SimPlan plan = Swarm.draw(seed, time.toNanos(), faults, ground, extras.nodes);
+    SimPlan plan =
+        SwarmPlanGenerator.generate(seed, time.toNanos(), faults, storageModel, runOptions.nodes);
     boolean flexible =
         faults.equals("swarm")
-            && ground != Ground.ALL
+            && storageModel != StorageModel.ALL
             && ConfigurableBackend.hasFlexibleQuorums(backend);
-    return flexible ? plan.withQuorum(Swarm.quorum(plan)) : plan;
+    return flexible ? plan.withQuorum(SwarmPlanGenerator.quorum(plan)) : plan;
   }
 
   /**
@@ -213,11 +242,11 @@ public final class Simulation {
 
   /** Runs a plan derived from this simulation's plan, such as a minimized one. */
   public SimResult run(SimPlan plan) {
-    Work.Maker works = extras.works;
-    if (works == null) {
-      works = (world, options) -> new Workload(world, options, extras.audit);
+    SimWorkload.Factory workloadFactory = runOptions.workloadFactory;
+    if (workloadFactory == null) {
+      workloadFactory = (world, options) -> new KvWorkload(world, options, runOptions.audit);
     }
-    return new SimRun(backend, plan, extras.capture, works, reproduce()).run();
+    return new SimRun(backend, plan, runOptions.capture, workloadFactory, reproduce()).run();
   }
 
   /** Runs the given fault schedule instead of a random one. */
@@ -227,18 +256,18 @@ public final class Simulation {
 
   /** Returns a shell command that reproduces this simulation. */
   public String reproduce() {
-    if (extras.command != null) {
-      return extras.command;
+    if (runOptions.command != null) {
+      return runOptions.command;
     }
     return "./quorate sim --backend "
-        + (ground == Ground.ALL ? "all" : backend.name())
+        + (storageModel == StorageModel.ALL ? "all" : backend.name())
         + " --seed "
         + seed
         + " --time "
-        + Times.text(time.toNanos())
+        + ScriptDurations.text(time.toNanos())
         + " --faults "
         + faults
-        + (extras.audit ? " --audit" : "")
+        + (runOptions.audit ? " --audit" : "")
         + Rule.option();
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests parsing and formatting of scenario scripts, including error messages. */
 final class SimScriptTest {
-  private static final String WHOLE =
+  private static final String FULL_SCRIPT =
       """
       # a comment
       seed 7
@@ -27,8 +27,8 @@ final class SimScriptTest {
       """;
 
   @Test
-  void aWholeScriptIsReadAndWrittenBack() {
-    SimPlan plan = SimScript.parse(WHOLE);
+  void fullScriptRoundTrips() {
+    SimPlan plan = SimScript.parse(FULL_SCRIPT);
 
     assertThat(plan.seed()).isEqualTo(7);
     assertThat(plan.timeNanos()).isEqualTo(2_500_000_000L);
@@ -40,7 +40,7 @@ final class SimScriptTest {
   }
 
   @Test
-  void quorumsStormsAndDriftAreReadAndWrittenBack() {
+  void quorumStormAndDriftRoundTrip() {
     SimPlan plan =
         SimScript.parse(
             "nodes 5\nquorum 2\nat 1s election-storm by 7 for 3s\nat 2s drift n1 by -4975");
@@ -51,7 +51,7 @@ final class SimScriptTest {
   }
 
   @Test
-  void anImpossibleQuorumOrDriftIsRefused() {
+  void rejectsInvalidQuorumOrDrift() {
     assertThatThrownBy(() -> SimScript.parse("quorum 4\nnodes 3"))
         .hasMessage("line 1: quorum must be at most the number of nodes, 3, was 4");
     assertThatThrownBy(() -> SimScript.parse("at 1s drift n1 by -1000000"))
@@ -59,7 +59,7 @@ final class SimScriptTest {
   }
 
   @Test
-  void aScriptMeansTheSameHoweverItIsWritten() {
+  void ignoresCaseWhitespaceAndUnitSpelling() {
     String written =
         """
         Seed 7\r
@@ -72,7 +72,7 @@ final class SimScriptTest {
         at 2 sec cut C2 N3 for 100 ms
         """;
 
-    assertThat(SimScript.parse(written)).isEqualTo(SimScript.parse(WHOLE));
+    assertThat(SimScript.parse(written)).isEqualTo(SimScript.parse(FULL_SCRIPT));
   }
 
   @ParameterizedTest
@@ -91,7 +91,7 @@ final class SimScriptTest {
         "at 2s s3 store-lose-answer",
         "at 2s delay n1 n2 for 30ms",
       })
-  void aFaultIsWrittenAsItIsRead(String line) {
+  void faultRoundTrips(String line) {
     SimPlan plan = SimScript.parse(line);
 
     assertThat(plan.faults()).hasSize(1).first().hasToString(line);
@@ -99,15 +99,17 @@ final class SimScriptTest {
   }
 
   @Test
-  void aSeedAndATimeGivenBesideItReplaceItsOwn() {
-    SimPlan plan = SimScript.parse(WHOLE, OptionalLong.of(8), OptionalLong.of(5_000_000_000L));
+  void explicitSeedAndTimeOverrideScript() {
+    SimPlan plan =
+        SimScript.parse(FULL_SCRIPT, OptionalLong.of(8), OptionalLong.of(5_000_000_000L));
 
     assertThat(plan)
-        .isEqualTo(SimScript.parse(WHOLE.replace("seed 7", "seed 8").replace("2500ms", "5s")));
+        .isEqualTo(
+            SimScript.parse(FULL_SCRIPT.replace("seed 7", "seed 8").replace("2500ms", "5s")));
   }
 
   @Test
-  void faultsOfTheStoreNameItsRequestsNotPlaces() {
+  void storeFaultsTargetRequestsInsteadOfNodes() {
     String script =
         """
         seed 1
@@ -125,7 +127,7 @@ final class SimScriptTest {
   }
 
   @Test
-  void aScriptOfFaultsAloneIsCalm() {
+  void omittedSettingsUseDefaults() {
     SimPlan plan = SimScript.parse("at 1s crash n1 for 500ms\n");
 
     assertThat(plan.base()).isEqualTo("calm");
@@ -162,9 +164,9 @@ final class SimScriptTest {
         "at 1s write 0 | line 2: \"at 1s write 0\" requires a value from 1 to 999999999",
         "at 1s zab crash n1 | line 2: \"zab\" in \"at 1s zab crash n1\" is not a known fault",
       })
-  void aWrongLineIsNamed(String line, String sentence) {
+  void reportsInvalidLine(String line, String expectedMessage) {
     assertThatThrownBy(() -> SimScript.parse("# a comment\n" + line))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageStartingWith(sentence.strip());
+        .hasMessageStartingWith(expectedMessage.strip());
   }
 }

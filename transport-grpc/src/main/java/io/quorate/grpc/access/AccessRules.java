@@ -9,14 +9,18 @@ import java.util.Map;
  *
  * @param tokens token names, keyed by the token's SHA-256 in lowercase hex
  * @param rights the granted rights, keyed by token name or certificate name
- * @param anybody the right granted to all callers, including anonymous ones
+ * @param defaultLevel the right granted to all callers, including anonymous ones
  * @param namedPeers whether a replica's certificate must contain its name or its host
  */
 public record AccessRules(
-    Map<String, String> tokens, Map<String, Right> rights, Right anybody, boolean namedPeers) {
+    Map<String, String> tokens,
+    Map<String, AccessLevel> rights,
+    AccessLevel defaultLevel,
+    boolean namedPeers) {
 
   /** Rules that allow every operation to every caller. */
-  public static final AccessRules OPEN = new AccessRules(Map.of(), Map.of(), Right.OPERATE, false);
+  public static final AccessRules OPEN =
+      new AccessRules(Map.of(), Map.of(), AccessLevel.OPERATE, false);
 
   /** Makes immutable copies of the maps. */
   public AccessRules {
@@ -26,13 +30,13 @@ public record AccessRules(
 
   /** Returns true if a certificate may operate the group, and so change its members. */
   public boolean mayOperate(CertificateNames certificate) {
-    return of(certificate.all()) == Right.OPERATE;
+    return of(certificate.all()) == AccessLevel.OPERATE;
   }
 
-  Right of(Iterable<String> names) {
-    Right most = anybody;
+  AccessLevel of(Iterable<String> names) {
+    AccessLevel most = defaultLevel;
     for (String name : names) {
-      most = most.or(rights.getOrDefault(name, Right.NONE));
+      most = most.or(rights.getOrDefault(name, AccessLevel.NONE));
     }
     return most;
   }

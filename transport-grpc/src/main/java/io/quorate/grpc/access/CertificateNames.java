@@ -41,9 +41,10 @@ public record CertificateNames(Set<String> all) {
   public static CertificateNames of(@Nullable SSLSession session) {
     Set<String> names = new LinkedHashSet<>();
     try {
-      if (session != null && session.getPeerCertificates()[0] instanceof X509Certificate shown) {
-        addCommonName(shown, names);
-        addAlternatives(shown.getSubjectAlternativeNames(), names);
+      if (session != null
+          && session.getPeerCertificates()[0] instanceof X509Certificate certificate) {
+        addCommonName(certificate, names);
+        addAlternatives(certificate.getSubjectAlternativeNames(), names);
       }
     } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
       return new CertificateNames(names); // no certificate, or the rest cannot be parsed
@@ -51,9 +52,9 @@ public record CertificateNames(Set<String> all) {
     return new CertificateNames(names);
   }
 
-  private static void addCommonName(X509Certificate shown, Set<String> names)
+  private static void addCommonName(X509Certificate certificate, Set<String> names)
       throws InvalidNameException {
-    for (Rdn part : new LdapName(shown.getSubjectX500Principal().getName()).getRdns()) {
+    for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
       if (part.getType().equalsIgnoreCase("CN") && part.getValue() instanceof String name) {
         names.add(name);
       }
@@ -77,23 +78,23 @@ public record CertificateNames(Set<String> all) {
    * Returns true if a replica may use this certificate. For a member, it must name the replica or
    * the host of its address. Any other replica must share the certificate of a member.
    */
-  public boolean areOf(NodeId replica, SortedMap<NodeId, Endpoint> members) {
+  public boolean matchesReplica(NodeId replica, SortedMap<NodeId, Endpoint> members) {
     Endpoint listens = members.get(replica);
     return listens == null
-        ? areOfAny(members)
-        : all.contains(replica.value()) || haveHost(listens.host());
+        ? matchesAnyMember(members)
+        : all.contains(replica.value()) || matchesHost(listens.host());
   }
 
   /** Returns true if the certificate names any member or a member's host. */
-  boolean areOfAny(SortedMap<NodeId, Endpoint> members) {
+  boolean matchesAnyMember(SortedMap<NodeId, Endpoint> members) {
     return members.entrySet().stream()
-        .anyMatch(
-            member -> all.contains(member.getKey().value()) || haveHost(member.getValue().host()));
+        .anyMatch(member ->
+            all.contains(member.getKey().value()) || matchesHost(member.getValue().host()));
   }
 
   /** Returns true if a name matches the host, as in a client's host name verification. */
-  private boolean haveHost(String host) {
-    String wanted = host.indexOf(':') >= 0 ? inFull(host) : lowerCase(IDN.toASCII(host));
+  private boolean matchesHost(String host) {
+    String wanted = host.indexOf(':') >= 0 ? expandIpv6(host) : lowerCase(IDN.toASCII(host));
     int dot = wanted.indexOf('.');
     String wildcard = dot > 0 ? "*" + wanted.substring(dot) : wanted;
     return all.stream()
@@ -102,7 +103,7 @@ public record CertificateNames(Set<String> all) {
   }
 
   /** Expands an IPv6 address to the unabbreviated form in which certificates report it. */
-  private static String inFull(String address) {
+  private static String expandIpv6(String address) {
     try {
       return InetAddress.getByName(address).getHostAddress(); // a literal needs no DNS lookup
     } catch (UnknownHostException e) {

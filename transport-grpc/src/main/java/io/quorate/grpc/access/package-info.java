@@ -4,7 +4,7 @@
  * Internal: Authenticates callers by certificate or token, and authorizes them according to the
  * group's settings.
  *
- * <p>Starting point: {@link io.quorate.grpc.access.Access}.
+ * <p>Starting point: {@link io.quorate.grpc.access.AccessControl}.
  */
 @NullMarked
 package io.quorate.grpc.access;

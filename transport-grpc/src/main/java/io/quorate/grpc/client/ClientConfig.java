@@ -3,8 +3,8 @@
 package io.quorate.grpc.client;
 
 import io.quorate.api.GroupId;
+import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.Token;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param token the client's token, or null to use its certificate or stay anonymous
  */
 public record ClientConfig(
-    @Nullable GroupId group, @Nullable TlsFiles tls, @Nullable Token token, Limits limits) {
+    @Nullable GroupId group, @Nullable TlsFiles tls, @Nullable BearerToken token, Limits limits) {
 
   /** Creates a configuration without a token. */
   public ClientConfig(@Nullable GroupId group, @Nullable TlsFiles tls, Limits limits) {
@@ -48,7 +48,7 @@ public record ClientConfig(
       Duration backoffMax,
       Duration handshakeTimeout) {
 
-    private static final int RECORD_ROOM_BYTES = 1 << 10;
+    private static final int RECORD_OVERHEAD_BYTES = 1 << 10;
 
     /** Defaults suitable for a client with many commands in flight. */
     public static final Limits DEFAULT =
@@ -66,7 +66,7 @@ public record ClientConfig(
      * other calls on it.
      */
     int callBytesMax() {
-      return Math.max(0, messageBytesMax - frameBytes - RECORD_ROOM_BYTES);
+      return Math.max(0, messageBytesMax - frameBytes - RECORD_OVERHEAD_BYTES);
     }
 
     /** Validates the limits. */

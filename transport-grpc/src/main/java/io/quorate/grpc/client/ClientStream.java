@@ -25,10 +25,10 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.QuorateMethods;
-import io.quorate.grpc.codec.RecordPump;
-import io.quorate.grpc.codec.Records;
-import io.quorate.grpc.codec.RefusalTable;
-import io.quorate.grpc.codec.Reports;
+import io.quorate.grpc.codec.RecordBatch;
+import io.quorate.grpc.codec.RecordSender;
+import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
 import java.time.Duration;
@@ -52,26 +52,26 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private static final long NO_CALL = -1;
 
   /** Notified once when the stream ends. */
-  interface Owner {
+  interface CloseListener {
     void onEnd(ClientStream stream, @Nullable ConnectionProblem problem, long lastedNanos);
   }
 
   private final ClientConfig config;
   private final Endpoint endpoint;
-  private final Owner owner;
+  private final CloseListener owner;
   private final int attempt;
-  private final Duration patience;
-  private final CallWire wire = new CallWire();
-  private final RecordPump pump;
-  private final CallTable table;
-  private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
+  private final Duration handshakeTimeout;
+  private final ClientCallAdapter wire = new ClientCallAdapter();
+  private final RecordSender pump;
+  private final PendingCallTable table;
+  private final CompletableFuture<ServerInfo> handshake = new CompletableFuture<>();
   private volatile @Nullable ScheduledFuture<?> timeout;
   private final AtomicBoolean ended = new AtomicBoolean();
   private final AtomicBoolean flushQueued = new AtomicBoolean();
   private volatile boolean closing;
-  private volatile Refusal over;
+  private volatile Refusal closedRefusal;
   private @Nullable ConnectionProblem mismatch;
-  private long welcomedNanos;
+  private long connectedNanos;
 
   /** Ensures that a command directly follows the record that names its group. */
   private final Object order = new Object();
@@ -79,20 +79,25 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private long announced; // guarded by order
 
   ClientStream(
-      ClientConfig config, Endpoint endpoint, int attempt, Duration patience, Owner owner) {
+      ClientConfig config,
+      Endpoint endpoint,
+      int attempt,
+      Duration handshakeTimeout,
+      CloseListener owner) {
     this.config = config;
     this.endpoint = endpoint;
     this.attempt = attempt;
-    this.patience = patience;
+    this.handshakeTimeout = handshakeTimeout;
     this.owner = owner;
-    over = Refusal.of(RefusalCode.NOT_READY, "the connection to " + endpoint + " was lost");
+    closedRefusal =
+        Refusal.of(RefusalCode.NOT_READY, "the connection to " + endpoint + " was lost");
     ClientConfig.Limits limits = config.limits();
-    pump = new RecordPump(wire, limits.frameBytes(), limits.queueBytesMax());
-    table = new CallTable(limits.callsMax());
+    pump = new RecordSender(wire, limits.frameBytes(), limits.queueBytesMax());
+    table = new PendingCallTable(limits.callsMax());
   }
 
   void start() {
-    limitTime(); // covers resolving the host and reading the certificates
+    restartTimeout(); // covers resolving the host and reading the certificates
     Channels.open(
         endpoint,
         attempt,
@@ -104,17 +109,17 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   /** Restarts the handshake timeout for the next phase. */
-  private void limitTime() {
+  private void restartTimeout() {
     cancelTimeout();
     timeout =
         EventLoops.shared()
             .schedule(
-                () -> giveUp("no handshake within " + patience.toMillis() + " ms"),
-                patience.toNanos());
+                () -> abort("no handshake within " + handshakeTimeout.toMillis() + " ms"),
+                handshakeTimeout.toNanos());
   }
 
   /** Ends the stream, even if the gRPC call has not started yet, as during a slow DNS lookup. */
-  private void giveUp(String why) {
+  private void abort(String why) {
     end(why);
     if (!wire.isOpen()) {
       onClose(Status.CANCELLED.withDescription(why), new Metadata());
@@ -130,9 +135,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (!wire.open(channel, call)) {
       return; // the call has already been closed
     }
-    limitTime();
+    restartTimeout();
     GroupId wanted = config.group();
-    pump.greet(
+    pump.sendHandshake(
         new CallFrame.Hello(
             ClientHello.newBuilder()
                 .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
@@ -141,9 +146,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
                 .toByteArray()));
   }
 
-  /** Completes with the handshake, or fails with {@link ConnectionFailed}. */
-  CompletableFuture<Welcome> welcome() {
-    return welcome;
+  /** Completes with the handshake, or fails with {@link ConnectionFailedException}. */
+  CompletableFuture<ServerInfo> handshake() {
+    return handshake;
   }
 
   /**
@@ -187,32 +192,33 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
                   + " are already pending, which is the limit"));
       return;
     }
-    RecordPump.Offer offer;
+    RecordSender.OfferResult offer;
     synchronized (order) {
       offer = announce(openedIn);
-      if (offer == RecordPump.Offer.TAKEN) {
+      if (offer == RecordSender.OfferResult.ACCEPTED) {
         offer =
             pump.offer(what, detail, number, first, second, third, payload, offset, payloadBytes);
       }
     }
-    if (offer != RecordPump.Offer.TAKEN && table.remove(number)) {
+    if (offer != RecordSender.OfferResult.ACCEPTED && table.remove(number)) {
       refuse(
           sink,
           tag,
-          offer == RecordPump.Offer.FULL
+          offer == RecordSender.OfferResult.FULL
               ? Refusal.of(RefusalCode.OVERLOADED, "the send queue is full for " + endpoint)
-              : over);
+              : closedRefusal);
     }
   }
 
   /** Sends the group of the following session commands, if it differs from the last one. */
-  private RecordPump.Offer announce(@Nullable GroupIdentity openedIn) {
+  private RecordSender.OfferResult announce(@Nullable GroupIdentity openedIn) {
     if (openedIn == null || openedIn.value() == announced) {
-      return RecordPump.Offer.TAKEN;
+      return RecordSender.OfferResult.ACCEPTED;
     }
-    RecordPump.Offer offer =
-        pump.offer(Records.What.GROUP, 0, NO_CALL, openedIn.value(), 0, 0, new byte[0], 0, 0);
-    if (offer == RecordPump.Offer.TAKEN) {
+    RecordSender.OfferResult offer =
+        pump.offer(
+            RecordBatch.RecordType.GROUP, 0, NO_CALL, openedIn.value(), 0, 0, new byte[0], 0, 0);
+    if (offer == RecordSender.OfferResult.ACCEPTED) {
       announced = openedIn.value();
     }
     return offer;
@@ -242,7 +248,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   void close() {
     closing = true;
     refuseAll("the client was closed", RefusalCode.CLOSED);
-    giveUp("closing");
+    abort("closing");
   }
 
   private void end(String why) {
@@ -251,7 +257,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   private void refuseAll(String why, RefusalCode ofUnsent) {
     Refusal unsent = Refusal.of(ofUnsent, why + " before the call was sent");
-    over = unsent;
+    closedRefusal = unsent;
     pump.ended(number -> table.refuse(number, unsent));
     String text = why + " before the response arrived";
     table.refuseAll(
@@ -267,8 +273,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   public void onMessage(CallFrame frame) {
     switch (frame) {
       case CallFrame.Hello hello -> onHello(hello);
-      case CallFrame.Traffic traffic -> {
-        if (!welcome.isDone()) {
+      case CallFrame.Batch traffic -> {
+        if (!handshake.isDone()) {
           fail("responses before the handshake");
           return;
         }
@@ -279,7 +285,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  private void deliver(Records responses) {
+  private void deliver(RecordBatch responses) {
     int unmatched = table.answer(responses);
     if (unmatched > 0 && !closing) {
       log.debug("{} responses from {} match no call", unmatched, endpoint);
@@ -292,7 +298,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   private void onHello(CallFrame.Hello frame) {
-    if (welcome.isDone()) {
+    if (handshake.isDone()) {
       fail("a second handshake");
       return;
     }
@@ -304,7 +310,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       hello = ServerHello.parseFrom(frame.message());
       node = NodeId.of(hello.getNode());
       group = GroupId.of(hello.getGroup());
-      members = Reports.decode(hello.getMembersList());
+      members = StatusReportCodec.decode(hello.getMembersList());
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
       fail("a malformed handshake: " + e.getMessage());
       return;
@@ -317,10 +323,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     cancelTimeout();
     TlsFiles tls = config.tls();
     if (tls != null) {
-      tls.met(endpoint, wire.attributes());
+      tls.recordPeerCertificate(endpoint, wire.attributes());
     }
-    welcomedNanos = System.nanoTime();
-    welcome.complete(new Welcome(group, node, members, hello.getCommandBytesMax()));
+    connectedNanos = System.nanoTime();
+    handshake.complete(new ServerInfo(group, node, members, hello.getCommandBytesMax()));
     pump.open(EventLoops.shared().current());
     wire.request();
   }
@@ -351,29 +357,29 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (ended.getAndSet(true)) {
       return;
     }
-    boolean welcomed = welcome.isDone() && !welcome.isCompletedExceptionally();
+    boolean connected = handshake.isDone() && !handshake.isCompletedExceptionally();
     ConnectionProblem problem = mismatch;
     try {
       cancelTimeout();
       wire.ended();
-      if (problem == null && !welcomed) {
+      if (problem == null && !connected) {
         problem = problem(status, trailers);
       }
       if (problem != null) {
-        welcome.completeExceptionally(new ConnectionFailed(problem));
+        handshake.completeExceptionally(new ConnectionFailedException(problem));
         refuseAll(problem.text(), RefusalCode.NOT_READY);
       } else {
         refuseAll(
-            "the connection to " + endpoint + " was lost (" + RefusalTable.describe(status) + ")",
+            "the connection to " + endpoint + " was lost (" + RefusalCodec.describe(status) + ")",
             RefusalCode.NOT_READY);
       }
     } finally { // always notify the owner, which schedules the reconnect
-      owner.onEnd(this, problem, welcomed ? System.nanoTime() - welcomedNanos : 0);
+      owner.onEnd(this, problem, connected ? System.nanoTime() - connectedNanos : 0);
     }
   }
 
   private ConnectionProblem problem(Status status, Metadata trailers) {
-    Refusal written = RefusalTable.written(status, trailers);
+    Refusal written = RefusalCodec.fromTrailers(status, trailers);
     return written == null
         ? ConnectionProblem.of(endpoint, status, config.tls())
         : new ConnectionProblem(Kind.NOT_READY, endpoint + ": " + written.text());
@@ -387,7 +393,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   /** Wraps the gRPC call, which exists only after the host is resolved. */
-  private static final class CallWire implements RecordPump.Wire {
+  private static final class ClientCallAdapter implements RecordSender.FrameSink {
     private @Nullable ManagedChannel channel;
     private volatile @Nullable ClientCall<CallFrame, CallFrame> call;
     private @Nullable Status cancelled;

@@ -15,7 +15,7 @@ import io.quorate.core.time.Backoff;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.codec.Records;
+import io.quorate.grpc.codec.RecordBatch;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Optional;
@@ -53,9 +53,9 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private int attempts; // guarded by this
 
   /** The number of failed attempts before the first successful connection. Always 0 afterwards. */
-  private int vain; // guarded by this
+  private int failedAttempts; // guarded by this
 
-  private boolean proven; // guarded by this
+  private boolean everConnected; // guarded by this
   private @Nullable ScheduledFuture<?> retry; // guarded by this
 
   private GrpcGateway(ClientConfig config, Endpoint endpoint) {
@@ -78,15 +78,16 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
 
   /**
    * Returns the replica's handshake response for the current connection or attempt. The future
-   * completes on an event loop, and fails with {@link ConnectionFailed} if there is no connection.
+   * completes on an event loop, and fails with {@link ConnectionFailedException} if there is no
+   * connection.
    */
-  public CompletableFuture<Welcome> welcome() {
-    ClientStream present = present();
-    if (present != null) {
-      return present.welcome().copy();
+  public CompletableFuture<ServerInfo> handshake() {
+    ClientStream currentStream = currentStream();
+    if (currentStream != null) {
+      return currentStream.handshake().copy();
     }
     return CompletableFuture.failedFuture(
-        new ConnectionFailed(
+        new ConnectionFailedException(
             problem().orElse(new ConnectionProblem(ConnectionProblem.Kind.UNREACHABLE, lost()))));
   }
 
@@ -100,13 +101,13 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
 
   /** Returns true if the handshake has completed and the connection is still open. */
   public boolean connected() {
-    ClientStream present = stream;
-    return present != null
-        && present.welcome().isDone()
-        && !present.welcome().isCompletedExceptionally();
+    ClientStream currentStream = stream;
+    return currentStream != null
+        && currentStream.handshake().isDone()
+        && !currentStream.handshake().isCompletedExceptionally();
   }
 
-  private @Nullable ClientStream present() {
+  private @Nullable ClientStream currentStream() {
     if (!dialled) {
       dialFirst();
     }
@@ -126,7 +127,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
     }
     ClientStream next = null;
     try {
-      next = new ClientStream(config, endpoint, attempts++, patience(), this::onEnd);
+      next = new ClientStream(config, endpoint, attempts++, handshakeTimeout(), this::onEnd);
       stream = next;
       next.start();
     } catch (Throwable e) { // even after an OutOfMemoryError, a retry must be scheduled
@@ -143,8 +144,11 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
    * a cold JVM is slow on a busy machine. After that, a short timeout finds a returning replica
    * sooner.
    */
-  private Duration patience() {
-    return config.limits().handshakeTimeout().multipliedBy(1L << Math.min(vain, DOUBLINGS_MAX));
+  private Duration handshakeTimeout() {
+    return config
+        .limits()
+        .handshakeTimeout()
+        .multipliedBy(1L << Math.min(failedAttempts, DOUBLINGS_MAX));
   }
 
   private synchronized void onEnd(
@@ -153,8 +157,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       stream = null;
     }
     problem = why;
-    proven |= lastedNanos > 0;
-    vain = proven ? 0 : vain + 1;
+    everConnected |= lastedNanos > 0;
+    failedAttempts = everConnected ? 0 : failedAttempts + 1;
     if (!closed) {
       retryAfter(lastedNanos);
     }
@@ -200,14 +204,14 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       int payloadBytes,
       ReplySink sink,
       long tag) {
-    ClientStream present = present();
-    if (present == null) {
+    ClientStream currentStream = currentStream();
+    if (currentStream == null) {
       ClientStream.refuse(sink, tag, unconnected());
       return;
     }
-    present.offer(
+    currentStream.offer(
         kind.usesSession() ? openedIn : null,
-        Records.What.COMMAND,
+        RecordBatch.RecordType.COMMAND,
         kind.number(),
         session,
         sequence,
@@ -232,12 +236,12 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   private void read(int freshness, long argument, byte[] query, ReplySink sink, long tag) {
-    offer(Records.What.READ, freshness, argument, query, sink, tag, false);
+    offer(RecordBatch.RecordType.READ, freshness, argument, query, sink, tag, false);
   }
 
   @Override
   public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
-    offer(Records.What.ASK, subject.number(), 0, question, sink, tag, false);
+    offer(RecordBatch.RecordType.ASK, subject.number(), 0, question, sink, tag, false);
   }
 
   @Override
@@ -246,14 +250,14 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       case AdminCommand.TransferLeadership transfer -> {
         var target = transfer.target();
         byte[] name = target == null ? NOTHING : target.value().getBytes(StandardCharsets.UTF_8);
-        offer(Records.What.ADMIN, 1, 0, name, sink, tag, true);
+        offer(RecordBatch.RecordType.ADMIN, 1, 0, name, sink, tag, true);
       }
       case AdminCommand.ChangeMembers wanted ->
-          offer(Records.What.ADMIN, 3, 0, wanted.request().encode(), sink, tag, true);
+          offer(RecordBatch.RecordType.ADMIN, 3, 0, wanted.request().encode(), sink, tag, true);
       case AdminCommand.Leave leave ->
           throw new IllegalArgumentException("Leave can only be sent to a local replica");
       case AdminCommand.TakeSnapshot snapshot ->
-          offer(Records.What.ADMIN, 2, 0, NOTHING, sink, tag, true);
+          offer(RecordBatch.RecordType.ADMIN, 2, 0, NOTHING, sink, tag, true);
     }
   }
 
@@ -265,12 +269,12 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       ReplySink sink,
       long tag,
       boolean changesState) {
-    ClientStream present = present();
-    if (present == null) {
+    ClientStream currentStream = currentStream();
+    if (currentStream == null) {
       ClientStream.refuse(sink, tag, unconnected());
       return;
     }
-    present.offer(
+    currentStream.offer(
         null, what, detail, first, 0, 0, payload, 0, payload.length, sink, tag, changesState);
   }
 
@@ -288,9 +292,9 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
 
   @Override
   public void flush() {
-    ClientStream present = stream;
-    if (present != null) {
-      present.flush();
+    ClientStream currentStream = stream;
+    if (currentStream != null) {
+      currentStream.flush();
     }
   }
 

@@ -17,16 +17,16 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.Token;
 import io.quorate.grpc.codec.GroupHeader;
-import io.quorate.grpc.codec.RefusalTable;
-import io.quorate.grpc.codec.Reports;
+import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.proto.MembersRequest;
 import io.quorate.grpc.proto.ReplicaGrpc;
 import io.quorate.grpc.proto.StatusRequest;
@@ -39,14 +39,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends status and membership requests, each on its own connection. Futures complete on an event
- * loop, and fail with {@link ConnectionFailed} if there is no response within the timeout.
+ * loop, and fail with {@link ConnectionFailedException} if there is no response within the timeout.
  */
 public final class GrpcStatusClient {
   private static final int MESSAGE_BYTES_MAX = 16 << 20;
 
   private final @Nullable TlsFiles tls;
   private final @Nullable GroupId group;
-  private final @Nullable Token token;
+  private final @Nullable BearerToken token;
 
   /**
    * Creates a client.
@@ -55,7 +55,8 @@ public final class GrpcStatusClient {
    * @param group the target group if several share a port, or null for the first by name
    * @param token the client's token, or null to use its certificate or stay anonymous
    */
-  public GrpcStatusClient(@Nullable TlsFiles tls, @Nullable GroupId group, @Nullable Token token) {
+  public GrpcStatusClient(
+      @Nullable TlsFiles tls, @Nullable GroupId group, @Nullable BearerToken token) {
     this.token = token;
     this.tls = tls;
     this.group = group;
@@ -68,24 +69,24 @@ public final class GrpcStatusClient {
         timeout,
         ReplicaGrpc.getStatusMethod(),
         StatusRequest.getDefaultInstance(),
-        Reports::decode);
+        StatusReportCodec::decode);
   }
 
   /**
    * Fetches a replica's identity and the addresses of its group's members. Unlike {@link #report},
    * this also works while the replica is starting.
    */
-  public CompletableFuture<Welcome> members(Endpoint endpoint, Duration timeout) {
+  public CompletableFuture<ServerInfo> members(Endpoint endpoint, Duration timeout) {
     return ask(
         endpoint,
         timeout,
         ReplicaGrpc.getMembersMethod(),
         MembersRequest.getDefaultInstance(),
         answer ->
-            new Welcome(
+            new ServerInfo(
                 GroupId.of(answer.getGroup()),
                 NodeId.of(answer.getNode()),
-                Reports.decode(answer.getMembersList()),
+                StatusReportCodec.decode(answer.getMembersList()),
                 0));
   }
 
@@ -93,13 +94,14 @@ public final class GrpcStatusClient {
       Endpoint endpoint,
       Duration timeout,
       MethodDescriptor<Q, R> method,
-      Q question,
+      Q request,
       Function<R, T> decode) {
     CompletableFuture<T> answer = new CompletableFuture<>();
     // One timeout covers the DNS lookup, reading certificates, connecting and the response.
     ScheduledFuture<?> end =
         EventLoops.shared()
-            .schedule(() -> answer.completeExceptionally(silence(endpoint)), timeout.toNanos());
+            .schedule(
+                () -> answer.completeExceptionally(timeoutFailure(endpoint)), timeout.toNanos());
     CompletableFuture<T> unused = answer.whenComplete((value, failure) -> end.cancel(false));
     Channels.open(
         endpoint,
@@ -107,15 +109,16 @@ public final class GrpcStatusClient {
         tls,
         token,
         MESSAGE_BYTES_MAX,
-        channel -> ask(endpoint, channel, timeout, method, question, decode, answer),
+        channel -> ask(endpoint, channel, timeout, method, request, decode, answer),
         status ->
             answer.completeExceptionally(
-                new ConnectionFailed(ConnectionProblem.of(endpoint, status, tls))));
+                new ConnectionFailedException(ConnectionProblem.of(endpoint, status, tls))));
     return answer;
   }
 
-  private static ConnectionFailed silence(Endpoint endpoint) {
-    return new ConnectionFailed(Kind.UNREACHABLE, "no answer from " + endpoint + " in time");
+  private static ConnectionFailedException timeoutFailure(Endpoint endpoint) {
+    return new ConnectionFailedException(
+        Kind.UNREACHABLE, "no answer from " + endpoint + " in time");
   }
 
   private <Q, R, T> void ask(
@@ -123,7 +126,7 @@ public final class GrpcStatusClient {
       ManagedChannel channel,
       Duration timeout,
       MethodDescriptor<Q, R> method,
-      Q question,
+      Q request,
       Function<R, T> decode,
       CompletableFuture<T> answer) {
     ClientCall<Q, R> call =
@@ -134,18 +137,18 @@ public final class GrpcStatusClient {
                 CallOptions.DEFAULT.withDeadlineAfter(timeout.toNanos(), TimeUnit.NANOSECONDS));
     ClientCalls.asyncUnaryCall(
         call,
-        question,
+        request,
         new StreamObserver<>() {
           @Override
           public void onNext(R reply) {
             if (tls != null) {
-              tls.met(endpoint, call.getAttributes());
+              tls.recordPeerCertificate(endpoint, call.getAttributes());
             }
             try {
               answer.complete(decode.apply(reply));
             } catch (IllegalArgumentException e) {
               answer.completeExceptionally(
-                  new ConnectionFailed(
+                  new ConnectionFailedException(
                       Kind.OTHER_VERSION,
                       "the response from " + endpoint + " is malformed: " + e.getMessage()));
             }
@@ -161,26 +164,27 @@ public final class GrpcStatusClient {
           public void onCompleted() {
             channel.shutdownNow();
             answer.completeExceptionally( // no effect if a response arrived
-                new ConnectionFailed(
+                new ConnectionFailedException(
                     Kind.UNREACHABLE, endpoint + " closed the call without a response"));
           }
         });
   }
 
-  private ConnectionFailed failure(Endpoint endpoint, Throwable cause) {
+  private ConnectionFailedException failure(Endpoint endpoint, Throwable cause) {
     if (!(cause instanceof StatusRuntimeException refused)) {
-      return new ConnectionFailed(Kind.UNREACHABLE, "no answer from " + endpoint + ": " + cause);
+      return new ConnectionFailedException(
+          Kind.UNREACHABLE, "no answer from " + endpoint + ": " + cause);
     }
-    Refusal written = RefusalTable.written(refused.getStatus(), refused.getTrailers());
+    Refusal written = RefusalCodec.fromTrailers(refused.getStatus(), refused.getTrailers());
     if (written != null) {
       boolean starting = written.code() != RefusalCode.UNSUPPORTED;
-      return new ConnectionFailed(
+      return new ConnectionFailedException(
           starting
               ? new ConnectionProblem(Kind.NOT_READY, endpoint + ": " + written.text())
               : new ConnectionProblem(Kind.NOT_ALLOWED, written.text()));
     }
     return refused.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED
-        ? silence(endpoint)
-        : new ConnectionFailed(ConnectionProblem.of(endpoint, refused.getStatus(), tls));
+        ? timeoutFailure(endpoint)
+        : new ConnectionFailedException(ConnectionProblem.of(endpoint, refused.getStatus(), tls));
   }
 }

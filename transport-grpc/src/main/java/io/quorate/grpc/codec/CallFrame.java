@@ -13,7 +13,7 @@ public sealed interface CallFrame {
   record Hello(byte[] message) implements CallFrame {}
 
   /** A batch of calls or responses. */
-  record Traffic(Records records) implements CallFrame {}
+  record Batch(RecordBatch records) implements CallFrame {}
 
   /**
    * An invalid frame, after which the stream cannot be trusted.

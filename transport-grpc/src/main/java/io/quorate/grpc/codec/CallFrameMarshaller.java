@@ -11,7 +11,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * Serializes the frames between a client and a replica. See {@link Records} for the layout of
+ * Serializes the frames between a client and a replica. See {@link RecordBatch} for the layout of
  * calls.
  */
 final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame> {
@@ -20,8 +20,8 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
   public InputStream stream(CallFrame frame) {
     return switch (frame) {
       case CallFrame.Hello hello -> PeerFrameMarshaller.hello(hello.message());
-      case CallFrame.Traffic traffic -> {
-        Records records = traffic.records();
+      case CallFrame.Batch traffic -> {
+        RecordBatch records = traffic.records();
         records.seal();
         yield new FrameStream(new byte[][] {records.bytes()}, records.length());
       }
@@ -54,9 +54,9 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
           new CallFrame.Hello(
               Arrays.copyOfRange(bytes, PeerFrameMarshaller.PREFIX_BYTES, bytes.length));
       case PeerFrameMarshaller.TRAFFIC -> {
-        Records records = Records.received(bytes);
+        RecordBatch records = RecordBatch.received(bytes);
         yield records.wellFormed()
-            ? new CallFrame.Traffic(records)
+            ? new CallFrame.Batch(records)
             : new CallFrame.Malformed("a frame with invalid record lengths");
       }
       default -> new CallFrame.Malformed("a frame of unknown type " + bytes[0]);

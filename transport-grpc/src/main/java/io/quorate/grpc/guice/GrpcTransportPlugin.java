@@ -3,9 +3,9 @@
 package io.quorate.grpc.guice;
 
 import com.google.inject.Module;
+import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.Token;
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  *   message = 80 MiB              # largest message accepted; entries and results must fit
  *   reconnect = 20 ms .. 1 s      # reconnect backoff
  *   client-certificates = true    # with TLS, reject clients without a certificate
- *   token-file = shop.token       # the client's token; see AccessSection
+ *   token-file = shop.token       # the client's token; see AccessConfigParser
  *   plain-tokens = false          # whether tokens may be sent and accepted without TLS
  * }
  * }</pre>
@@ -59,18 +59,18 @@ public final class GrpcTransportPlugin implements TransportPlugin {
     }
     boolean clientCertificates = section.flag("client-certificates", true);
     boolean plainTokens = section.flag("plain-tokens", false);
-    Token token =
+    BearerToken token =
         section.optionalText("token-file").isEmpty()
             ? null
-            : new Token(section.file("token-file"), plainTokens);
+            : new BearerToken(section.file("token-file"), plainTokens);
     Optional<ConfigSection> access = section.beside("access");
-    AccessRules rules = access.map(it -> AccessSection.read(it, tls != null)).orElse(null);
+    AccessRules rules = access.map(it -> AccessConfigParser.read(it, tls != null)).orElse(null);
     if (tls == null && !plainTokens) {
-      Endpoint exposed = elsewhere(section);
+      Endpoint exposed = findRemoteMember(section);
       if (exposed != null && token != null) {
-        section.problem("token-file", Token.exposed(exposed));
+        section.problem("token-file", BearerToken.exposed(exposed));
       } else if (exposed != null && rules != null && !rules.tokens().isEmpty()) {
-        access.orElseThrow().problem("tokens", Token.exposed(exposed));
+        access.orElseThrow().problem("tokens", BearerToken.exposed(exposed));
       }
     }
     return new GrpcSettings(
@@ -82,11 +82,11 @@ public final class GrpcTransportPlugin implements TransportPlugin {
             ? null
             : new TlsFiles(tls.certificate(), tls.key(), tls.authority(), clientCertificates),
         token,
-        access.map(it -> it.again(now -> AccessSection.read(now, tls != null))).orElse(null));
+        access.map(it -> it.again(now -> AccessConfigParser.read(now, tls != null))).orElse(null));
   }
 
   /** Returns a member address that is not a loopback address, or null if there is none. */
-  private static @Nullable Endpoint elsewhere(ConfigSection section) {
+  private static @Nullable Endpoint findRemoteMember(ConfigSection section) {
     ConfigSection members = section.beside("members").orElse(null);
     if (members == null) {
       return null;

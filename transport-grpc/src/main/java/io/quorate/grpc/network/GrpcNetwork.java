@@ -8,21 +8,21 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.port.Transport;
+import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.Token;
-import io.quorate.grpc.access.Access;
+import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.client.ClientConfig;
-import io.quorate.grpc.client.ConnectionFailed;
+import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.client.Welcome;
+import io.quorate.grpc.client.ServerInfo;
 import io.quorate.grpc.peer.GrpcTransport;
 import io.quorate.grpc.peer.PeerConfig;
-import io.quorate.grpc.server.CannotListen;
 import io.quorate.grpc.server.GrpcServer;
+import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.NotAllowed;
@@ -65,8 +65,8 @@ public final class GrpcNetwork implements Network {
               + " clients may omit them");
     }
     Supplier<AccessRules> rules = settings.access();
-    Access access = rules == null ? Access.open() : new Access(rules);
-    ServerConfig.Limits usual = ServerConfig.Limits.DEFAULT;
+    AccessControl access = rules == null ? AccessControl.open() : new AccessControl(rules);
+    ServerConfig.Limits defaults = ServerConfig.Limits.DEFAULT;
     ServerConfig serverConfig =
         new ServerConfig(
             place.group(),
@@ -77,10 +77,10 @@ public final class GrpcNetwork implements Network {
             access,
             new ServerConfig.Limits(
                 settings.messageBytesMax(),
-                usual.commandBytesMax(),
-                usual.callsMax(),
-                usual.repliesBytesMax(),
-                usual.frameBytes()));
+                defaults.commandBytesMax(),
+                defaults.callsMax(),
+                defaults.repliesBytesMax(),
+                defaults.frameBytes()));
     GrpcServer server = null;
     try {
       server = GrpcServer.bind(serverConfig);
@@ -105,8 +105,8 @@ public final class GrpcNetwork implements Network {
                 + " the group. Configure quorate.access and quorate.tls to restrict access",
             server.endpoint());
       }
-      return new End(server, transport);
-    } catch (CannotListen | IllegalArgumentException e) {
+      return new LocalReplicaServer(server, transport);
+    } catch (ServerBindException | IllegalArgumentException e) {
       if (server != null) {
         server.close();
       }
@@ -115,21 +115,21 @@ public final class GrpcNetwork implements Network {
   }
 
   private PeerConfig.Limits peerLimits() {
-    PeerConfig.Limits usual = PeerConfig.Limits.DEFAULT;
+    PeerConfig.Limits defaults = PeerConfig.Limits.DEFAULT;
     return new PeerConfig.Limits(
         settings.peerQueueBytesMax(),
-        Math.min(usual.frameBytesMax(), settings.messageBytesMax()),
+        Math.min(defaults.frameBytesMax(), settings.messageBytesMax()),
         settings.messageBytesMax(),
         settings.reconnectMin(),
         settings.reconnectMax(),
-        usual.mismatchRetry(),
-        usual.handshakeTimeout());
+        defaults.mismatchRetry(),
+        defaults.handshakeTimeout());
   }
 
   @Override
   public RemoteReplica connect(@Nullable GroupId group, io.quorate.node.config.Endpoint address) {
     TlsFiles tls = settings.tls();
-    Token token = settings.token();
+    BearerToken token = settings.token();
     try {
       if (tls != null) {
         tls.verify();
@@ -140,21 +140,21 @@ public final class GrpcNetwork implements Network {
     } catch (IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
-    ClientConfig.Limits usual = ClientConfig.Limits.DEFAULT;
+    ClientConfig.Limits defaults = ClientConfig.Limits.DEFAULT;
     ClientConfig config =
         new ClientConfig(
             group,
             settings.tls(),
             token,
             new ClientConfig.Limits(
-                usual.callsMax(),
-                usual.queueBytesMax(),
-                usual.frameBytes(),
+                defaults.callsMax(),
+                defaults.queueBytesMax(),
+                defaults.frameBytes(),
                 settings.messageBytesMax(),
                 settings.reconnectMin(),
                 settings.reconnectMax(),
-                usual.handshakeTimeout()));
-    return new Remote(config, endpoint(address));
+                defaults.handshakeTimeout()));
+    return new RemoteReplicaClient(config, endpoint(address));
   }
 
   @Override
@@ -175,15 +175,15 @@ public final class GrpcNetwork implements Network {
   }
 
   /** The server and peer transport of a local replica. */
-  private record End(GrpcServer server, GrpcTransport peers) implements ReplicaEnd {
+  private record LocalReplicaServer(GrpcServer server, GrpcTransport peers) implements ReplicaEnd {
     @Override
     public Transport transport() {
       return peers;
     }
 
     @Override
-    public void serve(ReplicaDoor door) {
-      server.serveClients(door);
+    public void serve(ReplicaDoor handler) {
+      server.serveClients(handler);
     }
 
     @Override
@@ -208,41 +208,41 @@ public final class GrpcNetwork implements Network {
   }
 
   /** The client for a remote replica. */
-  private static final class Remote implements RemoteReplica {
+  private static final class RemoteReplicaClient implements RemoteReplica {
     private final ClientConfig config;
     private final Endpoint endpoint;
     private final GrpcGateway gateway;
-    private final GrpcStatusClient questions;
+    private final GrpcStatusClient statusClient;
 
-    Remote(ClientConfig config, Endpoint endpoint) {
+    RemoteReplicaClient(ClientConfig config, Endpoint endpoint) {
       this.config = config;
       this.endpoint = endpoint;
       gateway = GrpcGateway.to(config, endpoint);
-      questions = new GrpcStatusClient(config.tls(), config.group(), config.token());
+      statusClient = new GrpcStatusClient(config.tls(), config.group(), config.token());
     }
 
     @Override
     public CompletableFuture<Introduction> introduction(long timeoutNanos) {
-      return questions
+      return statusClient
           .members(endpoint, Duration.ofNanos(timeoutNanos))
           .thenCompose(this::introduction);
     }
 
-    private CompletableFuture<Introduction> introduction(Welcome welcome) {
+    private CompletableFuture<Introduction> introduction(ServerInfo serverInfo) {
       GroupId wanted = config.group();
-      if (wanted != null && !wanted.equals(welcome.group())) {
+      if (wanted != null && !wanted.equals(serverInfo.group())) {
         return CompletableFuture.failedFuture(
             new IOException(
                 "node %s on %s belongs to group %s, not to %s; correct the address or the group"
-                    .formatted(welcome.node(), endpoint, welcome.group(), wanted)));
+                    .formatted(serverInfo.node(), endpoint, serverInfo.group(), wanted)));
       }
       SortedMap<NodeId, io.quorate.node.config.Endpoint> members = new TreeMap<>();
-      welcome
+      serverInfo
           .members()
           .forEach((node, at) ->
               members.put(node, new io.quorate.node.config.Endpoint(at.host(), at.port())));
       return CompletableFuture.completedFuture(
-          new Introduction(welcome.group(), welcome.node(), members));
+          new Introduction(serverInfo.group(), serverInfo.node(), members));
     }
 
     @Override
@@ -252,11 +252,11 @@ public final class GrpcNetwork implements Network {
 
     @Override
     public CompletableFuture<ReplicaReport> report(long timeoutNanos) {
-      return questions
+      return statusClient
           .report(endpoint, Duration.ofNanos(timeoutNanos))
           .exceptionallyCompose(failure ->
               CompletableFuture.failedFuture(
-                  failure instanceof ConnectionFailed refused
+                  failure instanceof ConnectionFailedException refused
                           && refused.problem().kind() == ConnectionProblem.Kind.NOT_ALLOWED
                       ? new NotAllowed(refused.problem().text(), refused)
                       : failure));

@@ -2,8 +2,8 @@
 
 package io.quorate.grpc.network;
 
+import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.Token;
 import io.quorate.grpc.access.AccessRules;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -26,5 +26,5 @@ public record GrpcSettings(
     Duration reconnectMin,
     Duration reconnectMax,
     @Nullable TlsFiles tls,
-    @Nullable Token token,
+    @Nullable BearerToken token,
     @Nullable Supplier<AccessRules> access) {}

@@ -8,9 +8,9 @@ import io.quorate.core.group.Member;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.grpc.ChannelPool;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.SharedChannels;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.QuorateMethods;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class GrpcTransport implements Transport {
   private final MessageCodec codec;
   private final TransportStats stats = new TransportStats();
   private final PeerInbox inbox;
-  private final Peers peers;
+  private final PeerRegistry peers;
   private final ServerServiceDefinition service;
 
   /**
@@ -49,7 +49,7 @@ public final class GrpcTransport implements Transport {
    * @throws IllegalArgumentException if the TLS files are invalid
    */
   public GrpcTransport(PeerConfig config, MessageCodec codec) {
-    this(config, codec, new SharedChannels(config.tls(), config.limits().messageBytesMax()));
+    this(config, codec, new ChannelPool(config.tls(), config.limits().messageBytesMax()));
   }
 
   /**
@@ -58,19 +58,19 @@ public final class GrpcTransport implements Transport {
    * @param channels the connection pool of this replica's port
    * @throws IllegalArgumentException if the TLS files are invalid
    */
-  public GrpcTransport(PeerConfig config, MessageCodec codec, SharedChannels channels) {
+  public GrpcTransport(PeerConfig config, MessageCodec codec, ChannelPool channels) {
     TlsFiles tls = config.tls();
     if (tls != null) {
       tls.verify();
     }
     this.codec = codec;
     inbox = new PeerInbox(codec, stats);
-    peers = new Peers(config, channels, inbox, stats);
+    peers = new PeerRegistry(config, channels, inbox, stats);
     PeerAcceptor acceptor = new PeerAcceptor(config, peers, inbox, stats);
     service =
         ServerServiceDefinition.builder(QuorateMethods.PEER_SERVICE)
             .addMethod(QuorateMethods.EXCHANGE, acceptor)
-            .addMethod(QuorateMethods.OVERTAKE, new FastLane.Acceptor(acceptor, inbox))
+            .addMethod(QuorateMethods.OVERTAKE, new PriorityStream.Acceptor(acceptor, inbox))
             .build();
   }
 

@@ -8,8 +8,8 @@ import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Start;
 import io.quorate.core.greeting.Starts;
-import io.quorate.core.group.Announcement;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.StateMachineInfo;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;
@@ -26,11 +26,11 @@ final class Handshake {
   private Handshake() {}
 
   /** Builds a handshake without replica state, for an incompatible peer. */
-  static PeerFrame.Hello own(PeerConfig config) {
-    return own(config, Greeting.NOTHING);
+  static PeerFrame.Hello createHello(PeerConfig config) {
+    return createHello(config, Greeting.NOTHING);
   }
 
-  static PeerFrame.Hello own(PeerConfig config, Greeting greeting) {
+  static PeerFrame.Hello createHello(PeerConfig config, Greeting replicaState) {
     PeerHello.Builder hello =
         PeerHello.newBuilder()
             .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
@@ -40,10 +40,10 @@ final class Handshake {
             .setIncarnationLow(config.incarnation().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
             .setSettingsHash(config.settingsHash())
-            .setGroupId(greeting.identity().value())
-            .setStateMachineVersion(greeting.stateMachine().version())
-            .setVerifiesResults(greeting.stateMachine().verifiesResults());
-    Starts starts = greeting.starts();
+            .setGroupId(replicaState.identity().value())
+            .setStateMachineVersion(replicaState.stateMachine().version())
+            .setVerifiesResults(replicaState.stateMachine().verifiesResults());
+    Starts starts = replicaState.starts();
     if (!starts.isEmpty()) {
       hello
           .setStarts(
@@ -51,10 +51,10 @@ final class Handshake {
                   .setGeneration(starts.generation())
                   .setFirst(starts.first())
                   .addAllIds(starts.ids()))
-          .setRecovering(greeting.recovering())
-          .setLastSlot(greeting.lastSlot());
+          .setRecovering(replicaState.recovering())
+          .setLastSlot(replicaState.lastSlot());
     }
-    Met receiver = greeting.receiver();
+    Met receiver = replicaState.receiver();
     if (receiver != null) {
       hello.setReceiver(
           MetReplica.newBuilder()
@@ -63,7 +63,7 @@ final class Handshake {
               .setId(receiver.last().id())
               .setAcknowledgedSlot(receiver.acknowledgedSlot()));
     }
-    Admission admission = greeting.admission();
+    Admission admission = replicaState.admission();
     if (admission.word() != Admission.Word.UNTOLD) {
       hello.setAdmission(
           io.quorate.grpc.proto.Admission.newBuilder()
@@ -75,8 +75,8 @@ final class Handshake {
   }
 
   /** Extracts the replica state that a peer reported in its handshake. */
-  static Greeting greeting(PeerHello theirs) {
-    MetReplica met = theirs.getReceiver();
+  static Greeting replicaState(PeerHello theirs) {
+    MetReplica peerRecord = theirs.getReceiver();
     return new Greeting(
         theirs.hasStarts()
             ? new Starts(
@@ -88,12 +88,12 @@ final class Handshake {
         theirs.getLastSlot(),
         theirs.hasReceiver()
             ? new Met(
-                new Start(met.getGeneration(), met.getNumber(), met.getId()),
-                met.getAcknowledgedSlot())
+                new Start(peerRecord.getGeneration(), peerRecord.getNumber(), peerRecord.getId()),
+                peerRecord.getAcknowledgedSlot())
             : null,
         admission(theirs),
         new GroupIdentity(theirs.getGroupId()),
-        new Announcement(theirs.getStateMachineVersion(), theirs.getVerifiesResults()));
+        new StateMachineInfo(theirs.getStateMachineVersion(), theirs.getVerifiesResults()));
   }
 
   /** Returns the random id of the process that sent the hello. */
@@ -115,7 +115,7 @@ final class Handshake {
    * Returns true if the handshake has admission data, in which case the replica rather than the
    * transport checks membership. See {@link Greeting}.
    */
-  private static boolean tellsMembers(PeerHello theirs) {
+  private static boolean hasMembership(PeerHello theirs) {
     return admission(theirs).word() != Admission.Word.UNTOLD;
   }
 
@@ -163,7 +163,7 @@ final class Handshake {
               .formatted(peer, members.get(expected), self, expected));
     }
     NodeId sender = sender(config, theirs);
-    if (sender == null || !(members.containsKey(sender) || tellsMembers(theirs))) {
+    if (sender == null || !(members.containsKey(sender) || hasMembership(theirs))) {
       return new ConnectionProblem(
           Kind.OTHER_NODE,
           "node %s is not among the peers of %s (members: %s). Correct quorate.members"

@@ -29,19 +29,19 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   private static final Logger log = LoggerFactory.getLogger(PeerAcceptor.class);
 
   private final PeerConfig config;
-  private final Peers peers;
+  private final PeerRegistry peers;
   private final PeerInbox inbox;
   private final TransportStats stats;
-  private final Map<SocketAddress, Accepted> byAddress = new ConcurrentHashMap<>();
-  private final PeerCredentials credentials;
+  private final Map<SocketAddress, InboundStream> byAddress = new ConcurrentHashMap<>();
+  private final PeerAuthenticator credentials;
   private volatile @Nullable String lastRefusal;
 
-  PeerAcceptor(PeerConfig config, Peers peers, PeerInbox inbox, TransportStats stats) {
+  PeerAcceptor(PeerConfig config, PeerRegistry peers, PeerInbox inbox, TransportStats stats) {
     this.config = config;
     this.peers = peers;
     this.inbox = inbox;
     this.stats = stats;
-    this.credentials = new PeerCredentials(config, peers::addresses);
+    this.credentials = new PeerAuthenticator(config, peers::addresses);
   }
 
   @Override
@@ -60,11 +60,11 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     call.setOnReadyThreshold(PeerStream.READY_BELOW_BYTES);
     call.sendHeaders(new Metadata());
     call.request(1);
-    return new Accepted(call);
+    return new InboundStream(call);
   }
 
   /** Returns the established main stream on the same connection as {@code call}, or null. */
-  @Nullable Accepted beside(ServerCall<?, ?> call) {
+  @Nullable InboundStream mainStreamOf(ServerCall<?, ?> call) {
     SocketAddress address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     return address == null ? null : byAddress.get(address);
   }
@@ -86,15 +86,15 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
   }
 
   /** An inbound stream. Its callbacks run serially on one event loop. */
-  final class Accepted extends ServerCall.Listener<PeerFrame> {
+  final class InboundStream extends ServerCall.Listener<PeerFrame> {
     private final PeerStream stream;
     private final @Nullable SocketAddress address;
     private final @Nullable SSLSession session;
     private @Nullable PeerLink link;
     private boolean ended;
 
-    Accepted(ServerCall<PeerFrame, PeerFrame> call) {
-      stream = new PeerStream(new CallWire(call), config.limits(), stats);
+    InboundStream(ServerCall<PeerFrame, PeerFrame> call) {
+      stream = new PeerStream(new ServerCallAdapter(call), config.limits(), stats);
       address = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
       session = call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     }
@@ -150,7 +150,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
               .thenAcceptAsync(
                   problem ->
                       problem.ifPresentOrElse(
-                          invalid -> refuse(peer, invalid), () -> meet(peer, hello, loop)),
+                          invalid -> refuse(peer, invalid), () -> verifyPeer(peer, hello, loop)),
                   loop);
     }
 
@@ -163,12 +163,13 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         logRefusal(text);
       }
       if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {
-        stream.greet(Handshake.own(config)); // lets the peer detect the same mismatch
+        stream.sendHandshake(
+            Handshake.createHello(config)); // lets the peer detect the same mismatch
       }
       stream.close(Status.FAILED_PRECONDITION.withDescription(text));
     }
 
-    private void meet(NodeId peer, PeerHello hello, Executor loop) {
+    private void verifyPeer(NodeId peer, PeerHello hello, Executor loop) {
       if (ended) {
         return;
       }
@@ -183,17 +184,20 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         stream.close(Status.UNAVAILABLE.withDescription(text));
         return;
       }
-      PeerLink met = found == null ? new PeerLink(peer, stats) : found;
-      link = met;
-      inbox.meet(
+      PeerLink peerLink = found == null ? new PeerLink(peer, stats) : found;
+      link = peerLink;
+      inbox.verifyPeer(
           peer,
-          Handshake.greeting(hello),
+          Handshake.replicaState(hello),
           false,
           loop,
-          refused -> onMet(refused == null ? peers.admit(peer) : met, incarnation, refused, loop));
+          refused ->
+              onVerified(
+                  refused == null ? peers.admit(peer) : peerLink, incarnation, refused, loop));
     }
 
-    private void onMet(PeerLink met, UUID incarnation, @Nullable String refused, Executor loop) {
+    private void onVerified(
+        PeerLink peerLink, UUID incarnation, @Nullable String refused, Executor loop) {
       if (ended) {
         return;
       }
@@ -201,15 +205,15 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
         stream.close(Status.UNAVAILABLE.withDescription("the replica is starting or closing"));
         return;
       }
-      stream.greet(Handshake.own(config, inbox.greeting(met.peer())));
+      stream.sendHandshake(Handshake.createHello(config, inbox.handshakeState(peerLink.peer())));
       if (refused != null) {
-        met.failed(new ConnectionProblem(ConnectionProblem.Kind.WITHOUT_MEMORY, refused));
+        peerLink.failed(new ConnectionProblem(ConnectionProblem.Kind.STATE_LOST, refused));
         stream.close(Status.FAILED_PRECONDITION.withDescription(refused));
-        peers.refused(met.peer());
+        peers.refused(peerLink.peer());
         return;
       }
-      link = met;
-      if (met.connected() && config.self().compareTo(met.peer()) < 0) {
+      link = peerLink;
+      if (peerLink.connected() && config.self().compareTo(peerLink.peer()) < 0) {
         stream.close(Status.UNAVAILABLE.withDescription("already connected")); // keep ours
         return;
       }
@@ -217,7 +221,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (address != null) {
         byAddress.put(address, this);
       }
-      met.established(stream, incarnation);
+      peerLink.established(stream, incarnation);
       stream.request();
     }
 
@@ -254,14 +258,15 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       stream.ended();
       PeerLink known = link;
       if (known != null && known.ended(stream)) {
-        inbox.parted(known.peer());
+        inbox.onDisconnect(known.peer());
         peers.lost(known.peer());
       }
     }
   }
 
   /** The accepting side of a stream. */
-  record CallWire(ServerCall<PeerFrame, PeerFrame> call) implements PeerStream.Wire {
+  record ServerCallAdapter(ServerCall<PeerFrame, PeerFrame> call)
+      implements PeerStream.StreamAdapter {
     @Override
     public boolean isReady() {
       return call.isReady();

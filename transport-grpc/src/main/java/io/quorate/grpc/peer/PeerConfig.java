@@ -6,7 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.access.Access;
+import io.quorate.grpc.access.AccessControl;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.SortedMap;
@@ -34,7 +34,7 @@ public record PeerConfig(
     String settingsHash,
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
-    Access access,
+    AccessControl access,
     Limits limits) {
 
   /** Creates a configuration for a group with static membership. */
@@ -46,7 +46,16 @@ public record PeerConfig(
       SortedMap<NodeId, Endpoint> members,
       @Nullable TlsFiles tls,
       Limits limits) {
-    this(group, self, incarnation, configurationHash, "", members, tls, Access.open(), limits);
+    this(
+        group,
+        self,
+        incarnation,
+        configurationHash,
+        "",
+        members,
+        tls,
+        AccessControl.open(),
+        limits);
   }
 
   /** Checks that this replica is one of the members. */

@@ -9,11 +9,11 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.api.NodeId;
 import io.quorate.core.time.Backoff;
+import io.quorate.grpc.ChannelPool;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.SharedChannels;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.codec.GroupHeader;
 import io.quorate.grpc.codec.PeerFrame;
@@ -40,14 +40,14 @@ final class PeerDialer {
   private final PeerInbox inbox;
   private final TransportStats stats;
   private final Backoff backoff;
-  private final Peers peers;
-  private final SharedChannels channels;
+  private final PeerRegistry peers;
+  private final ChannelPool channels;
   private final boolean first;
   private int attempts;
   private int ended;
-  private boolean resting;
+  private boolean idle;
   private boolean closed;
-  private @Nullable Attempt attempt;
+  private @Nullable ConnectionAttempt attempt;
   private @Nullable ScheduledFuture<?> retry;
 
   /**
@@ -62,8 +62,8 @@ final class PeerDialer {
       Endpoint endpoint,
       PeerInbox inbox,
       TransportStats stats,
-      Peers peers,
-      SharedChannels channels,
+      PeerRegistry peers,
+      ChannelPool channels,
       boolean first) {
     this.peers = peers;
     this.channels = channels;
@@ -81,7 +81,7 @@ final class PeerDialer {
     if (first) {
       dial();
     } else if (!closed) {
-      retry = EventLoops.shared().schedule(this::dial, patienceNanos());
+      retry = EventLoops.shared().schedule(this::dial, initialDelayNanos());
     }
   }
 
@@ -94,14 +94,14 @@ final class PeerDialer {
    * Dials now instead of after the retry delay. Only the secondary dialer does this. Otherwise two
    * replicas that reject each other would redial in a tight loop.
    */
-  synchronized void skipPause() {
+  synchronized void skipRetryDelay() {
     if (!first && retry != null && retry.cancel(false)) {
       dial();
     }
   }
 
   /** Returns the secondary dialer's initial delay, which is longer than one attempt by the peer. */
-  private long patienceNanos() {
+  private long initialDelayNanos() {
     return config.limits().handshakeTimeout().toNanos() + mismatchRetryNanos();
   }
 
@@ -111,21 +111,24 @@ final class PeerDialer {
 
   /** Resumes dialing after the inbound connection is lost. */
   synchronized void resume() {
-    if (resting) {
-      resting = false;
+    if (idle) {
+      idle = false;
       start();
     }
   }
 
   private synchronized void dial() {
-    resting = true; // set before the check, so that a concurrent disconnect is not missed
+    idle = true; // set before the check, so that a concurrent disconnect is not missed
     if (closed || link.connected()) {
       return;
     }
-    resting = false;
+    idle = false;
     int number = ++attempts;
     channels.open(
-        endpoint, number, channel -> dial(number, channel), status -> unready(number, status));
+        endpoint,
+        number,
+        channel -> dial(number, channel),
+        status -> onDialFailure(number, status));
   }
 
   private synchronized void dial(int number, ManagedChannel channel) {
@@ -133,25 +136,25 @@ final class PeerDialer {
       channel.shutdownNow();
       return;
     }
-    attempt = new Attempt(number, channel);
+    attempt = new ConnectionAttempt(number, channel);
     attempt.start();
   }
 
   /** Handles an attempt that failed before the gRPC call started. */
-  private void unready(int number, Status status) {
-    boolean lasting = false;
+  private void onDialFailure(int number, Status status) {
+    boolean persistent = false;
     try {
       ConnectionProblem problem = ConnectionProblem.of(endpoint, status, config.tls());
-      lasting = problem.lasting();
+      persistent = problem.isPersistent();
       link.failed(problem);
     } finally { // always schedule the next attempt
-      onEnd(number, lasting, 0);
+      onEnd(number, persistent, 0);
     }
   }
 
   /** Closes the connection and stops reconnecting. */
   void close() {
-    Attempt last;
+    ConnectionAttempt last;
     synchronized (this) {
       closed = true;
       last = attempt;
@@ -164,7 +167,7 @@ final class PeerDialer {
     }
   }
 
-  private synchronized void onEnd(int number, boolean lasting, long lastedNanos) {
+  private synchronized void onEnd(int number, boolean persistent, long lastedNanos) {
     if (number <= ended) {
       return; // an attempt that fails while starting may report its end twice
     }
@@ -172,13 +175,13 @@ final class PeerDialer {
     attempt = null;
     if (!closed) {
       long delayNanos =
-          lasting || !first ? mismatchRetryNanos() : backoff.afterDisconnect(lastedNanos);
+          persistent || !first ? mismatchRetryNanos() : backoff.afterDisconnect(lastedNanos);
       retry = EventLoops.shared().schedule(this::dial, delayNanos);
     }
   }
 
   /** One connection attempt and its stream. Its callbacks run serially on one event loop. */
-  private final class Attempt extends ClientCall.Listener<PeerFrame> {
+  private final class ConnectionAttempt extends ClientCall.Listener<PeerFrame> {
     private final int number;
     private final ManagedChannel channel;
     private final ClientCall<PeerFrame, PeerFrame> call;
@@ -190,14 +193,14 @@ final class PeerDialer {
     private boolean established;
     private boolean ended;
 
-    Attempt(int number, ManagedChannel channel) {
+    ConnectionAttempt(int number, ManagedChannel channel) {
       this.number = number;
       this.channel = channel;
       call =
           channel.newCall(
               QuorateMethods.EXCHANGE,
               CallOptions.DEFAULT.withOnReadyThreshold(PeerStream.READY_BELOW_BYTES));
-      stream = new PeerStream(new CallWire(call), config.limits(), stats);
+      stream = new PeerStream(new ClientCallAdapter(call), config.limits(), stats);
     }
 
     void start() {
@@ -213,7 +216,7 @@ final class PeerDialer {
                   config.limits().handshakeTimeout().toNanos());
       call.start(this, GroupHeader.of(config.group()));
       call.request(1);
-      stream.greet(Handshake.own(config, inbox.greeting(peer)));
+      stream.sendHandshake(Handshake.createHello(config, inbox.handshakeState(peer)));
     }
 
     @Override
@@ -250,20 +253,20 @@ final class PeerDialer {
       }
       Executor loop = EventLoops.shared().current();
       UUID incarnation = Handshake.incarnation(hello.hello());
-      inbox.meet(
+      inbox.verifyPeer(
           peer,
-          Handshake.greeting(hello.hello()),
+          Handshake.replicaState(hello.hello()),
           true,
           loop,
-          refused -> onMet(incarnation, refused, loop));
+          refused -> onVerified(incarnation, refused, loop));
     }
 
-    private void onMet(UUID incarnation, @Nullable String refused, Executor loop) {
+    private void onVerified(UUID incarnation, @Nullable String refused, Executor loop) {
       if (ended) {
         return;
       }
       if (refused != null) {
-        failure = new ConnectionProblem(Kind.WITHOUT_MEMORY, refused);
+        failure = new ConnectionProblem(Kind.STATE_LOST, refused);
         stream.close(Status.CANCELLED.withDescription(refused));
         return;
       }
@@ -277,10 +280,10 @@ final class PeerDialer {
       cancelTimeout();
       TlsFiles tls = config.tls();
       if (tls != null) {
-        tls.met(endpoint, call.getAttributes());
+        tls.recordPeerCertificate(endpoint, call.getAttributes());
       }
       stream.open(loop);
-      FastLane.open(channel, config.group(), stream, peer, inbox);
+      PriorityStream.open(channel, config.group(), stream, peer, inbox);
       link.established(stream, incarnation);
       stream.request();
     }
@@ -298,7 +301,7 @@ final class PeerDialer {
         ended = true;
         stream.ended();
         if (link.ended(stream)) {
-          inbox.parted(peer);
+          inbox.onDisconnect(peer);
         }
         channel.shutdownNow();
         if (failure == null && !established) {
@@ -309,7 +312,7 @@ final class PeerDialer {
         }
       } finally { // always schedule the next attempt
         long lastedNanos = established ? System.nanoTime() - establishedNanos : 0;
-        onEnd(number, failure != null && failure.lasting(), lastedNanos);
+        onEnd(number, failure != null && failure.isPersistent(), lastedNanos);
       }
     }
 
@@ -335,7 +338,8 @@ final class PeerDialer {
   }
 
   /** The dialing side of a stream. */
-  record CallWire(ClientCall<PeerFrame, PeerFrame> call) implements PeerStream.Wire {
+  record ClientCallAdapter(ClientCall<PeerFrame, PeerFrame> call)
+      implements PeerStream.StreamAdapter {
     @Override
     public boolean isReady() {
       return call.isReady();

@@ -42,7 +42,7 @@ final class PeerInbox {
   }
 
   /** Returns the replica state to send to a peer in the handshake. */
-  Greeting greeting(NodeId to) {
+  Greeting handshakeState(NodeId to) {
     Listener known = listener;
     return known == null ? Greeting.NOTHING : known.greeting(to);
   }
@@ -55,7 +55,7 @@ final class PeerInbox {
    * @param loop the executor on which {@code then} receives the reason for a rejection, or null if
    *     the peer is accepted
    */
-  void meet(
+  void verifyPeer(
       NodeId from,
       Greeting theirs,
       boolean dialed,
@@ -74,7 +74,7 @@ final class PeerInbox {
   }
 
   /** Notifies the replica that an established connection has ended. */
-  void parted(NodeId from) {
+  void onDisconnect(NodeId from) {
     Listener known = listener;
     if (known != null) {
       known.lost(from);

@@ -111,7 +111,7 @@ final class PeerLink {
       problem = why;
     }
     if (before == null || before.kind() != why.kind()) {
-      if (why.lasting()) {
+      if (why.isPersistent()) {
         log.warn("no connection to {}: {}", peer, why.text());
       } else {
         log.info("no connection to {}: {}", peer, why.text());

@@ -33,13 +33,13 @@ final class PeerStream {
   /**
    * The amount of regular data above which it would delay priority messages sent with or after it.
    */
-  private static final int CROWD_BYTES = 64 << 10;
+  private static final int CONGESTION_BYTES = 64 << 10;
 
   /** The queue limit for priority messages, which are small and quickly become stale. */
-  private static final long QUICK_BYTES_MAX = 4L << 20;
+  private static final long PRIORITY_BYTES_MAX = 4L << 20;
 
   /** The operations common to client and server calls. Called by one thread at a time. */
-  interface Wire {
+  interface StreamAdapter {
     boolean isReady();
 
     void write(PeerFrame frame);
@@ -51,14 +51,14 @@ final class PeerStream {
     void close(Status status);
   }
 
-  private final Wire wire;
+  private final StreamAdapter wire;
   private final PeerConfig.Limits limits;
   private final TransportStats stats;
   private final Queue<WireMessage> queue = new ConcurrentLinkedQueue<>();
   private final AtomicLong queuedBytes = new AtomicLong();
-  private final Queue<WireMessage> quick = new ConcurrentLinkedQueue<>();
-  private final AtomicLong quickBytes = new AtomicLong();
-  private volatile @Nullable Wire fastLane;
+  private final Queue<WireMessage> priorityQueue = new ConcurrentLinkedQueue<>();
+  private final AtomicLong priorityBytes = new AtomicLong();
+  private volatile @Nullable StreamAdapter priorityStream;
   private final DrainLoop writer = new DrainLoop(this::turn, this::abort);
   private volatile @Nullable Executor loop;
   private volatile PeerFrame.@Nullable Hello hello;
@@ -66,14 +66,14 @@ final class PeerStream {
   private volatile boolean ended;
   private boolean closed;
 
-  PeerStream(Wire wire, PeerConfig.Limits limits, TransportStats stats) {
+  PeerStream(StreamAdapter wire, PeerConfig.Limits limits, TransportStats stats) {
     this.wire = wire;
     this.limits = limits;
     this.stats = stats;
   }
 
   /** Sends the handshake, ahead of all messages. */
-  void greet(PeerFrame.Hello frame) {
+  void sendHandshake(PeerFrame.Hello frame) {
     hello = frame;
     drain();
   }
@@ -89,8 +89,8 @@ final class PeerStream {
   }
 
   /** Sets the stream for priority messages, or clears it if {@code lane} is null. */
-  void fastLane(@Nullable Wire lane) {
-    fastLane = lane;
+  void priorityStream(@Nullable StreamAdapter lane) {
+    priorityStream = lane;
     drain();
   }
 
@@ -105,19 +105,20 @@ final class PeerStream {
       stats.droppedTooLarge.increment();
       return;
     }
-    AtomicLong waiting = overtakes ? quickBytes : queuedBytes;
+    AtomicLong waiting = overtakes ? priorityBytes : queuedBytes;
     long before = waiting.getAndAdd(size);
     if (ended
-        || (before > 0 && before + size > (overtakes ? QUICK_BYTES_MAX : limits.queueBytesMax()))) {
+        || (before > 0
+            && before + size > (overtakes ? PRIORITY_BYTES_MAX : limits.queueBytesMax()))) {
       waiting.addAndGet(-size);
       (ended ? stats.droppedUnconnected : stats.droppedFull).increment();
       return;
     }
-    (overtakes ? quick : queue).add(message);
+    (overtakes ? priorityQueue : queue).add(message);
   }
 
   long queuedBytes() {
-    return queuedBytes.get() + quickBytes.get();
+    return queuedBytes.get() + priorityBytes.get();
   }
 
   /** Requests the next inbound frame. Must be called on the stream's event loop. */
@@ -157,10 +158,10 @@ final class PeerStream {
       drop();
       return;
     }
-    PeerFrame.Hello greeting = hello;
-    if (greeting != null) {
+    PeerFrame.Hello handshake = hello;
+    if (handshake != null) {
       hello = null;
-      wire.write(greeting);
+      wire.write(handshake);
     }
     Status status = closing;
     if (status != null) {
@@ -169,13 +170,13 @@ final class PeerStream {
       drop();
       return;
     }
-    Wire lane = fastLane;
+    StreamAdapter lane = priorityStream;
     while (lane != null
-        && !quick.isEmpty()
-        && (!wire.isReady() || queuedBytes.get() > CROWD_BYTES)
+        && !priorityQueue.isEmpty()
+        && (!wire.isReady() || queuedBytes.get() > CONGESTION_BYTES)
         && lane.isReady()) {
       List<WireMessage> messages = new ArrayList<>();
-      count(messages, take(quick, quickBytes, limits.frameBytesMax(), messages));
+      count(messages, take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages));
       lane.write(new PeerFrame.Messages(messages));
     }
     while (wire.isReady()) {
@@ -193,9 +194,9 @@ final class PeerStream {
    */
   private List<WireMessage> next() {
     List<WireMessage> messages = new ArrayList<>();
-    long bytes = take(quick, quickBytes, limits.frameBytesMax(), messages);
-    long room = messages.isEmpty() ? limits.frameBytesMax() : CROWD_BYTES - bytes;
-    bytes += take(queue, queuedBytes, room, messages);
+    long bytes = take(priorityQueue, priorityBytes, limits.frameBytesMax(), messages);
+    long bytesLeft = messages.isEmpty() ? limits.frameBytesMax() : CONGESTION_BYTES - bytes;
+    bytes += take(queue, queuedBytes, bytesLeft, messages);
     count(messages, bytes);
     return messages;
   }
@@ -228,7 +229,7 @@ final class PeerStream {
   }
 
   private void drop() {
-    drop(quick, quickBytes);
+    drop(priorityQueue, priorityBytes);
     drop(queue, queuedBytes);
   }
 

@@ -20,14 +20,14 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.EventLoops;
-import io.quorate.grpc.access.Caller;
-import io.quorate.grpc.access.Right;
+import io.quorate.grpc.access.AccessLevel;
+import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.QuorateMethods;
-import io.quorate.grpc.codec.RecordPump;
-import io.quorate.grpc.codec.Records;
-import io.quorate.grpc.codec.RefusalTable;
-import io.quorate.grpc.codec.Reports;
+import io.quorate.grpc.codec.RecordBatch;
+import io.quorate.grpc.codec.RecordSender;
+import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.StatusReportCodec;
 import io.quorate.grpc.proto.ClientHello;
 import io.quorate.grpc.proto.ServerHello;
 import java.nio.charset.StandardCharsets;
@@ -66,35 +66,35 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   private final ServerConfig config;
   private final SortedMap<NodeId, Endpoint> members;
-  private final ReplicaDoor door;
-  private final Caller caller;
+  private final ReplicaDoor handler;
+  private final CallerIdentity caller;
   private final Consumer<ClientConnection> onEnd;
   private final ServerCall<CallFrame, CallFrame> call;
-  private final RecordPump pump;
+  private final RecordSender pump;
   private final AtomicInteger unanswered = new AtomicInteger();
   private final Map<Long, Integer> large = new ConcurrentHashMap<>();
   private final AtomicLong largeBytes = new AtomicLong();
   private final AtomicBoolean paused = new AtomicBoolean();
-  private final ReplySink watching = new EventReplies();
+  private final ReplySink watching = new WatchReplySink();
   private volatile boolean draining;
-  private boolean welcomed;
+  private boolean handshakeDone;
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
 
   ClientConnection(
       ServerConfig config,
       SortedMap<NodeId, Endpoint> members,
-      ReplicaDoor door,
-      Caller caller,
+      ReplicaDoor handler,
+      CallerIdentity caller,
       ServerCall<CallFrame, CallFrame> call,
       Consumer<ClientConnection> onEnd) {
     this.config = config;
     this.members = members;
-    this.door = door;
+    this.handler = handler;
     this.caller = caller;
     this.call = call;
     this.onEnd = onEnd;
     ServerConfig.Limits limits = config.limits();
-    pump = new RecordPump(new CallWire(call), limits.frameBytes(), Long.MAX_VALUE);
+    pump = new RecordSender(new ServerCallAdapter(call), limits.frameBytes(), Long.MAX_VALUE);
   }
 
   void start() {
@@ -117,36 +117,36 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void refuseStream(Refusal refusal) {
-    pump.close(RefusalTable.status(refusal).getStatus(), RefusalTable.trailers(refusal));
+    pump.close(RefusalCodec.status(refusal).getStatus(), RefusalCodec.trailers(refusal));
   }
 
   @Override
   public void onReady() {
     pump.drain();
-    readOn();
+    resumeReading();
   }
 
   @Override
   public void onMessage(CallFrame frame) {
     switch (frame) {
       case CallFrame.Hello hello -> onHello(hello);
-      case CallFrame.Traffic traffic -> {
-        if (!welcomed) {
+      case CallFrame.Batch traffic -> {
+        if (!handshakeDone) {
           fail("calls before the handshake");
           return;
         }
         calls(traffic.records());
         paused.set(true);
-        readOn();
+        resumeReading();
       }
       case CallFrame.Malformed malformed -> fail(malformed.reason());
     }
   }
 
-  private void calls(Records records) {
+  private void calls(RecordBatch records) {
     unanswered.getAndIncrement(); // count the frame, so that draining cannot close mid-frame
     while (records.advance()) {
-      if (records.what() == Records.What.GROUP) {
+      if (records.type() == RecordBatch.RecordType.GROUP) {
         sessionsOpenedIn = new GroupIdentity(records.first());
         continue;
       }
@@ -155,10 +155,10 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
         refused(
             records.tag(), Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
       } else {
-        take(records);
+        dispatch(records);
       }
     }
-    door.flushHere();
+    handler.flushHere();
     pump.flush(); // sends the refusals generated above
     answered();
   }
@@ -166,7 +166,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   /**
    * Requests the next frame, unless too many calls are pending or too many responses are queued.
    */
-  private void readOn() {
+  private void resumeReading() {
     if (paused.get()
         && unanswered.get() <= config.limits().callsMax()
         && largeBytes.get() <= LARGE_BYTES_MAX
@@ -182,7 +182,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void onHello(CallFrame.Hello frame) {
-    if (welcomed) {
+    if (handshakeDone) {
       fail("a second handshake");
       return;
     }
@@ -194,13 +194,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       return;
     }
     // Reply even on a mismatch, so that the client can report both values.
-    pump.greet(
+    pump.sendHandshake(
         new CallFrame.Hello(
             ServerHello.newBuilder()
                 .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
                 .setGroup(config.group().value())
                 .setNode(config.self().value())
-                .addAllMembers(Reports.encode(members))
+                .addAllMembers(StatusReportCodec.encode(members))
                 .setCommandBytesMax(config.limits().commandBytesMax())
                 .build()
                 .toByteArray()));
@@ -221,59 +221,59 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
                   .formatted(hello.getGroup(), config.self(), config.group())));
       return;
     }
-    welcomed = true;
+    handshakeDone = true;
     pump.open(EventLoops.shared().current());
     call.request(1);
   }
 
-  private void take(Records record) {
+  private void dispatch(RecordBatch record) {
     long tag = record.tag();
-    Right needed = needed(record);
+    AccessLevel needed = needed(record);
     if (!caller.may(needed)) {
       refused(tag, caller.refusal(needed));
       return;
     }
-    switch (record.what()) {
-      case Records.What.COMMAND -> command(record, tag);
-      case Records.What.READ -> {
+    switch (record.type()) {
+      case RecordBatch.RecordType.COMMAND -> command(record, tag);
+      case RecordBatch.RecordType.READ -> {
         ReadConsistency consistency = consistency(record.detail(), record.first());
         if (consistency == null) {
           refused(tag, unknown("read consistency", record.detail()));
         } else {
-          door.read(consistency, record.payload(), this, tag);
+          handler.read(consistency, record.payload(), this, tag);
         }
       }
-      case Records.What.ADMIN -> admin(record, tag);
-      case Records.What.ASK -> {
+      case RecordBatch.RecordType.ADMIN -> admin(record, tag);
+      case RecordBatch.RecordType.ASK -> {
         Gateway.Subject subject = Gateway.Subject.ofNumber(record.detail());
         if (subject == null) {
           refused(tag, unknown("subject", record.detail()));
         } else if (subject == Gateway.Subject.EVENTS) {
-          door.ask(subject, record.payload(), watching, tag);
+          handler.ask(subject, record.payload(), watching, tag);
           answered();
         } else {
-          door.ask(subject, record.payload(), this, tag);
+          handler.ask(subject, record.payload(), this, tag);
         }
       }
-      default -> refused(tag, unknown("call type", record.what()));
+      default -> refused(tag, unknown("call type", record.type()));
     }
   }
 
-  private static Right needed(Records record) {
-    return switch (record.what()) {
-      case Records.What.COMMAND ->
-          record.detail() == CommandKind.EFFECT.number() ? Right.OPERATE : Right.WRITE;
-      case Records.What.ADMIN -> Right.OPERATE;
-      case Records.What.ASK ->
+  private static AccessLevel needed(RecordBatch record) {
+    return switch (record.type()) {
+      case RecordBatch.RecordType.COMMAND ->
+          record.detail() == CommandKind.EFFECT.number() ? AccessLevel.OPERATE : AccessLevel.WRITE;
+      case RecordBatch.RecordType.ADMIN -> AccessLevel.OPERATE;
+      case RecordBatch.RecordType.ASK ->
           record.detail() == Gateway.Subject.SNAPSHOTS.number()
                   || record.detail() == Gateway.Subject.UPGRADE.number()
-              ? Right.OPERATE
-              : Right.READ;
-      default -> Right.READ;
+              ? AccessLevel.OPERATE
+              : AccessLevel.READ;
+      default -> AccessLevel.READ;
     };
   }
 
-  private void command(Records record, long tag) {
+  private void command(RecordBatch record, long tag) {
     int kind = record.detail();
     if (!isForClients(kind, record)) {
       refused(tag, unknown("command type", kind));
@@ -283,7 +283,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       large.put(tag, record.payloadBytes());
       largeBytes.addAndGet(record.payloadBytes());
     }
-    door.submit(
+    handler.submit(
         sessionsOpenedIn,
         CommandKind.ofNumber(kind),
         record.first(),
@@ -300,14 +300,14 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
    * Returns true if clients may submit this kind of command. Only the leader may expire sessions,
    * fire timers and report effect outcomes, and an unknown kind would halt the replica.
    */
-  private static boolean isForClients(int kind, Records record) {
+  private static boolean isForClients(int kind, RecordBatch record) {
     return kind >= CommandKind.SESSION.number() && kind < CommandKind.EXPIRE_SESSIONS.number()
         || kind == CommandKind.UNDER_EPOCH.number()
         || kind == CommandKind.EFFECT.number()
             && Settlement.isOperators(record.bytes(), record.payloadAt(), record.payloadBytes());
   }
 
-  private void admin(Records record, long tag) {
+  private void admin(RecordBatch record, long tag) {
     switch (record.detail()) {
       case 1 -> {
         NodeId target = null;
@@ -319,12 +319,12 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
             return;
           }
         }
-        door.admin(new AdminCommand.TransferLeadership(target), this, tag);
+        handler.admin(new AdminCommand.TransferLeadership(target), this, tag);
       }
-      case 2 -> door.admin(new AdminCommand.TakeSnapshot(), this, tag);
+      case 2 -> handler.admin(new AdminCommand.TakeSnapshot(), this, tag);
       case 3 -> {
         try {
-          door.admin(
+          handler.admin(
               new AdminCommand.ChangeMembers(ChangeRequest.decode(record.payload())), this, tag);
         } catch (IllegalArgumentException e) {
           refused(tag, Refusal.of(RefusalCode.UNSUPPORTED, String.valueOf(e.getMessage())));
@@ -358,8 +358,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    RecordPump.Offer unused =
-        pump.offer(Records.What.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
+    RecordSender.OfferResult unused =
+        pump.offer(RecordBatch.RecordType.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
     uncount(tag);
     answered();
   }
@@ -383,7 +383,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     if (draining && left == 0) {
       close();
     } else if (paused.get()) {
-      readOn();
+      resumeReading();
     }
   }
 
@@ -416,11 +416,12 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
    * Sends responses to watch requests. These are long polls, so they do not count as pending calls.
    * A graceful shutdown does not wait for them, because watchers fail over to another replica.
    */
-  private final class EventReplies implements ReplySink {
+  private final class WatchReplySink implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      RecordPump.Offer unused =
-          pump.offer(Records.What.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
+      RecordSender.OfferResult unused =
+          pump.offer(
+              RecordBatch.RecordType.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
     }
 
     @Override
@@ -434,7 +435,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
   }
 
-  private record CallWire(ServerCall<CallFrame, CallFrame> call) implements RecordPump.Wire {
+  private record ServerCallAdapter(ServerCall<CallFrame, CallFrame> call)
+      implements RecordSender.FrameSink {
     @Override
     public boolean isReady() {
       return call.isReady();

@@ -10,9 +10,9 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.access.Caller;
+import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.CallFrame;
-import io.quorate.grpc.codec.RefusalTable;
+import io.quorate.grpc.codec.RefusalCodec;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private final ServerConfig config;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
-  private volatile @Nullable ReplicaDoor door;
+  private volatile @Nullable ReplicaDoor handler;
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean closed;
@@ -35,7 +35,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   }
 
   /** Sets the source of member addresses. */
-  void introduce(Supplier<SortedMap<NodeId, Endpoint>> to) {
+  void setMemberSource(Supplier<SortedMap<NodeId, Endpoint>> to) {
     members = to;
   }
 
@@ -45,16 +45,16 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   }
 
   void open(ReplicaDoor to) {
-    door = to;
+    handler = to;
   }
 
-  @Nullable ReplicaDoor door() {
-    return door;
+  @Nullable ReplicaDoor handler() {
+    return handler;
   }
 
   /** Returns true if new clients are accepted. */
   boolean isOpen() {
-    return !closed && door != null;
+    return !closed && handler != null;
   }
 
   /** Rejects new clients and closes each existing stream once its pending calls have completed. */
@@ -80,18 +80,18 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   @Override
   public ServerCall.Listener<CallFrame> startCall(
       ServerCall<CallFrame, CallFrame> call, Metadata headers) {
-    ReplicaDoor to = door;
+    ReplicaDoor to = handler;
     if (closed || to == null) {
       String state = closed ? " is closing" : " is starting";
       RefusalCode code = closed ? RefusalCode.CLOSED : RefusalCode.NOT_READY;
-      return RefusalTable.refuse(call, Refusal.of(code, "node " + config.self() + state));
+      return RefusalCodec.refuse(call, Refusal.of(code, "node " + config.self() + state));
     }
     ClientConnection connection =
         new ClientConnection(
             config,
             members(),
             to,
-            new Caller(config.access(), config.group(), this::members, call, headers),
+            new CallerIdentity(config.access(), config.group(), this::members, call, headers),
             call,
             ended -> {
               connections.remove(ended);

@@ -6,11 +6,11 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
+import io.quorate.grpc.ChannelPool;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.ServerTls;
-import io.quorate.grpc.SharedChannels;
-import io.quorate.grpc.access.Access;
+import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.peer.GrpcTransport;
 import java.time.Duration;
@@ -30,43 +30,43 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GrpcServer implements AutoCloseable {
   /** The interval at which certificates and access rules are reloaded. */
-  private static final Duration LOOK = Duration.ofSeconds(10);
+  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(10);
 
   private final ServerConfig config;
   private final ClientService clients;
-  private final Services services;
-  private final Port port;
+  private final ServiceRegistry services;
+  private final SharedServerPort port;
   private final Endpoint endpoint;
-  private final @Nullable Lookout lookout;
+  private final @Nullable PeriodicReloader reloader;
   private volatile @Nullable GrpcTransport transport;
 
   private GrpcServer(ServerConfig config, Duration every) {
     this.config = config;
     clients = new ClientService(config);
-    services = new Services();
+    services = new ServiceRegistry();
     services.add(
         ServerServiceDefinition.builder(QuorateMethods.CLIENT_SERVICE)
             .addMethod(QuorateMethods.CALLS, clients)
             .build());
     services.add(
         ServerInterceptors.intercept(
-            new OperatorService(config, clients, this::complete),
-            new StatusGuard(config, clients)));
+            new StatusService(config, clients, this::complete),
+            new StatusAccessInterceptor(config, clients)));
     services.add(new HealthService(clients));
-    port = Port.open(config, services, every);
+    port = SharedServerPort.open(config, services, every);
     endpoint = port.endpoint();
-    Access access = config.access();
-    lookout = access.canChange() ? Lookout.start(access::look, every) : null;
+    AccessControl access = config.access();
+    reloader = access.canChange() ? PeriodicReloader.start(access::reload, every) : null;
   }
 
   /**
    * Starts listening. Servers of different groups in this process may share an address.
    *
-   * @throws CannotListen if the address is in use or is not local
+   * @throws ServerBindException if the address is in use or is not local
    * @throws IllegalArgumentException if the TLS files cannot be read
    */
   public static GrpcServer bind(ServerConfig config) {
-    return bind(config, LOOK);
+    return bind(config, RELOAD_INTERVAL);
   }
 
   /** Like {@link #bind(ServerConfig)}, with a custom reload interval. */
@@ -85,7 +85,7 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /** Returns the outbound connection pool shared by all groups on this port. */
-  public SharedChannels channels() {
+  public ChannelPool channels() {
     return port.channels();
   }
 
@@ -93,12 +93,12 @@ public final class GrpcServer implements AutoCloseable {
   public void servePeers(GrpcTransport to) {
     transport = to;
     services.add(to.service());
-    clients.introduce(to::addresses);
+    clients.setMemberSource(to::addresses);
   }
 
   /** Starts accepting client connections. Call this only once. */
-  public void serveClients(ReplicaDoor door) {
-    clients.open(door);
+  public void serveClients(ReplicaDoor handler) {
+    clients.open(handler);
   }
 
   /**
@@ -114,18 +114,18 @@ public final class GrpcServer implements AutoCloseable {
   /** Adds the transport's counters and health to a report. */
   private ReplicaReport complete(ReplicaReport report) {
     GrpcTransport peers = transport;
-    ServerTls shown = port.tls();
+    ServerTls tls = port.tls();
     SortedMap<String, Long> counters = new TreeMap<>(report.counters());
     boolean healthy = report.healthy();
     StringBuilder health = new StringBuilder(report.health());
-    if (shown != null) {
-      healthy &= !shown.hasExpired();
-      shown.notice().ifPresent(notice -> health.append("; ").append(notice));
+    if (tls != null) {
+      healthy &= !tls.hasExpired();
+      tls.notice().ifPresent(notice -> health.append("; ").append(notice));
     }
     if (peers != null) {
       counters.putAll(peers.stats().counters());
       for (ConnectionProblem problem : peers.peerProblems().values()) {
-        if (problem.lasting()) {
+        if (problem.isPersistent()) {
           healthy = false;
           health.append("; ").append(problem.text());
         }
@@ -152,8 +152,8 @@ public final class GrpcServer implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (lookout != null) {
-      lookout.close();
+    if (reloader != null) {
+      reloader.close();
     }
     clients.close();
     port.leave(config.group());

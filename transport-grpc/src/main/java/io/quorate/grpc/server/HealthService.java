@@ -25,8 +25,8 @@ final class HealthService extends HealthGrpc.HealthImplBase {
       reply.onError(Status.NOT_FOUND.withDescription(unknown).asRuntimeException());
       return;
     }
-    ReplicaDoor door = clients.isOpen() ? clients.door() : null;
-    boolean serves = door != null && door.report().isServed();
+    ReplicaDoor handler = clients.isOpen() ? clients.handler() : null;
+    boolean serves = handler != null && handler.report().isServed();
     reply.onNext(
         HealthCheckResponse.newBuilder()
             .setStatus(serves ? ServingStatus.SERVING : ServingStatus.NOT_SERVING)

@@ -6,7 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.TlsFiles;
-import io.quorate.grpc.access.Access;
+import io.quorate.grpc.access.AccessControl;
 import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +26,7 @@ public record ServerConfig(
     Endpoint listen,
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
-    Access access,
+    AccessControl access,
     Limits limits) {
 
   /** Creates a configuration without access control. */
@@ -37,7 +37,7 @@ public record ServerConfig(
       SortedMap<NodeId, Endpoint> members,
       @Nullable TlsFiles tls,
       Limits limits) {
-    this(group, self, listen, members, tls, Access.open(), limits);
+    this(group, self, listen, members, tls, AccessControl.open(), limits);
   }
 
   /** Makes an immutable copy of the members. */

@@ -18,11 +18,11 @@ final class CertificateNamesTest {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     members.put(N1, new Endpoint(host, 7101));
     members.put(NodeId.of("n2"), new Endpoint("n2.example", 7101));
-    return new CertificateNames(Set.of(name)).areOf(N1, members);
+    return new CertificateNames(Set.of(name)).matchesReplica(N1, members);
   }
 
   @Test
-  void aReplicaIsNamedByItselfOrByItsHost() {
+  void matchesNodeNameOrHost() {
     assertThat(fits("n1", "n1.example")).isTrue();
     assertThat(fits("N1.Example", "n1.example")).isTrue();
     assertThat(fits("*.example", "n1.example")).isTrue();
@@ -39,7 +39,8 @@ final class CertificateNamesTest {
     members.put(N1, new Endpoint("10.0.0.1", 7101));
     NodeId unknown = NodeId.of("ann");
 
-    assertThat(new CertificateNames(Set.of("10.0.0.1")).areOf(unknown, members)).isTrue();
-    assertThat(new CertificateNames(Set.of("ann", "10.0.0.4")).areOf(unknown, members)).isFalse();
+    assertThat(new CertificateNames(Set.of("10.0.0.1")).matchesReplica(unknown, members)).isTrue();
+    assertThat(new CertificateNames(Set.of("ann", "10.0.0.4")).matchesReplica(unknown, members))
+        .isFalse();
   }
 }

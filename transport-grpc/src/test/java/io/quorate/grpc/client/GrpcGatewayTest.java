@@ -19,14 +19,14 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.grpc.Channels;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.FakeServer;
 import io.quorate.grpc.codec.CallFrame;
 import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.proto.ServerHello;
-import io.quorate.grpc.server.CannotListen;
 import io.quorate.grpc.server.GrpcServer;
+import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
@@ -55,7 +55,7 @@ final class GrpcGatewayTest {
   private static final ClientConfig QUICK = limits(1 << 17, 64L << 20);
 
   /** A short handshake timeout, for servers that never complete the handshake. */
-  private static final ClientConfig HASTY = limits(10, 1 << 20, Duration.ofMillis(100));
+  private static final ClientConfig SHORT_TIMEOUT = limits(10, 1 << 20, Duration.ofMillis(100));
 
   private static ClientConfig limits(int callsMax, long queueBytesMax) {
     return limits(callsMax, queueBytesMax, Duration.ofSeconds(3));
@@ -98,30 +98,30 @@ final class GrpcGatewayTest {
           try {
             server.set(server(port));
             return true;
-          } catch (CannotListen e) {
+          } catch (ServerBindException e) {
             return false;
           }
         });
     return server.get();
   }
 
-  private static GrpcServer serving(EchoDoor door) {
+  private static GrpcServer serving(EchoRequestHandler handler) {
     GrpcServer server = server(0);
-    server.serveClients(door);
+    server.serveClients(handler);
     return server;
   }
 
-  private static void submit(GrpcGateway gateway, long sequence, Answers answers) {
+  private static void submit(GrpcGateway gateway, long sequence, RecordingReplySink answers) {
     byte[] payload = new byte[16];
     Bytes.putLong(payload, 4, sequence);
     gateway.submit(CommandKind.SESSION, 9, sequence, 1, payload, 4, 8, answers, sequence);
   }
 
   @Test
-  void tellsWhereTheMembersAre() {
-    try (GrpcServer server = serving(new EchoDoor());
+  void reportsMemberAddresses() {
+    try (GrpcServer server = serving(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      Welcome welcome = Await.value(gateway.welcome());
+      ServerInfo welcome = Await.value(gateway.handshake());
       assertThat(welcome.group()).isEqualTo(ORDERS);
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));
       assertThat(welcome.members())
@@ -133,8 +133,8 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void whoThrowsAtItsAnswerTakesNobodyElsesAndNoConnection() throws IOException {
-    Answers answers = new Answers();
+  void throwingCallbackDoesNotAffectOtherCalls() throws IOException {
+    RecordingReplySink answers = new RecordingReplySink();
     ReplySink throwing =
         new ReplySink() {
           @Override
@@ -165,23 +165,23 @@ final class GrpcGatewayTest {
       answers.await(1);
       silent.close();
       try (GrpcServer server = serverOnceFree(silent.getLocalPort())) {
-        server.serveClients(new EchoDoor());
+        server.serveClients(new EchoRequestHandler());
         Await.until("the gateway has reconnected", gateway::connected);
       }
     }
   }
 
   @Test
-  void carriesEverythingOfACommand() {
-    EchoDoor door = new EchoDoor();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door);
+  void transmitsAllCommandFields() {
+    EchoRequestHandler handler = new EchoRequestHandler();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       byte[] payload = {0, 1, 2, 3, 0};
       gateway.submit(CommandKind.OPEN_SESSION, 5, 6, 7, payload, 1, 3, answers, -12);
       gateway.flush();
       answers.await(1);
-      EchoDoor.Command command = door.commands().get(0);
+      EchoRequestHandler.Command command = handler.commands().get(0);
       assertThat(command.kind()).isEqualTo(CommandKind.OPEN_SESSION);
       assertThat(command.session()).isEqualTo(5);
       assertThat(command.sequence()).isEqualTo(6);
@@ -194,9 +194,9 @@ final class GrpcGatewayTest {
   @Test
   void answersAHundredThousandCommandsInOrderAndOnce() {
     int commands = 100_000;
-    EchoDoor door = new EchoDoor();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door);
+    EchoRequestHandler handler = new EchoRequestHandler();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       for (long i = 0; i < commands; i++) {
         submit(gateway, i, answers);
@@ -207,12 +207,12 @@ final class GrpcGatewayTest {
       gateway.flush();
       answers.await(commands);
     }
-    assertThat(answers.twice()).isEmpty();
+    assertThat(answers.duplicates()).isEmpty();
     assertThat(answers.refusals()).isEmpty();
     assertThat(answers.results()).hasSize(commands);
     assertThat(answers.order()).isSorted();
     long expected = 0;
-    for (EchoDoor.Command command : door.commands()) {
+    for (EchoRequestHandler.Command command : handler.commands()) {
       assertThat(command.sequence()).isEqualTo(expected);
       assertThat(Bytes.getLong(command.payload(), 0)).isEqualTo(expected);
       expected++;
@@ -224,12 +224,12 @@ final class GrpcGatewayTest {
   void servesSeveralThreadsAndSinksAtOnce() throws InterruptedException {
     int threads = 4;
     int each = 5_000;
-    List<Answers> all = new ArrayList<>();
-    try (GrpcServer server = serving(new EchoDoor());
+    List<RecordingReplySink> all = new ArrayList<>();
+    try (GrpcServer server = serving(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       List<Thread> callers = new ArrayList<>();
       for (int t = 0; t < threads; t++) {
-        Answers answers = new Answers();
+        RecordingReplySink answers = new RecordingReplySink();
         all.add(answers);
         callers.add(
             Thread.ofVirtual()
@@ -245,8 +245,8 @@ final class GrpcGatewayTest {
       }
       all.forEach(answers -> answers.await(each));
     }
-    for (Answers answers : all) {
-      assertThat(answers.twice()).isEmpty();
+    for (RecordingReplySink answers : all) {
+      assertThat(answers.duplicates()).isEmpty();
       assertThat(answers.results()).hasSize(each);
       assertThat(answers.order()).isSorted();
     }
@@ -254,15 +254,15 @@ final class GrpcGatewayTest {
 
   @Test
   void carriesReadsAndAdministration() {
-    EchoDoor door = new EchoDoor();
-    Answers answers = new Answers();
+    EchoRequestHandler handler = new EchoRequestHandler();
+    RecordingReplySink answers = new RecordingReplySink();
     List<ReadConsistency> reads =
         List.of(
             ReadConsistency.LINEARIZABLE,
             ReadConsistency.LEASE,
             ReadConsistency.bounded(Duration.ofMillis(1_500)),
             ReadConsistency.local(42));
-    try (GrpcServer server = serving(door);
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       for (int i = 0; i < reads.size(); i++) {
         gateway.read(reads.get(i), new byte[] {(byte) i}, answers, i);
@@ -273,9 +273,9 @@ final class GrpcGatewayTest {
       gateway.flush();
       answers.await(7);
     }
-    assertThat(door.reads()).isEqualTo(reads);
+    assertThat(handler.reads()).isEqualTo(reads);
     assertThat(answers.results().get(3L)).containsExactly(3);
-    assertThat(door.admins())
+    assertThat(handler.admins())
         .containsExactly(
             new AdminCommand.TransferLeadership(NodeId.of("n2")),
             new AdminCommand.TransferLeadership(null),
@@ -287,8 +287,8 @@ final class GrpcGatewayTest {
   @Test
   void carriesRefusalsWithTheLeader() {
     Refusal refusal = Refusal.notLeader(NodeId.of("n2"));
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(new EchoDoor().refuse(command -> refusal));
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(new EchoRequestHandler().refuse(command -> refusal));
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       submit(gateway, 1, answers);
       gateway.flush();
@@ -301,8 +301,8 @@ final class GrpcGatewayTest {
   void carriesLargeCommandsAndResults() {
     byte[] large = new byte[8 << 20];
     large[large.length - 1] = 9;
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(new EchoDoor());
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       gateway.submit(CommandKind.PLAIN, 0, 0, 0, large, 0, large.length, answers, 1);
       submit(gateway, 2, answers);
@@ -313,13 +313,13 @@ final class GrpcGatewayTest {
   }
 
   @Test // sending it would close the connection and fail all other calls
-  void whatNoReplicaCanReadIsNotSent() {
-    try (GrpcServer server = serving(new EchoDoor());
+  void rejectsOversizedCallLocally() {
+    try (GrpcServer server = serving(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
-      Answers answers = new Answers();
-      byte[] endless = new byte[QUICK.limits().messageBytesMax()];
-      gateway.submit(CommandKind.SESSION, 7, 1, 1, endless, 0, endless.length, answers, 1);
-      gateway.read(ReadConsistency.LINEARIZABLE, endless, answers, 2);
+      RecordingReplySink answers = new RecordingReplySink();
+      byte[] oversized = new byte[QUICK.limits().messageBytesMax()];
+      gateway.submit(CommandKind.SESSION, 7, 1, 1, oversized, 0, oversized.length, answers, 1);
+      gateway.read(ReadConsistency.LINEARIZABLE, oversized, answers, 2);
       submit(gateway, 3, answers);
       gateway.flush();
       answers.await(3);
@@ -331,19 +331,20 @@ final class GrpcGatewayTest {
 
   @Test
   void aBrokenConnectionLeavesSentCommandsIndeterminateAndReadsNot() {
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
-    GrpcServer server = serving(door);
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
+    GrpcServer server = serving(handler);
     try (GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       for (long i = 0; i < 500; i++) {
         submit(gateway, i, answers);
       }
       gateway.read(ReadConsistency.LINEARIZABLE, new byte[0], answers, 500);
       gateway.flush();
-      Await.until("the commands arrived", () -> door.count() == 500 && door.reads().size() == 1);
+      Await.until(
+          "the commands arrived", () -> handler.count() == 500 && handler.reads().size() == 1);
       server.close();
       answers.await(501);
-      assertThat(answers.twice()).isEmpty();
+      assertThat(answers.duplicates()).isEmpty();
       assertThat(answers.results()).isEmpty();
       for (long i = 0; i < 500; i++) {
         assertThat(answers.refusals().get(i).code()).isEqualTo(RefusalCode.INDETERMINATE);
@@ -354,20 +355,20 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void commandsThatWereNeverSentAreSurelyNotApplied() {
-    Answers answers = new Answers();
+  void unsentCommandsFailAsNotApplied() {
+    RecordingReplySink answers = new RecordingReplySink();
     ServerHello hello =
         ServerHello.newBuilder()
             .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
             .setGroup("orders")
             .setNode("n1")
             .build();
-    try (FakeServer deaf =
+    try (FakeServer stalled =
             new FakeServer(
                 QuorateMethods.CALLS,
                 (call, frame) -> call.sendMessage(new CallFrame.Hello(hello.toByteArray())));
-        GrpcGateway gateway = GrpcGateway.connect(limits(1 << 17, 1 << 20), deaf.endpoint())) {
-      Await.value(gateway.welcome());
+        GrpcGateway gateway = GrpcGateway.connect(limits(1 << 17, 1 << 20), stalled.endpoint())) {
+      Await.value(gateway.handshake());
       byte[] payload = new byte[100_000];
       List<Long> overloaded = new ArrayList<>();
       long[] next = {0};
@@ -388,9 +389,9 @@ final class GrpcGatewayTest {
       assertThat(answers.refusals().values())
           .allMatch(refusal -> refusal.code() == RefusalCode.OVERLOADED);
       long refusedBefore = answers.count();
-      deaf.breakStreams();
+      stalled.breakStreams();
       answers.await((int) next[0]);
-      assertThat(answers.twice()).isEmpty();
+      assertThat(answers.duplicates()).isEmpty();
       long unsent =
           answers.refusals().values().stream()
               .filter(refusal -> refusal.code() == RefusalCode.NOT_READY)
@@ -407,9 +408,9 @@ final class GrpcGatewayTest {
 
   @Test
   void tooManyUnansweredCallsAreRefusedBeforeTheyAreSent() {
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door);
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(limits(10, 1 << 20), server.endpoint())) {
       for (long i = 0; i < 12; i++) {
         submit(gateway, i, answers);
@@ -418,8 +419,8 @@ final class GrpcGatewayTest {
       answers.await(2);
       assertThat(answers.refusals().keySet()).containsExactly(10L, 11L);
       assertThat(answers.refusals().get(10L).code()).isEqualTo(RefusalCode.OVERLOADED);
-      Await.until("the accepted commands have arrived", () -> door.count() == 10);
-      door.release();
+      Await.until("the accepted commands have arrived", () -> handler.count() == 10);
+      handler.release();
       answers.await(12);
       submit(gateway, 12, answers);
       gateway.flush();
@@ -429,27 +430,27 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void connectsAgainAndKeepsCallersInformed() {
-    GrpcServer first = serving(new EchoDoor());
+  void reconnectsAndReportsOutage() {
+    GrpcServer first = serving(new EchoRequestHandler());
     int port = first.port();
     try (GrpcGateway gateway = GrpcGateway.connect(QUICK, first.endpoint())) {
-      Await.value(gateway.welcome());
+      Await.value(gateway.handshake());
       first.close();
       Await.until("a reconnect attempt has failed", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.UNREACHABLE);
       Await.until(
           "a call between two attempts fails immediately with NOT_READY",
           () -> {
-            Answers answers = new Answers();
+            RecordingReplySink answers = new RecordingReplySink();
             submit(gateway, 1, answers);
             Refusal refusal = answers.refusals().get(1L);
             return refusal != null && refusal.code() == RefusalCode.NOT_READY;
           });
       try (GrpcServer second = server(port)) {
-        second.serveClients(new EchoDoor());
+        second.serveClients(new EchoRequestHandler());
         Await.until("the gateway has reconnected", gateway::connected);
         assertThat(gateway.problem()).isEmpty();
-        Answers fresh = new Answers();
+        RecordingReplySink fresh = new RecordingReplySink();
         submit(gateway, 1, fresh);
         gateway.flush();
         fresh.await(1);
@@ -460,38 +461,38 @@ final class GrpcGatewayTest {
 
   @Test
   void aClosedClientRefuses() {
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door)) {
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler)) {
       GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint());
       submit(gateway, 1, answers);
       gateway.flush();
-      Await.until("the command arrived", () -> door.count() == 1);
+      Await.until("the command arrived", () -> handler.count() == 1);
       gateway.close();
       assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.INDETERMINATE);
       submit(gateway, 2, answers);
       assertThat(answers.refusals().get(2L).code()).isEqualTo(RefusalCode.CLOSED);
-      door.release();
-      assertThat(answers.twice()).isEmpty();
+      handler.release();
+      assertThat(answers.duplicates()).isEmpty();
     }
   }
 
   @Test
-  void drainingAnswersWhatCameBeforeAndRefusesTheRest() {
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door);
+  void drainCompletesPendingCallsAndRejectsNewOnes() {
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       submit(gateway, 1, answers);
       gateway.flush();
-      Await.until("the command arrived", () -> door.count() == 1);
+      Await.until("the command arrived", () -> handler.count() == 1);
       CompletableFuture<Void> drained = server.drainClients();
       assertThat(drained.isDone()).isFalse();
       submit(gateway, 2, answers);
       gateway.flush();
       Await.until("a late command is refused", () -> answers.refusals().containsKey(2L));
       assertThat(answers.refusals().get(2L).code()).isEqualTo(RefusalCode.CLOSED);
-      door.release();
+      handler.release();
       answers.await(2);
       assertThat(answers.results()).containsKey(1L);
       Await.value(drained);
@@ -501,45 +502,45 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void drainingDoesNotWaitForThoseWhoWatch() {
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door);
+  void drainDoesNotWaitForWatches() {
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       gateway.ask(Gateway.Subject.EVENTS, new byte[1], answers, 1);
       gateway.flush();
-      Await.until("the watch request has arrived", () -> door.reads().size() == 1);
+      Await.until("the watch request has arrived", () -> handler.reads().size() == 1);
       Await.value(server.drainClients());
       answers.await(1);
       assertThat(answers.refusals().get(1L).code()).isEqualTo(RefusalCode.NOT_READY);
-      door.release();
+      handler.release();
       assertThat(answers.count()).isEqualTo(1);
     }
   }
 
   @Test
-  void answersToThoseWhoWatchComeWhenTheyCome() {
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
-    try (GrpcServer server = serving(door);
+  void deliversDelayedWatchResponse() {
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
+    try (GrpcServer server = serving(handler);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       gateway.ask(Gateway.Subject.EVENTS, new byte[] {7}, answers, 1);
       gateway.flush();
-      Await.until("the watch request has arrived", () -> door.reads().size() == 1);
-      door.release();
+      Await.until("the watch request has arrived", () -> handler.reads().size() == 1);
+      handler.release();
       answers.await(1);
       assertThat(answers.results().get(1L)).containsExactly(7);
     }
   }
 
   @Test
-  void saysThatTheReplicaIsStarting() {
+  void reportsStartingReplica() {
     try (GrpcServer server = server(0);
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
       Await.until("the gateway reports a problem", () -> gateway.problem().isPresent());
       assertThat(gateway.problem().orElseThrow().kind()).isEqualTo(Kind.NOT_READY);
       assertThat(gateway.problem().orElseThrow().text()).contains("n1 is starting");
-      server.serveClients(new EchoDoor());
+      server.serveClients(new EchoRequestHandler());
       Await.until("the gateway is connected", gateway::connected);
       assertThat(gateway.problem()).isEmpty();
     }
@@ -547,11 +548,11 @@ final class GrpcGatewayTest {
 
   private static void assertProblem(
       ClientConfig config, Endpoint endpoint, Kind kind, String... words) {
-    Answers answers = new Answers();
+    RecordingReplySink answers = new RecordingReplySink();
     try (GrpcGateway gateway = GrpcGateway.connect(withoutReconnect(config), endpoint)) {
-      Throwable failed = Await.failure(gateway.welcome());
-      assertThat(failed).isInstanceOf(ConnectionFailed.class);
-      assertThat(((ConnectionFailed) failed).problem().kind()).isEqualTo(kind);
+      Throwable failed = Await.failure(gateway.handshake());
+      assertThat(failed).isInstanceOf(ConnectionFailedException.class);
+      assertThat(((ConnectionFailedException) failed).problem().kind()).isEqualTo(kind);
       assertThat(failed.getMessage()).contains(endpoint.toString()).contains(words);
       // A command that races with a failing attempt may be reported as INDETERMINATE.
       Await.until("the attempt has ended", () -> gateway.problem().isPresent());
@@ -581,13 +582,13 @@ final class GrpcGatewayTest {
 
   @Test
   void wrongGroup() {
-    try (GrpcServer server = serving(new EchoDoor())) {
+    try (GrpcServer server = serving(new EchoRequestHandler())) {
       ClientConfig other = new ClientConfig(GroupId.of("ledger"), null, QUICK.limits());
       assertProblem(
           other, server.endpoint(), Kind.OTHER_GROUP, "\"orders\"", "\"ledger\"", "correct");
       ClientConfig any = new ClientConfig(null, null, QUICK.limits());
       try (GrpcGateway gateway = GrpcGateway.connect(any, server.endpoint())) {
-        assertThat(Await.value(gateway.welcome()).group()).isEqualTo(ORDERS);
+        assertThat(Await.value(gateway.handshake()).group()).isEqualTo(ORDERS);
       }
     }
   }
@@ -605,7 +606,7 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void nobodyListens() throws IOException {
+  void reportsRefusedConnection() throws IOException {
     int port = FreePorts.one();
     assertProblem(
         QUICK, new Endpoint("127.0.0.1", port), Kind.UNREACHABLE, "no server is listening");
@@ -617,7 +618,7 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void anHttpServer() throws IOException {
+  void detectsPlainHttpServer() throws IOException {
     HttpServer http =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     http.createContext("/", exchange -> exchange.sendResponseHeaders(404, -1));
@@ -635,17 +636,17 @@ final class GrpcGatewayTest {
   }
 
   @Test
-  void aGrpcServerOfSomethingElse() {
+  void detectsUnrelatedGrpcServer() {
     try (FakeServer other = new FakeServer(QuorateMethods.EXCHANGE, (call, frame) -> {})) {
       assertProblem(QUICK, other.endpoint(), Kind.NOT_QUORATE, "not a Quorate replica");
     }
   }
 
   @Test
-  void aServerThatSaysNothing() throws IOException {
+  void timesOutOnSilentServer() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       assertProblem(
-          HASTY,
+          SHORT_TIMEOUT,
           new Endpoint("127.0.0.1", silent.getLocalPort()),
           Kind.UNREACHABLE,
           "no handshake within");
@@ -653,35 +654,35 @@ final class GrpcGatewayTest {
   }
 
   @Test // the first handshake can be slow on a busy machine
-  void whoNeverConnectedWaitsLongerEachTime() throws IOException {
+  void handshakeTimeoutGrowsUntilFirstConnection() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         GrpcGateway gateway =
-            GrpcGateway.connect(HASTY, new Endpoint("127.0.0.1", silent.getLocalPort()))) {
+            GrpcGateway.connect(SHORT_TIMEOUT, new Endpoint("127.0.0.1", silent.getLocalPort()))) {
       for (int millis : new int[] {100, 200, 400}) {
         Await.until(
             "the handshake has timed out after " + millis + " ms",
             () ->
                 gateway
                     .problem()
-                    .filter(why -> tells(why, "within " + millis + " ms"))
+                    .filter(why -> mentions(why, "within " + millis + " ms"))
                     .isPresent());
       }
     }
   }
 
-  private static boolean tells(ConnectionProblem problem, String part) {
+  private static boolean mentions(ConnectionProblem problem, String part) {
     return problem.toString().contains(part);
   }
 
   @Test // a connection can be refused before the attempt is fully initialized
   void refusedConnectionsLeaveNoChannelOpen() throws IOException {
-    Endpoint nobody = new Endpoint("127.0.0.1", FreePorts.one());
-    Endpoint forgotten = new Endpoint("127.0.0.1", FreePorts.one());
-    try (Orphans orphans = new Orphans()) {
+    Endpoint closedPort = new Endpoint("127.0.0.1", FreePorts.one());
+    Endpoint leaked = new Endpoint("127.0.0.1", FreePorts.one());
+    try (ChannelLeakDetector orphans = new ChannelLeakDetector()) {
       List<GrpcGateway> gateways = new ArrayList<>();
       Set<Object> attempts = Collections.newSetFromMap(new IdentityHashMap<>());
       for (int i = 0; i < 100; i++) {
-        gateways.add(GrpcGateway.connect(QUICK, nobody));
+        gateways.add(GrpcGateway.connect(QUICK, closedPort));
       }
       Await.until(
           "more than 500 connection attempts have failed",
@@ -691,28 +692,28 @@ final class GrpcGatewayTest {
           });
       gateways.forEach(GrpcGateway::close);
       gateways.clear();
-      Channels.open(forgotten, 0, null, null, 1 << 10, channel -> {}, status -> {});
+      Channels.open(leaked, 0, null, null, 1 << 10, channel -> {}, status -> {});
       Await.until(
           "gRPC reports the deliberately leaked channel",
           () -> {
             System.gc();
             // Creating a channel triggers gRPC's leak detection.
             Channels.open(
-                nobody, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
-            return orphans.mention(forgotten);
+                closedPort, 0, null, null, 1 << 10, ManagedChannel::shutdownNow, status -> {});
+            return orphans.mention(leaked);
           });
-      assertThat(orphans.mention(nobody)).isFalse();
+      assertThat(orphans.mention(closedPort)).isFalse();
     }
   }
 
   /**
    * Captures gRPC's warnings about channels that were garbage-collected without being shut down.
    */
-  private static final class Orphans extends Handler implements AutoCloseable {
+  private static final class ChannelLeakDetector extends Handler implements AutoCloseable {
     private final Logger logger = Logger.getLogger("io.grpc.internal.ManagedChannelOrphanWrapper");
     private final List<String> messages = new CopyOnWriteArrayList<>();
 
-    Orphans() {
+    ChannelLeakDetector() {
       logger.addHandler(this);
       logger.setUseParentHandlers(false);
     }

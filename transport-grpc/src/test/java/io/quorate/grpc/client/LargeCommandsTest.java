@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
@@ -20,10 +20,10 @@ final class LargeCommandsTest {
   private static final int COMMANDS = 60;
 
   @Test
-  void noMoreIsReadThanTheReplicaHasRoomFor() {
+  void pausesReadingAtPendingByteLimit() {
     GroupId group = GroupId.of("orders");
-    EchoDoor door = new EchoDoor().hold();
-    Answers answers = new Answers();
+    EchoRequestHandler handler = new EchoRequestHandler().hold();
+    RecordingReplySink answers = new RecordingReplySink();
     byte[] command = new byte[1 << 20];
     try (GrpcServer server =
         GrpcServer.bind(
@@ -34,15 +34,16 @@ final class LargeCommandsTest {
                 new TreeMap<>(),
                 null,
                 ServerConfig.Limits.DEFAULT))) {
-      server.serveClients(door); // must come first, or the server rejects the client
+      server.serveClients(handler); // must come first, or the server rejects the client
       try (GrpcGateway gateway = GrpcGateway.connect(ClientConfig.of(group), server.endpoint())) {
         for (int i = 0; i < COMMANDS; i++) {
           gateway.submit(CommandKind.SESSION, 1, i, 0, command, 0, command.length, answers, i);
         }
         gateway.flush();
-        Await.until("the server has reached its limit of pending bytes", () -> door.count() >= 48);
-        assertThat(door.count()).isLessThan(COMMANDS);
-        door.release();
+        Await.until(
+            "the server has reached its limit of pending bytes", () -> handler.count() >= 48);
+        assertThat(handler.count()).isLessThan(COMMANDS);
+        handler.release();
         answers.await(COMMANDS);
         assertThat(answers.refusals()).isEmpty();
       }

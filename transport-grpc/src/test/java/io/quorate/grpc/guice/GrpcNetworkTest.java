@@ -11,7 +11,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
@@ -43,9 +43,9 @@ final class GrpcNetworkTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");
-  private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  private record Word(byte[] head) implements ProtocolMessage {
+  private record TestMessage(byte[] head) implements ProtocolMessage {
     @Override
     public String name() {
       return "word";
@@ -56,12 +56,12 @@ final class GrpcNetworkTest {
       new MessageCodec() {
         @Override
         public WireMessage encode(ProtocolMessage message) {
-          return new WireMessage(((Word) message).head(), List.of());
+          return new WireMessage(((TestMessage) message).head(), List.of());
         }
 
         @Override
         public ProtocolMessage decode(WireMessage wire) {
-          return new Word(wire.head());
+          return new TestMessage(wire.head());
         }
       };
 
@@ -97,29 +97,31 @@ final class GrpcNetworkTest {
     twoMembers();
     CompletableFuture<byte[]> received = new CompletableFuture<>();
     CompletableFuture<byte[]> result = new CompletableFuture<>();
-    EchoDoor door = new EchoDoor();
+    EchoRequestHandler handler = new EchoRequestHandler();
     try (ReplicaEnd first = network.open(place(N1));
         ReplicaEnd second = network.open(place(N2));
         RemoteReplica remote = network.connect(ORDERS, members.get(N1))) {
       first.transport().start((from, message) -> {});
-      second.transport().start((from, message) -> received.complete(((Word) message).head()));
+      second
+          .transport()
+          .start((from, message) -> received.complete(((TestMessage) message).head()));
       Await.until(
           "a message arrives",
           () -> {
-            first.transport().send(N2, List.of(new Word(new byte[] {1, 2})));
+            first.transport().send(N2, List.of(new TestMessage(new byte[] {1, 2})));
             return received.isDone();
           });
       assertThat(Await.value(received)).containsExactly(1, 2);
 
-      Introduction introduction = Await.value(remote.introduction(PATIENCE_NANOS));
+      Introduction introduction = Await.value(remote.introduction(TIMEOUT_NANOS));
       assertThat(introduction).isEqualTo(new Introduction(ORDERS, N1, members));
-      first.serve(door);
+      first.serve(handler);
       remote
           .gateway()
           .submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, new FutureReply(result), 1);
       remote.gateway().flush();
       assertThat(Await.value(result)).containsExactly(7);
-      var report = Await.value(remote.report(PATIENCE_NANOS));
+      var report = Await.value(remote.report(TIMEOUT_NANOS));
       assertThat(report.appliedSlot()).isEqualTo(88);
       assertThat(report.counters())
           .as("the report includes transport counters")
@@ -136,26 +138,26 @@ final class GrpcNetworkTest {
         RemoteReplica other = network.connect(GroupId.of("ledger"), members.get(N1));
         RemoteReplica any = network.connect(null, members.get(N1))) {
       assertThat(end.transport()).isNotNull();
-      assertThat(Await.failure(other.introduction(PATIENCE_NANOS)))
+      assertThat(Await.failure(other.introduction(TIMEOUT_NANOS)))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("belongs to group orders, not to ledger");
-      assertThat(Await.value(any.introduction(PATIENCE_NANOS)).group()).isEqualTo(ORDERS);
+      assertThat(Await.value(any.introduction(TIMEOUT_NANOS)).group()).isEqualTo(ORDERS);
     }
   }
 
   @Test
-  void whoCannotBeReachedIsAnIoException() throws IOException {
+  void unreachableReplicaFailsWithIoException() throws IOException {
     twoMembers();
-    try (RemoteReplica nobody = network.connect(ORDERS, members.get(N1))) {
-      assertThat(Await.failure(nobody.introduction(PATIENCE_NANOS)))
+    try (RemoteReplica unreachable = network.connect(ORDERS, members.get(N1))) {
+      assertThat(Await.failure(unreachable.introduction(TIMEOUT_NANOS)))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("no server is listening on " + members.get(N1));
-      assertThat(Await.failure(nobody.report(PATIENCE_NANOS))).isInstanceOf(IOException.class);
+      assertThat(Await.failure(unreachable.report(TIMEOUT_NANOS))).isInstanceOf(IOException.class);
     }
   }
 
   @Test
-  void aPortInUseStopsTheStart() throws IOException {
+  void portInUseFailsStartup() throws IOException {
     twoMembers();
     try (ReplicaEnd end = network.open(place(N1))) {
       assertThat(end.transport()).isNotNull();
@@ -167,7 +169,7 @@ final class GrpcNetworkTest {
   }
 
   @Test
-  void uselessTlsFilesStopTheStart() throws IOException {
+  void invalidTlsFilesFailStartup() throws IOException {
     twoMembers();
     Path none = Path.of("no-such.pem");
     Network tls = new GrpcNetwork(settings(new TlsFiles(none, none, none, true)));

@@ -25,16 +25,16 @@ final class GrpcTransportContractTest extends TransportContract {
 
   @Override
   public TransportNetwork network() throws IOException {
-    return new Loopback();
+    return new LoopbackNetwork();
   }
 
-  private static final class Loopback implements TransportNetwork {
+  private static final class LoopbackNetwork implements TransportNetwork {
     private static final GroupId GROUP = GroupId.of("contract");
 
     private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();
     private final List<Transport> opened = new ArrayList<>();
 
-    Loopback() throws IOException {
+    LoopbackNetwork() throws IOException {
       for (NodeId node : List.of(A, B, C)) {
         members.put(node, new Endpoint("127.0.0.1", FreePorts.one()));
       }
@@ -48,10 +48,11 @@ final class GrpcTransportContractTest extends TransportContract {
                   GROUP, self, members.get(self), members, null, ServerConfig.Limits.DEFAULT));
       GrpcTransport transport =
           new GrpcTransport(
-              new PeerConfig(GROUP, self, UUID.randomUUID(), "5eed", members, null, Replicas.QUICK),
+              new PeerConfig(
+                  GROUP, self, UUID.randomUUID(), "5eed", members, null, TransportCluster.QUICK),
               codec);
       server.servePeers(transport);
-      Transport both = new WithServer(transport, server);
+      Transport both = new TransportWithServer(transport, server);
       opened.add(both);
       return both;
     }
@@ -63,7 +64,8 @@ final class GrpcTransportContractTest extends TransportContract {
   }
 
   /** A transport that also closes its server, as a process exit would. */
-  private record WithServer(GrpcTransport transport, GrpcServer server) implements Transport {
+  private record TransportWithServer(GrpcTransport transport, GrpcServer server)
+      implements Transport {
     @Override
     public void start(Listener listener) {
       transport.start(listener);

@@ -2,9 +2,9 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.Replicas.A;
-import static io.quorate.grpc.peer.Replicas.B;
-import static io.quorate.grpc.peer.Replicas.C;
+import static io.quorate.grpc.peer.TransportCluster.A;
+import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
@@ -12,7 +12,7 @@ import io.quorate.core.group.Member;
 import io.quorate.core.group.Part;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.grpc.peer.TransportCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
@@ -29,16 +29,16 @@ final class GrpcTransportTest {
 
   @Test
   void carriesMessagesBothWaysOverOneConnection() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      End b = group.started(B);
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      TestReplica b = group.started(B);
       a.awaitConnected(B);
       b.awaitConnected(A);
-      a.send(B, Note.of("ping", new byte[] {1, 2, 3}, new byte[0]));
-      Note ping = b.next();
+      a.send(B, TextMessage.of("ping", new byte[] {1, 2, 3}, new byte[0]));
+      TextMessage ping = b.next();
       assertThat(ping.text()).isEqualTo("ping");
       assertThat(ping.attachments()).containsExactly(new byte[] {1, 2, 3}, new byte[0]);
-      b.send(A, Note.of("pong"), Note.of("pong again"));
+      b.send(A, TextMessage.of("pong"), TextMessage.of("pong again"));
       assertThat(a.next().text()).isEqualTo("pong");
       assertThat(a.next().text()).isEqualTo("pong again");
       assertThat(b.senders).containsExactly(A);
@@ -49,15 +49,15 @@ final class GrpcTransportTest {
 
   @Test
   void keepsTheOrderOfASender() {
-    try (Replicas group = new Replicas(A, B, C)) {
-      End a = group.started(A);
-      End b = group.started(B);
-      End c = group.started(C);
+    try (TransportCluster group = new TransportCluster(A, B, C)) {
+      TestReplica a = group.started(A);
+      TestReplica b = group.started(B);
+      TestReplica c = group.started(C);
       a.awaitConnected(C);
       b.awaitConnected(C);
       c.awaitConnected(A);
       for (int i = 0; i < 5_000; i++) {
-        c.send(A, Note.of(Integer.toString(i)), Note.of(i + "+"));
+        c.send(A, TextMessage.of(Integer.toString(i)), TextMessage.of(i + "+"));
       }
       for (int i = 0; i < 5_000; i++) {
         assertThat(a.next().text()).isEqualTo(Integer.toString(i));
@@ -71,15 +71,19 @@ final class GrpcTransportTest {
 
   @Test
   void carriesLargeEntries() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      End b = group.started(B);
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      TestReplica b = group.started(B);
       b.awaitConnected(A);
       byte[] large = new byte[8 << 20];
       new Random(1).nextBytes(large);
-      b.send(A, Note.of("before"), Note.of("large", large, large), Note.of("after"));
+      b.send(
+          A,
+          TextMessage.of("before"),
+          TextMessage.of("large", large, large),
+          TextMessage.of("after"));
       assertThat(a.next().text()).isEqualTo("before");
-      Note received = a.next();
+      TextMessage received = a.next();
       assertThat(received.attachments()).hasSize(2);
       assertThat(received.attachments().get(0)).isEqualTo(large);
       assertThat(received.attachments().get(1)).isEqualTo(large);
@@ -88,12 +92,12 @@ final class GrpcTransportTest {
   }
 
   @Test
-  void dropsWhatIsTooLargeForAnyConnectionAndKeepsTheConnection() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      End b = group.started(B);
+  void dropsOversizedMessageAndStaysConnected() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      TestReplica b = group.started(B);
       a.awaitConnected(B);
-      a.send(B, Note.of("too large", new byte[80 << 20]), Note.of("fits"));
+      a.send(B, TextMessage.of("too large", new byte[80 << 20]), TextMessage.of("fits"));
       assertThat(b.next().text()).isEqualTo("fits");
       assertThat(a.transport.stats().dropped()).isEqualTo(1);
       assertThat(a.transport.stats().connects()).isEqualTo(1);
@@ -101,12 +105,12 @@ final class GrpcTransportTest {
   }
 
   @Test
-  void countsAndDropsWhatTheCodecCannotRead() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      End b = group.started(B);
+  void countsAndDropsMalformedMessages() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      TestReplica b = group.started(B);
       a.awaitConnected(B);
-      a.send(B, Note.of("!broken"), Note.of("sound"));
+      a.send(B, TextMessage.of("!broken"), TextMessage.of("sound"));
       assertThat(b.next().text()).isEqualTo("sound");
       assertThat(b.transport.stats().counters().get("peer_malformed")).isEqualTo(1);
     }
@@ -114,54 +118,54 @@ final class GrpcTransportTest {
 
   @Test
   void dropsWithoutAConnection() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      a.send(B, Note.of("lost"));
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      a.send(B, TextMessage.of("lost"));
       assertThat(a.transport.stats().dropped()).isEqualTo(1);
-      a.send(C, Note.of("to nobody"));
+      a.send(C, TextMessage.of("to nobody"));
       assertThat(a.transport.stats().dropped()).isEqualTo(2);
     }
   }
 
   @Test
-  void findsAPeerAgainAfterItsRestart() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      End first = group.started(B);
+  void reconnectsAfterPeerRestart() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      TestReplica first = group.started(B);
       a.awaitConnected(B);
       first.close();
       group.servers.get(B).close();
       Await.until("the disconnect is detected", () -> !a.transport.connected(B));
       group.bind(B, group.members.get(B).port());
-      End second = group.started(B);
+      TestReplica second = group.started(B);
       a.awaitConnected(B);
-      a.send(B, Note.of("welcome back"));
+      a.send(B, TextMessage.of("welcome back"));
       assertThat(second.next().text()).isEqualTo("welcome back");
     }
   }
 
   @Test
-  void isFoundAgainByAPeerAfterItsOwnRestart() {
-    try (Replicas group = new Replicas(A, B)) {
-      End b = group.started(B);
-      End first = group.started(A);
+  void reconnectsAfterDialerRestart() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica b = group.started(B);
+      TestReplica first = group.started(A);
       b.awaitConnected(A);
       first.close();
       Await.until("the disconnect is detected", () -> !b.transport.connected(A));
-      End second = group.started(A);
+      TestReplica second = group.started(A);
       b.awaitConnected(A);
-      b.send(A, Note.of("welcome back"));
+      b.send(A, TextMessage.of("welcome back"));
       assertThat(second.next().text()).isEqualTo("welcome back");
     }
   }
 
   @Test // the peer that normally dials keeps the old address until it restarts
   void aMemberThatMovedFindsTheOthers() throws IOException {
-    try (Replicas group = new Replicas(A, B)) {
+    try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig outdated = group.config(A);
       SortedMap<NodeId, Endpoint> members = new TreeMap<>(outdated.members());
       members.put(B, new Endpoint("127.0.0.1", FreePorts.one()));
-      End a =
+      TestReplica a =
           group.end(
               new PeerConfig(
                   outdated.group(),
@@ -173,10 +177,11 @@ final class GrpcTransportTest {
                   outdated.limits()));
       a.start();
       for (int start = 1; start <= 2; start++) {
-        End moved = group.end(withHandshakeTimeout(group.config(B), Duration.ofMillis(300)));
+        TestReplica moved =
+            group.end(withHandshakeTimeout(group.config(B), Duration.ofMillis(300)));
         moved.start();
         a.awaitConnected(B);
-        a.send(B, Note.of("found at start " + start));
+        a.send(B, TextMessage.of("found at start " + start));
         assertThat(moved.next().text()).isEqualTo("found at start " + start);
         moved.close();
         Await.until("the disconnect is detected", () -> !a.transport.connected(B));
@@ -187,12 +192,12 @@ final class GrpcTransportTest {
   @ParameterizedTest // S3 replicas stop dialing a member that has deleted its registration
   @ValueSource(booleans = {false, true})
   void aForgottenMemberDialsWithoutWaiting(boolean knowsMembersBeforeStart) {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.end(A);
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.end(A);
       a.transport.members(List.of(registered(group, A)));
       a.start();
-      End b = group.end(withHandshakeTimeout(group.config(B), Duration.ofHours(1)));
-      b.greeting = Membership.registered(B, 1).greeting(A);
+      TestReplica b = group.end(withHandshakeTimeout(group.config(B), Duration.ofHours(1)));
+      b.handshakeState = Membership.registered(B, 1).greeting(A);
       List<Member> both = List.of(registered(group, A), registered(group, B));
       if (knowsMembersBeforeStart) {
         b.transport.members(both);
@@ -202,12 +207,12 @@ final class GrpcTransportTest {
         b.transport.members(both);
       }
       b.awaitConnected(A);
-      b.send(A, Note.of("back again"));
+      b.send(A, TextMessage.of("back again"));
       assertThat(a.next().text()).isEqualTo("back again");
     }
   }
 
-  private static Member registered(Replicas group, NodeId node) {
+  private static Member registered(TransportCluster group, NodeId node) {
     return new Member(node, Part.VOTER, group.members.get(node).toString());
   }
 
@@ -233,11 +238,11 @@ final class GrpcTransportTest {
 
   @Test
   void waitsForAPeerThatListensButDoesNotRunYet() {
-    try (Replicas group = new Replicas(A, B)) {
-      End b = group.end(B);
-      End a = group.started(A);
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica b = group.end(B);
+      TestReplica a = group.started(A);
       Await.until("an attempt failed", () -> !a.transport.peerProblems().isEmpty());
-      assertThat(a.transport.peerProblems().get(B).lasting()).isFalse();
+      assertThat(a.transport.peerProblems().get(B).isPersistent()).isFalse();
       b.start();
       a.awaitConnected(B);
       assertThat(a.transport.peerProblems()).isEmpty();
@@ -246,13 +251,13 @@ final class GrpcTransportTest {
 
   @Test
   void deliversNothingAfterClose() {
-    try (Replicas group = new Replicas(A, B)) {
-      End a = group.started(A);
-      End b = group.started(B);
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica a = group.started(A);
+      TestReplica b = group.started(B);
       a.awaitConnected(B);
       b.awaitConnected(A);
       b.close();
-      a.send(B, Note.of("too late"));
+      a.send(B, TextMessage.of("too late"));
       Await.until("the disconnect is detected", () -> !a.transport.connected(B));
       assertThat(b.received).isEmpty();
     }

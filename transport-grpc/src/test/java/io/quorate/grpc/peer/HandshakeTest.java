@@ -2,9 +2,9 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.Replicas.A;
-import static io.quorate.grpc.peer.Replicas.B;
-import static io.quorate.grpc.peer.Replicas.C;
+import static io.quorate.grpc.peer.TransportCluster.A;
+import static io.quorate.grpc.peer.TransportCluster.B;
+import static io.quorate.grpc.peer.TransportCluster.C;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ServerCall;
@@ -15,7 +15,7 @@ import io.quorate.grpc.ConnectionProblem.Kind;
 import io.quorate.grpc.FakeServer;
 import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.codec.QuorateMethods;
-import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.grpc.peer.TransportCluster.TestReplica;
 import io.quorate.grpc.proto.PeerHello;
 import io.quorate.sim.contract.Await;
 import java.util.List;
@@ -26,21 +26,21 @@ import org.junit.jupiter.api.Test;
 /** Tests that incompatible replicas both report the mismatch and exchange no messages. */
 final class HandshakeTest {
 
-  private static ConnectionProblem problem(End end, NodeId peer) {
+  private static ConnectionProblem problem(TestReplica end, NodeId peer) {
     Await.until(
         "a persistent problem with " + peer + " is reported",
         () -> {
           ConnectionProblem problem = end.transport.peerProblems().get(peer);
-          return problem != null && problem.lasting();
+          return problem != null && problem.isPersistent();
         });
     return end.transport.peerProblems().get(peer);
   }
 
   @Test
   void otherGroup() {
-    try (Replicas group = new Replicas(A, B)) {
+    try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig config = group.config(B);
-      End b =
+      TestReplica b =
           group.end(
               new PeerConfig(
                   GroupId.of("ledger"),
@@ -49,9 +49,9 @@ final class HandshakeTest {
                   config.configurationHash(),
                   config.members(),
                   null,
-                  Replicas.QUICK));
+                  TransportCluster.QUICK));
       b.start();
-      End a = group.started(A);
+      TestReplica a = group.started(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_GROUP);
       assertThat(problem(a, B).text()).contains("\"ledger\"", "\"orders\"", "quorate.group");
       assertThat(problem(b, A).kind()).isEqualTo(Kind.OTHER_GROUP);
@@ -62,10 +62,10 @@ final class HandshakeTest {
   }
 
   @Test
-  void otherConfigurationUntilItIsMended() {
-    try (Replicas group = new Replicas(A, B)) {
+  void rejectsConfigurationMismatchUntilFixed() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig config = group.config(B);
-      End b =
+      TestReplica b =
           group.end(
               new PeerConfig(
                   config.group(),
@@ -74,28 +74,28 @@ final class HandshakeTest {
                   "0ther",
                   config.members(),
                   null,
-                  Replicas.QUICK));
+                  TransportCluster.QUICK));
       b.start();
-      End a = group.started(A);
+      TestReplica a = group.started(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_CONFIGURATION);
       assertThat(problem(a, B).text()).contains("0ther", "5eed", "same settings");
       assertThat(problem(b, A).text()).contains("0ther", "5eed");
       b.close();
-      End mended = group.started(B);
+      TestReplica corrected = group.started(B);
       a.awaitConnected(B);
       assertThat(a.transport.peerProblems()).isEmpty();
-      a.send(B, Note.of("now"));
-      assertThat(mended.next().text()).isEqualTo("now");
+      a.send(B, TextMessage.of("now"));
+      assertThat(corrected.next().text()).isEqualTo("now");
     }
   }
 
   @Test
   void anotherNodeAtTheAddress() {
-    try (Replicas group = new Replicas(A, B, C)) {
+    try (TransportCluster group = new TransportCluster(A, B, C)) {
       group.started(C);
       var swapped = new TreeMap<>(group.members);
       swapped.put(B, group.members.get(C));
-      End a =
+      TestReplica a =
           group.end(
               new PeerConfig(
                   GroupId.of("orders"),
@@ -104,7 +104,7 @@ final class HandshakeTest {
                   "5eed",
                   swapped,
                   null,
-                  Replicas.QUICK));
+                  TransportCluster.QUICK));
       a.start();
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_NODE);
       assertThat(problem(a, B).text())
@@ -114,11 +114,11 @@ final class HandshakeTest {
   }
 
   @Test
-  void aNodeThatTheOtherDoesNotKnow() {
-    try (Replicas group = new Replicas(A, B)) {
+  void rejectsUnknownNode() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
       var withoutA = new TreeMap<>(group.members);
       withoutA.remove(A);
-      End b =
+      TestReplica b =
           group.end(
               new PeerConfig(
                   GroupId.of("orders"),
@@ -127,9 +127,9 @@ final class HandshakeTest {
                   "5eed",
                   withoutA,
                   null,
-                  Replicas.QUICK));
+                  TransportCluster.QUICK));
       b.start();
-      End a = group.started(A);
+      TestReplica a = group.started(A);
       assertThat(problem(a, B).text()).contains("node a is not among", "quorate.members");
       assertThat(a.transport.connected(B)).isFalse();
     }
@@ -139,19 +139,19 @@ final class HandshakeTest {
   void otherVersionOnEitherSide() {
     PeerHello.Builder hello =
         PeerHello.newBuilder().setGroup("orders").setNode("b").setConfigurationHash("5eed");
-    try (Replicas group = new Replicas(A);
+    try (TransportCluster group = new TransportCluster(A);
         FakeServer newer =
             new FakeServer(
                 QuorateMethods.EXCHANGE,
                 (call, frame) ->
                     call.sendMessage(new PeerFrame.Hello(hello.setProtocolVersion(99).build())))) {
       group.members.put(B, newer.endpoint());
-      End a = group.started(A);
+      TestReplica a = group.started(A);
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_VERSION);
       assertThat(problem(a, B).text()).contains("99", "uses 1", "same release");
     }
     PeerConfig config;
-    try (Replicas group = new Replicas(A, B)) {
+    try (TransportCluster group = new TransportCluster(A, B)) {
       config = group.config(A);
     }
     assertThat(
@@ -164,16 +164,16 @@ final class HandshakeTest {
 
   @Test
   void messagesBeforeTheHandshakeEndTheConnection() {
-    try (Replicas group = new Replicas(A);
-        FakeServer rude =
+    try (TransportCluster group = new TransportCluster(A);
+        FakeServer misbehaving =
             new FakeServer(
                 QuorateMethods.EXCHANGE,
                 (ServerCall<PeerFrame, PeerFrame> call, PeerFrame frame) ->
                     call.sendMessage(
                         new PeerFrame.Messages(
-                            List.of(new Note.Codec().encode(Note.of("hey"))))))) {
-      group.members.put(B, rude.endpoint());
-      End a = group.started(A);
+                            List.of(new TextMessage.Codec().encode(TextMessage.of("hey"))))))) {
+      group.members.put(B, misbehaving.endpoint());
+      TestReplica a = group.started(A);
       Await.until(
           "the malformed frame is counted",
           () -> a.transport.stats().counters().get("peer_malformed") > 0);
@@ -183,23 +183,29 @@ final class HandshakeTest {
   }
 
   @Test
-  void aServerThatNeverAnswersIsGivenUp() {
-    try (Replicas group = new Replicas(A);
+  void handshakeTimesOut() {
+    try (TransportCluster group = new TransportCluster(A);
         FakeServer silent = new FakeServer(QuorateMethods.EXCHANGE, (call, frame) -> {})) {
       group.members.put(B, silent.endpoint());
-      PeerConfig.Limits hasty =
+      PeerConfig.Limits shortTimeout =
           new PeerConfig.Limits(
               1 << 20,
               1 << 20,
               1 << 20,
-              Replicas.QUICK.backoffMin(),
-              Replicas.QUICK.backoffMax(),
-              Replicas.QUICK.mismatchRetry(),
+              TransportCluster.QUICK.backoffMin(),
+              TransportCluster.QUICK.backoffMax(),
+              TransportCluster.QUICK.mismatchRetry(),
               java.time.Duration.ofMillis(50));
-      End a =
+      TestReplica a =
           group.end(
               new PeerConfig(
-                  GroupId.of("orders"), A, UUID.randomUUID(), "5eed", group.members, null, hasty));
+                  GroupId.of("orders"),
+                  A,
+                  UUID.randomUUID(),
+                  "5eed",
+                  group.members,
+                  null,
+                  shortTimeout));
       a.start();
       Await.until(
           "a connection problem is reported", () -> a.transport.peerProblems().containsKey(B));
@@ -208,7 +214,7 @@ final class HandshakeTest {
   }
 
   @Test
-  void aPeerThatStopsReadingCostsNoMoreThanItsQueue() {
+  void stalledPeerUsesBoundedMemory() {
     PeerHello hello =
         PeerHello.newBuilder()
             .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
@@ -221,17 +227,17 @@ final class HandshakeTest {
             1 << 20,
             256 << 10,
             80 << 20,
-            Replicas.QUICK.backoffMin(),
-            Replicas.QUICK.backoffMax(),
-            Replicas.QUICK.mismatchRetry(),
-            Replicas.QUICK.handshakeTimeout());
-    try (Replicas group = new Replicas(A);
-        FakeServer deaf =
+            TransportCluster.QUICK.backoffMin(),
+            TransportCluster.QUICK.backoffMax(),
+            TransportCluster.QUICK.mismatchRetry(),
+            TransportCluster.QUICK.handshakeTimeout());
+    try (TransportCluster group = new TransportCluster(A);
+        FakeServer stalled =
             new FakeServer(
                 QuorateMethods.EXCHANGE,
                 (call, frame) -> call.sendMessage(new PeerFrame.Hello(hello)))) {
-      group.members.put(B, deaf.endpoint());
-      End a =
+      group.members.put(B, stalled.endpoint());
+      TestReplica a =
           group.end(
               new PeerConfig(
                   GroupId.of("orders"), A, UUID.randomUUID(), "5eed", group.members, null, small));
@@ -241,7 +247,7 @@ final class HandshakeTest {
       Await.until(
           "the queue is full",
           () -> {
-            a.send(B, Note.of("piece", piece));
+            a.send(B, TextMessage.of("piece", piece));
             assertThat(a.transport.queuedBytes(B)).isLessThanOrEqualTo(1 << 20);
             return a.transport.stats().counters().get("peer_dropped_queue_full") > 100;
           });

@@ -9,11 +9,11 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.server.CannotListen;
 import io.quorate.grpc.server.GrpcServer;
+import io.quorate.grpc.server.ServerBindException;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.sim.contract.Await;
 import java.time.Duration;
@@ -31,19 +31,19 @@ import org.junit.jupiter.api.Test;
 final class SharedPortTest {
   private static final GroupId ORDERS = GroupId.of("orders");
   private static final GroupId STOCK = GroupId.of("stock");
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final List<End> ends = new ArrayList<>();
+  private final List<TestReplica> ends = new ArrayList<>();
 
   /** A replica's server and transport, and the messages that it has received. */
-  private final class End implements Listener, AutoCloseable {
+  private final class TestReplica implements Listener, AutoCloseable {
     private final GroupId group;
     private final NodeId self;
     private final GrpcServer server;
-    private final BlockingQueue<Note> received = new LinkedBlockingQueue<>();
+    private final BlockingQueue<TextMessage> received = new LinkedBlockingQueue<>();
     private GrpcTransport transport;
 
-    End(GroupId group, NodeId self, Endpoint listen) {
+    TestReplica(GroupId group, NodeId self, Endpoint listen) {
       this.group = group;
       this.self = self;
       server = GrpcServer.bind(config(group, self, listen, ServerConfig.Limits.DEFAULT));
@@ -52,16 +52,17 @@ final class SharedPortTest {
 
     void start(SortedMap<NodeId, Endpoint> members) {
       PeerConfig config =
-          new PeerConfig(group, self, UUID.randomUUID(), "5eed", members, null, Replicas.QUICK);
-      transport = new GrpcTransport(config, new Note.Codec(), server.channels());
+          new PeerConfig(
+              group, self, UUID.randomUUID(), "5eed", members, null, TransportCluster.QUICK);
+      transport = new GrpcTransport(config, new TextMessage.Codec(), server.channels());
       server.servePeers(transport);
-      server.serveClients(new EchoDoor());
+      server.serveClients(new EchoRequestHandler());
       transport.start(this);
     }
 
     @Override
     public void onMessage(NodeId from, ProtocolMessage message) {
-      received.add((Note) message);
+      received.add((TextMessage) message);
     }
 
     @Override
@@ -80,27 +81,27 @@ final class SharedPortTest {
 
   @AfterEach
   void close() {
-    ends.forEach(End::close);
+    ends.forEach(TestReplica::close);
   }
 
   /** Starts two groups of two replicas each, on two shared ports. */
   private void startAll() {
-    End first = new End(ORDERS, Replicas.A, new Endpoint("127.0.0.1", 0));
-    End second = new End(ORDERS, Replicas.B, new Endpoint("127.0.0.1", 0));
+    TestReplica first = new TestReplica(ORDERS, TransportCluster.A, new Endpoint("127.0.0.1", 0));
+    TestReplica second = new TestReplica(ORDERS, TransportCluster.B, new Endpoint("127.0.0.1", 0));
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
-    members.put(Replicas.A, first.server.endpoint());
-    members.put(Replicas.B, second.server.endpoint());
-    End third = new End(STOCK, Replicas.A, first.server.endpoint());
-    End fourth = new End(STOCK, Replicas.B, second.server.endpoint());
+    members.put(TransportCluster.A, first.server.endpoint());
+    members.put(TransportCluster.B, second.server.endpoint());
+    TestReplica third = new TestReplica(STOCK, TransportCluster.A, first.server.endpoint());
+    TestReplica fourth = new TestReplica(STOCK, TransportCluster.B, second.server.endpoint());
     List.of(first, second, third, fourth).forEach(end -> end.start(members));
     assertThat(third.server.endpoint()).isEqualTo(first.server.endpoint());
-    for (End end : ends) {
-      NodeId other = end.self.equals(Replicas.A) ? Replicas.B : Replicas.A;
+    for (TestReplica end : ends) {
+      NodeId other = end.self.equals(TransportCluster.A) ? TransportCluster.B : TransportCluster.A;
       Await.until(end.group + " is connected", () -> end.transport.connected(other));
     }
   }
 
-  private static Note heard(End end) throws InterruptedException {
+  private static TextMessage nextMessage(TestReplica end) throws InterruptedException {
     Await.until("a message arrived", () -> !end.received.isEmpty());
     return end.received.take();
   }
@@ -108,34 +109,34 @@ final class SharedPortTest {
   @Test
   void messagesReachTheGroupTheyAreFor() throws InterruptedException {
     startAll();
-    ends.get(0).transport.send(Replicas.B, List.of(Note.of("to orders")));
-    ends.get(2).transport.send(Replicas.B, List.of(Note.of("to stock")));
-    assertThat(heard(ends.get(1))).isEqualTo(Note.of("to orders"));
-    assertThat(heard(ends.get(3))).isEqualTo(Note.of("to stock"));
+    ends.get(0).transport.send(TransportCluster.B, List.of(TextMessage.of("to orders")));
+    ends.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("to stock")));
+    assertThat(nextMessage(ends.get(1))).isEqualTo(TextMessage.of("to orders"));
+    assertThat(nextMessage(ends.get(3))).isEqualTo(TextMessage.of("to stock"));
     assertThat(ends.get(1).received).isEmpty();
   }
 
   @Test
-  void whoAsksForAGroupIsToldOfThatOne() {
+  void routesStatusRequestByGroup() {
     startAll();
     Endpoint port = ends.get(0).server.endpoint();
-    assertThat(Await.value(new GrpcStatusClient(null, STOCK, null).members(port, PATIENCE)).group())
+    assertThat(Await.value(new GrpcStatusClient(null, STOCK, null).members(port, TIMEOUT)).group())
         .isEqualTo(STOCK);
-    assertThat(
-            Await.value(new GrpcStatusClient(null, ORDERS, null).members(port, PATIENCE)).group())
+    assertThat(Await.value(new GrpcStatusClient(null, ORDERS, null).members(port, TIMEOUT)).group())
         .isEqualTo(ORDERS);
-    assertThat(Await.value(new GrpcStatusClient(null, null, null).members(port, PATIENCE)).group())
+    assertThat(Await.value(new GrpcStatusClient(null, null, null).members(port, TIMEOUT)).group())
         .isEqualTo(ORDERS);
   }
 
   @Test
-  void aGroupThatLeavesDisturbsNoOther() throws InterruptedException {
+  void closingOneGroupDoesNotAffectOthers() throws InterruptedException {
     startAll();
     ends.get(0).close();
     Await.until(
-        "group orders detects the disconnect", () -> !ends.get(1).transport.connected(Replicas.A));
-    ends.get(2).transport.send(Replicas.B, List.of(Note.of("still here")));
-    assertThat(heard(ends.get(3))).isEqualTo(Note.of("still here"));
+        "group orders detects the disconnect",
+        () -> !ends.get(1).transport.connected(TransportCluster.A));
+    ends.get(2).transport.send(TransportCluster.B, List.of(TextMessage.of("still here")));
+    assertThat(nextMessage(ends.get(3))).isEqualTo(TextMessage.of("still here"));
     assertThat(ends.get(2).transport.stats().connects()).isEqualTo(1);
   }
 
@@ -151,8 +152,9 @@ final class SharedPortTest {
             usual.repliesBytesMax(),
             usual.frameBytes());
     Endpoint port = ends.get(0).server.endpoint();
-    assertThatThrownBy(() -> GrpcServer.bind(config(GroupId.of("bills"), Replicas.A, port, other)))
-        .isInstanceOf(CannotListen.class)
+    assertThatThrownBy(
+            () -> GrpcServer.bind(config(GroupId.of("bills"), TransportCluster.A, port, other)))
+        .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("group orders in this process uses the port with a different")
         .hasMessageContaining("Give group bills the same settings or another port");
   }

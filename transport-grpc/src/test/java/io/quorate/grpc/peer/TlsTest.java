@@ -2,21 +2,21 @@
 
 package io.quorate.grpc.peer;
 
-import static io.quorate.grpc.peer.Replicas.A;
-import static io.quorate.grpc.peer.Replicas.B;
+import static io.quorate.grpc.peer.TransportCluster.A;
+import static io.quorate.grpc.peer.TransportCluster.B;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.GroupId;
 import io.quorate.core.log.CommandKind;
-import io.quorate.grpc.Certificates;
 import io.quorate.grpc.ConnectionProblem.Kind;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ClientConfig;
-import io.quorate.grpc.client.ConnectionFailed;
+import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
-import io.quorate.grpc.peer.Replicas.End;
+import io.quorate.grpc.peer.TransportCluster.TestReplica;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FutureReply;
 import java.nio.file.Path;
@@ -29,14 +29,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class TlsTest {
   private static TlsFiles nodeA;
   private static TlsFiles nodeB;
-  private static TlsFiles stranger;
+  private static TlsFiles untrusted;
 
   @BeforeAll
-  static void makeCertificates(@TempDir Path folder) throws Exception {
-    Certificates certificates = new Certificates(folder);
+  static void makeCertificates(@TempDir Path directory) throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
     nodeA = certificates.make("a", false, "a", "b");
     nodeB = certificates.make("b", false, "a", "b");
-    stranger = certificates.make("stranger", true, "a", "b", "stranger");
+    untrusted = certificates.make("stranger", true, "a", "b", "stranger");
   }
 
   private static PeerConfig with(PeerConfig config, @Nullable TlsFiles tls) {
@@ -50,60 +50,61 @@ final class TlsTest {
         config.limits());
   }
 
-  private static Kind lastingProblem(End end) {
+  private static Kind persistentProblem(TestReplica end) {
     Await.until(
         "a persistent problem is reported",
         () ->
-            end.transport.peerProblems().values().stream().anyMatch(problem -> problem.lasting()));
+            end.transport.peerProblems().values().stream()
+                .anyMatch(problem -> problem.isPersistent()));
     return end.transport.peerProblems().get(B).kind();
   }
 
   @Test
   void peersTalkWithCertificates() {
-    try (Replicas group = new Replicas()) {
+    try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, nodeA);
       group.bind(B, 0, nodeB);
-      End a = group.end(with(group.config(A), nodeA));
-      End b = group.end(with(group.config(B), nodeB));
+      TestReplica a = group.end(with(group.config(A), nodeA));
+      TestReplica b = group.end(with(group.config(B), nodeB));
       a.start();
       b.start();
       b.awaitConnected(A);
-      b.send(A, Note.of("in private", new byte[100_000]));
+      b.send(A, TextMessage.of("in private", new byte[100_000]));
       assertThat(a.next().text()).isEqualTo("in private");
     }
   }
 
   @Test
   void aPeerWithAnUntrustedCertificateIsRefused() {
-    try (Replicas group = new Replicas()) {
-      group.bind(A, 0, stranger);
+    try (TransportCluster group = new TransportCluster()) {
+      group.bind(A, 0, untrusted);
       group.bind(B, 0, nodeB);
-      End a = group.end(with(group.config(A), stranger));
+      TestReplica a = group.end(with(group.config(A), untrusted));
       group.end(with(group.config(B), nodeB)).start();
       a.start();
-      assertThat(lastingProblem(a)).isEqualTo(Kind.TLS);
+      assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
       assertThat(a.transport.connected(B)).isFalse();
     }
   }
 
   @Test
-  void plainTextMeetsTls() {
-    try (Replicas group = new Replicas()) {
+  void reportsTlsMismatch() {
+    try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, nodeA);
       group.bind(B, 0);
-      End a = group.end(with(group.config(A), nodeA));
+      TestReplica a = group.end(with(group.config(A), nodeA));
       group.end(group.config(B)).start();
       a.start();
-      assertThat(lastingProblem(a)).isEqualTo(Kind.TLS);
+      assertThat(persistentProblem(a)).isEqualTo(Kind.TLS);
       assertThat(a.transport.peerProblems().get(B).text()).contains("or neither");
     }
   }
 
   @Test
   void clientsTalkWithAndWithoutACertificateOfTheirOwn() {
-    try (Replicas group = new Replicas()) {
+    try (TransportCluster group = new TransportCluster()) {
       group.bind(A, 0, nodeA);
-      group.servers.get(A).serveClients(new EchoDoor());
+      group.servers.get(A).serveClients(new EchoRequestHandler());
       ClientConfig config =
           new ClientConfig(GroupId.of("orders"), nodeB, ClientConfig.Limits.DEFAULT);
       CompletableFuture<byte[]> result = new CompletableFuture<>();
@@ -115,17 +116,17 @@ final class TlsTest {
       }
       ClientConfig plain = ClientConfig.of(GroupId.of("orders"));
       try (GrpcGateway gateway = GrpcGateway.connect(plain, group.members.get(A))) {
-        Throwable failed = Await.failure(gateway.welcome());
-        assertThat(failed).isInstanceOf(ConnectionFailed.class);
+        Throwable failed = Await.failure(gateway.handshake());
+        assertThat(failed).isInstanceOf(ConnectionFailedException.class);
       }
     }
   }
 
   @Test
-  void missingFilesAreNamed() {
+  void reportsMissingFiles() {
     TlsFiles missing =
         new TlsFiles(nodeA.certificate(), Path.of("no-such.key"), nodeA.trusted(), true);
-    try (Replicas group = new Replicas(A, B)) {
+    try (TransportCluster group = new TransportCluster(A, B)) {
       assertThatThrownBy(() -> group.end(with(group.config(A), missing)))
           .isInstanceOf(IllegalArgumentException.class)
           .hasMessageContaining("tls.key")

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.grpc.Certificates;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.TestCertificates;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.client.ClientConfig;
 import io.quorate.grpc.client.GrpcGateway;
@@ -26,18 +26,18 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that errors identify an expired certificate, and that renewal needs no restart. */
 final class ExpiredCertificatesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   private static TlsFiles good;
   private static TlsFiles ending;
   private static TlsFiles expired;
   private static TlsFiles foreign;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeAll
   static void makeCertificates(@TempDir Path common) throws Exception {
-    Certificates certificates = new Certificates(common);
+    TestCertificates certificates = new TestCertificates(common);
     good = certificates.issue("good", "authority", true, "-1d", 90);
     ending = certificates.issue("ending", "authority", true, "-1d", 12);
     expired = certificates.issue("expired", "authority", true, "-3d", 1);
@@ -55,18 +55,18 @@ final class ExpiredCertificatesTest {
                 tls,
                 ServerConfig.Limits.DEFAULT),
             Duration.ofMillis(20));
-    server.serveClients(new EchoDoor());
+    server.serveClients(new EchoRequestHandler());
     return server;
   }
 
   private static String failure(TlsFiles client, Endpoint endpoint) {
-    return Await.failure(new GrpcStatusClient(client, null, null).report(endpoint, PATIENCE))
+    return Await.failure(new GrpcStatusClient(client, null, null).report(endpoint, TIMEOUT))
         .getMessage();
   }
 
   @Test
-  void anExpiredServerIsNamedAndIsBackOnceItsFileIsRenewed() throws Exception {
-    TlsFiles node = Certificates.copy(expired, folder);
+  void reportsExpiredServerCertificateUntilRenewed() throws Exception {
+    TlsFiles node = TestCertificates.copy(expired, directory);
     TlsFiles client = good;
     try (GrpcServer server = server(node);
         GrpcGateway gateway =
@@ -76,11 +76,11 @@ final class ExpiredCertificatesTest {
       assertThat(failure(client, server.endpoint()))
           .contains("the certificate of " + server.endpoint() + " expired at 20")
           .endsWith(". Renew it; no restart is needed");
-      assertThat(Await.failure(gateway.welcome())).hasMessageContaining("expired at 20");
-      Certificates.renew(node, ending);
+      assertThat(Await.failure(gateway.handshake())).hasMessageContaining("expired at 20");
+      TestCertificates.renew(node, ending);
       Await.until("the client connects", gateway::connected);
       ReplicaReport report =
-          Await.value(new GrpcStatusClient(client, null, null).report(server.endpoint(), PATIENCE));
+          Await.value(new GrpcStatusClient(client, null, null).report(server.endpoint(), TIMEOUT));
       assertThat(report.health()).contains("expired.crt expires in 10 days, at 20");
       assertThat(report.healthy()).isTrue();
       assertThat(client.notices())
@@ -91,29 +91,29 @@ final class ExpiredCertificatesTest {
   }
 
   @Test
-  void aClientWhoseOwnCertificateHasExpiredIsToldSo() throws Exception {
-    TlsFiles client = Certificates.copy(expired, folder);
+  void reportsExpiredClientCertificate() throws Exception {
+    TlsFiles client = TestCertificates.copy(expired, directory);
     try (GrpcServer server = server(good)) {
       assertThat(failure(client, server.endpoint())).contains("expired.crt expired at 20");
-      Certificates.renew(client, good);
+      TestCertificates.renew(client, good);
       assertThat(
               Await.value(
-                  new GrpcStatusClient(client, null, null).report(server.endpoint(), PATIENCE)))
+                  new GrpcStatusClient(client, null, null).report(server.endpoint(), TIMEOUT)))
           .isNotNull();
     }
   }
 
   @Test
-  void clientsOfAnAuthorityThatIsAddedInPlaceAreLetIn() throws Exception {
-    TlsFiles node = Certificates.copy(good, folder);
+  void acceptsClientsOfNewlyAddedCa() throws Exception {
+    TlsFiles node = TestCertificates.copy(good, directory);
     TlsFiles client = new TlsFiles(foreign.certificate(), foreign.key(), good.trusted(), true);
     try (GrpcServer server = server(node);
         GrpcGateway gateway =
             GrpcGateway.connect(
                 new ClientConfig(GroupId.of("orders"), client, ClientConfig.Limits.DEFAULT),
                 server.endpoint())) {
-      assertThat(Await.failure(gateway.welcome())).hasMessageContaining("TLS with");
-      Path both = folder.resolve("both.pem");
+      assertThat(Await.failure(gateway.handshake())).hasMessageContaining("TLS with");
+      Path both = directory.resolve("both.pem");
       Files.writeString(
           both, Files.readString(good.trusted()) + Files.readString(foreign.trusted()));
       Files.move(both, node.trusted(), StandardCopyOption.ATOMIC_MOVE);

@@ -16,11 +16,11 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ConnectionProblem;
 import io.quorate.grpc.ConnectionProblem.Kind;
-import io.quorate.grpc.EchoDoor;
+import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
-import io.quorate.grpc.client.ConnectionFailed;
+import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcStatusClient;
-import io.quorate.grpc.client.Welcome;
+import io.quorate.grpc.client.ServerInfo;
 import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.proto.health.HealthCheckRequest;
 import io.quorate.grpc.proto.health.HealthCheckResponse.ServingStatus;
@@ -36,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 final class GrpcServerTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static ServerConfig config(Endpoint listen) {
     SortedMap<NodeId, Endpoint> members = new TreeMap<>();
@@ -46,11 +46,11 @@ final class GrpcServerTest {
   }
 
   @Test
-  void aPortInUseIsNamedWithTheMend() {
+  void reportsPortInUse() {
     try (GrpcServer first = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
       assertThat(first.port()).isPositive();
       assertThatThrownBy(() -> GrpcServer.bind(config(first.endpoint())))
-          .isInstanceOf(CannotListen.class)
+          .isInstanceOf(ServerBindException.class)
           .hasMessageStartingWith("cannot listen on 127.0.0.1:" + first.port())
           .hasMessageContaining("in use")
           .hasMessageContaining("node n1");
@@ -58,13 +58,13 @@ final class GrpcServerTest {
   }
 
   @Test
-  void anAddressOfAnotherMachineIsNamedWithTheMend() {
+  void reportsNonLocalAddress() {
     assertThatThrownBy(() -> GrpcServer.bind(config(new Endpoint("192.0.2.1", 0))))
-        .isInstanceOf(CannotListen.class)
+        .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("192.0.2.1")
         .hasMessageContaining("address of this machine");
     assertThatThrownBy(() -> GrpcServer.bind(config(new Endpoint("no-such-host.invalid", 7101))))
-        .isInstanceOf(CannotListen.class)
+        .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("no-such-host.invalid")
         .hasMessageContaining("unknown");
   }
@@ -90,7 +90,7 @@ final class GrpcServerTest {
       ConnectionProblem problem =
           ConnectionProblem.of(server.endpoint(), Await.value(closed), null);
       assertThat(problem.text()).contains("starting");
-      assertThat(problem.lasting()).isFalse();
+      assertThat(problem.isPersistent()).isFalse();
     } finally {
       channel.shutdownNow();
     }
@@ -108,22 +108,24 @@ final class GrpcServerTest {
   }
 
   @Test
-  void tellsHowTheReplicaIs() {
-    EchoDoor door = new EchoDoor();
+  void servesStatus() {
+    EchoRequestHandler handler = new EchoRequestHandler();
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
-      Throwable early = Await.failure(client.report(server.endpoint(), PATIENCE));
-      assertThat(early).isInstanceOf(ConnectionFailed.class).hasMessageContaining("n1 is starting");
-      server.serveClients(door);
-      ReplicaReport report = Await.value(client.report(server.endpoint(), PATIENCE));
-      assertThat(report).usingRecursiveComparison().isEqualTo(door.report());
+      Throwable early = Await.failure(client.report(server.endpoint(), TIMEOUT));
+      assertThat(early)
+          .isInstanceOf(ConnectionFailedException.class)
+          .hasMessageContaining("n1 is starting");
+      server.serveClients(handler);
+      ReplicaReport report = Await.value(client.report(server.endpoint(), TIMEOUT));
+      assertThat(report).usingRecursiveComparison().isEqualTo(handler.report());
     }
   }
 
   /** Kubernetes probes and load balancers use this service. */
   @Test
   void answersTheHealthServiceOfGrpc() {
-    EchoDoor door = new EchoDoor();
+    EchoRequestHandler handler = new EchoRequestHandler();
     GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)));
     ManagedChannel channel =
         NettyChannelBuilder.forAddress("127.0.0.1", server.port()).usePlaintext().build();
@@ -131,8 +133,8 @@ final class GrpcServerTest {
       HealthGrpc.HealthBlockingStub health = HealthGrpc.newBlockingStub(channel);
       HealthCheckRequest whole = HealthCheckRequest.getDefaultInstance();
       assertThat(health.check(whole).getStatus()).isEqualTo(ServingStatus.NOT_SERVING);
-      server.serveClients(door);
-      assertThat(door.report().isServed()).isTrue();
+      server.serveClients(handler);
+      assertThat(handler.report().isServed()).isTrue();
       assertThat(health.check(whole).getStatus()).isEqualTo(ServingStatus.SERVING);
       assertThatThrownBy(() -> health.check(whole.toBuilder().setService("x").build()))
           .hasMessageStartingWith("NOT_FOUND: unknown service. Use an empty service name");
@@ -144,10 +146,10 @@ final class GrpcServerTest {
   }
 
   @Test
-  void tellsWhereTheMembersAreEvenWhileStarting() {
+  void servesMembersDuringStartup() {
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (GrpcServer server = GrpcServer.bind(config(new Endpoint("127.0.0.1", 0)))) {
-      Welcome welcome = Await.value(client.members(server.endpoint(), PATIENCE));
+      ServerInfo welcome = Await.value(client.members(server.endpoint(), TIMEOUT));
       assertThat(welcome.group()).isEqualTo(GroupId.of("orders"));
       assertThat(welcome.node()).isEqualTo(NodeId.of("n1"));
       assertThat(welcome.members()).containsOnlyKeys(NodeId.of("n1"));
@@ -155,16 +157,16 @@ final class GrpcServerTest {
   }
 
   @Test
-  void nobodyToAskIsAnError() throws IOException {
+  void statusRequestFailsIfUnreachable() throws IOException {
     GrpcStatusClient client = new GrpcStatusClient(null, null, null);
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
       Endpoint endpoint = new Endpoint("127.0.0.1", silent.getLocalPort());
       Throwable late = Await.failure(client.report(endpoint, Duration.ofMillis(100)));
-      assertThat(((ConnectionFailed) late).problem().kind()).isEqualTo(Kind.UNREACHABLE);
+      assertThat(((ConnectionFailedException) late).problem().kind()).isEqualTo(Kind.UNREACHABLE);
       assertThat(late).hasMessageContaining(endpoint.toString());
     }
     Throwable unknown =
-        Await.failure(client.report(new Endpoint("no-such-host.invalid", 1), PATIENCE));
+        Await.failure(client.report(new Endpoint("no-such-host.invalid", 1), TIMEOUT));
     assertThat(unknown).hasMessageContaining("no-such-host.invalid");
   }
 }

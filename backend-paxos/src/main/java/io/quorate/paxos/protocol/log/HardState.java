@@ -30,11 +30,15 @@ import org.jspecify.annotations.Nullable;
  * @param ahead entries accepted after a gap in the log, in ascending order
  */
 public record HardState(
-    long promised, @Nullable NodeId to, Memory memory, List<Renewal> renewals, List<Ahead> ahead) {
-  private static final String STOPPED =
+    long promised,
+    @Nullable NodeId to,
+    Memory memory,
+    List<AcceptedPrefix> renewals,
+    List<OutOfOrderEntry> ahead) {
+  private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
-  private static final int LEAST = 23;
+  private static final int MIN_BYTES = 23;
 
   /** The state of a replica before its first write. */
   public static final HardState NONE = new HardState(0, null, Memory.WHOLE, List.of(), List.of());
@@ -46,28 +50,28 @@ public record HardState(
   /**
    * Records that all slots up to {@code through} were accepted in {@code ballot} or a later ballot.
    */
-  public record Renewal(long through, long ballot) {}
+  public record AcceptedPrefix(long through, long ballot) {}
 
   /** An entry beyond a gap, and the ballot in which it was accepted. */
-  public record Ahead(long ballot, Entry entry) {}
+  public record OutOfOrderEntry(long ballot, Entry entry) {}
 
   /** Serializes this record. */
   public byte[] encode() {
     NodeId proposer = to;
     byte[] name =
         proposer == null ? new byte[0] : proposer.value().getBytes(StandardCharsets.UTF_8);
-    int size = LEAST + name.length + renewals.size() * 16;
-    for (Ahead each : ahead) {
+    int size = MIN_BYTES + name.length + renewals.size() * 16;
+    for (OutOfOrderEntry each : ahead) {
       size += 12 + each.entry.sizeBytes();
     }
     ByteBuffer out = ByteBuffer.allocate(size);
     out.put(FORMAT).putLong(promised).put((byte) memory.ordinal());
     out.put((byte) name.length).put(name).putInt(renewals.size());
-    for (Renewal each : renewals) {
+    for (AcceptedPrefix each : renewals) {
       out.putLong(each.through).putLong(each.ballot);
     }
     out.putInt(ahead.size());
-    for (Ahead each : ahead) {
+    for (OutOfOrderEntry each : ahead) {
       out.putLong(each.ballot).putInt(each.entry.sizeBytes()).put(each.entry.frame());
     }
     return out.putInt(crc(out.array())).array();
@@ -76,27 +80,27 @@ public record HardState(
   /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static HardState decode(byte[] bytes) {
     Check.that(
-        bytes.length >= LEAST && bytes[0] == FORMAT,
-        "the stored ballot and votes have an unknown format; " + STOPPED);
+        bytes.length >= MIN_BYTES && bytes[0] == FORMAT,
+        "the stored ballot and votes have an unknown format; " + RECOVERY_HINT);
     ByteBuffer in = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
     Check.that(
         in.getInt(bytes.length - Integer.BYTES) == crc(bytes),
-        "the stored ballot and votes are damaged; " + STOPPED);
+        "the stored ballot and votes are damaged; " + RECOVERY_HINT);
     long promised = in.getLong();
     Memory memory = Memory.values()[in.get()];
     byte[] name = new byte[in.get()];
     in.get(name);
     NodeId to = name.length == 0 ? null : NodeId.of(new String(name, StandardCharsets.UTF_8));
-    List<Renewal> renewals = new ArrayList<>();
+    List<AcceptedPrefix> renewals = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
-      renewals.add(new Renewal(in.getLong(), in.getLong()));
+      renewals.add(new AcceptedPrefix(in.getLong(), in.getLong()));
     }
-    List<Ahead> ahead = new ArrayList<>();
+    List<OutOfOrderEntry> ahead = new ArrayList<>();
     for (int left = in.getInt(); left > 0; left--) {
       long ballot = in.getLong();
       byte[] frame = new byte[in.getInt()];
       in.get(frame);
-      ahead.add(new Ahead(ballot, entry(frame)));
+      ahead.add(new OutOfOrderEntry(ballot, entry(frame)));
     }
     return new HardState(promised, to, memory, renewals, ahead);
   }

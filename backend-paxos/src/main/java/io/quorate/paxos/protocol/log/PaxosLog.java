@@ -18,8 +18,8 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.quorum.SnapshotInstaller;
 import io.quorate.paxos.message.PaxosMessage.Vote;
-import io.quorate.paxos.protocol.log.HardState.Ahead;
-import io.quorate.paxos.protocol.log.HardState.Renewal;
+import io.quorate.paxos.protocol.log.HardState.AcceptedPrefix;
+import io.quorate.paxos.protocol.log.HardState.OutOfOrderEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PaxosLog implements SnapshotInstaller.Log {
   private final EntryLog entries;
-  private final Deciders deciders;
+  private final ActiveConfigurations activeConfigurations;
   private final int aheadBytesMax;
 
   /**
@@ -48,7 +48,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    */
   private final TreeMap<Long, Long> renewals = new TreeMap<>();
 
-  private final TreeMap<Long, Ahead> ahead = new TreeMap<>();
+  private final TreeMap<Long, OutOfOrderEntry> ahead = new TreeMap<>();
   private long promised;
   private @Nullable NodeId promisedTo;
   private Memory memory = Memory.WHOLE;
@@ -66,13 +66,13 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /**
    * Creates an empty log.
    *
-   * @param seat the initial configuration, used until the log or a snapshot provides one
+   * @param initial the initial configuration, used until the log or a snapshot provides one
    * @param windowBytesMax the maximum size of the log tail kept in memory
    * @param aheadBytesMax the maximum size of the entries accepted after a gap
    */
-  public PaxosLog(Configuration seat, long windowBytesMax, int aheadBytesMax) {
-    this.entries = new EntryLog(seat, windowBytesMax);
-    this.deciders = new Deciders(entries);
+  public PaxosLog(Configuration initial, long windowBytesMax, int aheadBytesMax) {
+    this.entries = new EntryLog(initial, windowBytesMax);
+    this.activeConfigurations = new ActiveConfigurations(entries);
     this.aheadBytesMax = aheadBytesMax;
   }
 
@@ -92,7 +92,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
     // A renewal names slots, not entries, and lost writes may have replaced the entries there.
     // Rule: Distrust the log after lost writes.
-    for (Renewal each : memory.isWhole() ? hard.renewals() : List.<Renewal>of()) {
+    for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
     // Keep a buffered entry even if the log has its slot: it was accepted later and is also a vote.
@@ -159,13 +159,13 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /** Returns true if the log has an intact copy of this entry. */
-  public boolean hasWhole(long slot, long epoch) {
+  public boolean hasIntact(long slot, long epoch) {
     return matches(slot, epoch) && faulty().at(slot) == null;
   }
 
   /** Returns the configurations that decide this log's slots. */
-  public Deciders deciders() {
-    return deciders;
+  public ActiveConfigurations activeConfigurations() {
+    return activeConfigurations;
   }
 
   /** Returns the ballot in which the entry at {@code slot} was created. */
@@ -214,7 +214,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       return List.of();
     }
     List<Long> slots = new ArrayList<>();
-    for (Ahead each : ahead.tailMap(through(ballot), false).values()) {
+    for (OutOfOrderEntry each : ahead.tailMap(through(ballot), false).values()) {
       if (each.ballot() == ballot) {
         slots.add(each.entry().slot());
       }
@@ -228,7 +228,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     for (long slot = commit() + 1; slot <= last(); slot++) {
       votes.put(slot, new Vote(slot, acceptedIn(slot), epochAt(slot), faulty().at(slot) == null));
     }
-    for (Ahead each : ahead.tailMap(commit(), false).values()) {
+    for (OutOfOrderEntry each : ahead.tailMap(commit(), false).values()) {
       Entry entry = each.entry();
       Vote vote = new Vote(entry.slot(), each.ballot(), entry.epoch(), true);
       votes.merge(vote.slot(), vote, (one, other) -> one.in() > other.in() ? one : other);
@@ -238,7 +238,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
 
   /** Returns the accepted entry with this slot and epoch, or null if it is not in memory. */
   public @Nullable Entry entry(long slot, long epoch) {
-    Ahead beyond = ahead.get(slot);
+    OutOfOrderEntry beyond = ahead.get(slot);
     Entry entry = beyond == null ? null : beyond.entry();
     Entry held = entry != null && entry.epoch() == epoch ? entry : window().get(slot);
     return held != null && held.epoch() == epoch ? held : null;
@@ -284,7 +284,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     long had = through(ballot);
     if (!matches(slot, entry.epoch())) {
       if (!matches(slot - 1, parentEpoch)) {
-        return keepAhead(ballot, entry);
+        return bufferOutOfOrder(ballot, entry);
       }
       if (slot <= last()) {
         startTruncation(slot, now, out);
@@ -294,7 +294,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
     ahead.remove(slot);
     renew(had, slot, ballot);
-    takeUp();
+    appendBuffered();
     return true;
   }
 
@@ -339,8 +339,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /** Appends the buffered entries that now link to the log. */
-  private void takeUp() {
-    for (Ahead next = ahead.get(last() + 1);
+  private void appendBuffered() {
+    for (OutOfOrderEntry next = ahead.get(last() + 1);
         next != null && next.entry().parentHash().equals(entries.lastHash());
         next = ahead.get(last() + 1)) {
       Entry entry = next.entry();
@@ -355,19 +355,19 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
   }
 
-  private boolean keepAhead(long ballot, Entry entry) {
-    Ahead known = ahead.get(entry.slot());
+  private boolean bufferOutOfOrder(long ballot, Entry entry) {
+    OutOfOrderEntry known = ahead.get(entry.slot());
     if (known != null && known.ballot() == ballot) {
       return true;
     }
     long bytes = entry.sizeBytes();
-    for (Ahead each : ahead.values()) {
+    for (OutOfOrderEntry each : ahead.values()) {
       bytes += each.entry().slot() == entry.slot() ? 0 : each.entry().sizeBytes();
     }
     if (bytes > aheadBytesMax) {
       return false;
     }
-    ahead.put(entry.slot(), new Ahead(ballot, entry));
+    ahead.put(entry.slot(), new OutOfOrderEntry(ballot, entry));
     hardStateChanged = true;
     return true;
   }
@@ -488,7 +488,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   @Override
-  public void beginBehind(SnapshotRef received) {
+  public void resetToSnapshot(SnapshotRef received) {
     if (!entries.beginBehind(received)) {
       renewals.clear(); // their entries are gone
     }
@@ -506,7 +506,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
                     promisedTo,
                     memory,
                     renewals.entrySet().stream()
-                        .map(each -> new Renewal(each.getKey(), each.getValue()))
+                        .map(each -> new AcceptedPrefix(each.getKey(), each.getValue()))
                         .toList(),
                     List.copyOf(ahead.values()))
                 .encode()

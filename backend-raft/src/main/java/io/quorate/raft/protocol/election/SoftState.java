@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The phase of a replica in its term. At most one leader is ever recorded for a term. */
 public final class SoftState extends VolatileState {
 
-  private Phase phase = Phase.FOLLOWER;
+  private RaftRole phase = RaftRole.FOLLOWER;
   private boolean headCertain = true;
 
   /** Creates the state of a follower with no known leader. */
@@ -19,7 +19,7 @@ public final class SoftState extends VolatileState {
   }
 
   /** Returns the current phase. */
-  public Phase phase() {
+  public RaftRole phase() {
     return phase;
   }
 
@@ -29,13 +29,13 @@ public final class SoftState extends VolatileState {
   }
 
   /** Returns the name of the phase for status reports. */
-  public String phaseWord() {
-    return headCertain ? phase.word() : "recovering";
+  public String phaseLabel() {
+    return headCertain ? phase.label() : "recovering";
   }
 
   /** Changes the phase. */
-  public void become(Phase next, @Nullable NodeId nextLeader, String why) {
-    changePhase(next == Phase.LEADER, nextLeader, why);
+  public void become(RaftRole next, @Nullable NodeId nextLeader, String why) {
+    changePhase(next == RaftRole.LEADER, nextLeader, why);
     phase = next;
   }
 

@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
  * @param votedFor the candidate that this replica voted for in {@code term}, or null
  */
 public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
-  private static final String STOPPED =
+  private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
-  private static final byte WHOLE = 1;
-  private static final byte FORGETFUL = 2;
+  private static final byte FORMAT_HEALTHY = 1;
+  private static final byte FORMAT_RECOVERING = 2;
   private static final byte END_LOST = 1;
   private static final byte PROMISES_LOST = 2;
   private static final int NAME_AT = 10;
@@ -48,7 +48,8 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
 
   /** Serializes this record. */
   public byte[] encode() {
-    ByteWriter out = new ByteWriter().putByte(memory.isWhole() ? WHOLE : FORGETFUL);
+    ByteWriter out =
+        new ByteWriter().putByte(memory.isWhole() ? FORMAT_HEALTHY : FORMAT_RECOVERING);
     out.putLong(term).putName(votedFor == null ? "" : votedFor.value());
     if (!memory.isWhole()) {
       out.putByte(memory == Memory.END_LOST ? END_LOST : PROMISES_LOST);
@@ -59,17 +60,18 @@ public record HardState(long term, @Nullable NodeId votedFor, Memory memory) {
   /** Parses the output of {@link #encode}. A damaged record halts the replica. */
   public static HardState decode(byte[] bytes) {
     Check.that(
-        bytes.length >= NAME_AT + Integer.BYTES && (bytes[0] == WHOLE || bytes[0] == FORGETFUL),
-        "the stored term and vote have an unknown format; " + STOPPED);
+        bytes.length >= NAME_AT + Integer.BYTES
+            && (bytes[0] == FORMAT_HEALTHY || bytes[0] == FORMAT_RECOVERING),
+        "the stored term and vote have an unknown format; " + RECOVERY_HINT);
     int length = bytes[NAME_AT - 1];
-    int end = NAME_AT + length + (bytes[0] == WHOLE ? 0 : 1);
+    int end = NAME_AT + length + (bytes[0] == FORMAT_HEALTHY ? 0 : 1);
     Check.that(
         bytes.length == end + Integer.BYTES && Checksums.endsWithCrc32c(bytes),
-        "the stored term and vote are damaged; " + STOPPED);
+        "the stored term and vote are damaged; " + RECOVERY_HINT);
     NodeId vote =
         length == 0 ? null : NodeId.of(new String(bytes, NAME_AT, length, StandardCharsets.UTF_8));
     Memory memory =
-        bytes[0] == WHOLE
+        bytes[0] == FORMAT_HEALTHY
             ? Memory.WHOLE
             : bytes[end - 1] == END_LOST ? Memory.END_LOST : Memory.PROMISES_LOST;
     return new HardState(Bytes.getLong(bytes, 1), vote, memory);

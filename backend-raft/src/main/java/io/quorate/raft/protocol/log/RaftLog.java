@@ -37,11 +37,11 @@ public final class RaftLog implements SnapshotInstaller.Log {
   /**
    * Creates an empty log.
    *
-   * @param seat the initial configuration, used until the log or a snapshot provides one
+   * @param initial the initial configuration, used until the log or a snapshot provides one
    * @param windowBytesMax the maximum size of the log tail kept in memory
    */
-  public RaftLog(Configuration seat, long windowBytesMax) {
-    this.entries = new EntryLog(seat, windowBytesMax);
+  public RaftLog(Configuration initial, long windowBytesMax) {
+    this.entries = new EntryLog(initial, windowBytesMax);
   }
 
   /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
@@ -233,7 +233,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   @Override
-  public void beginBehind(SnapshotRef snapshot) {
+  public void resetToSnapshot(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > commit(),
         "snapshot at slot %s is not ahead of commit slot %s",

@@ -15,7 +15,7 @@ import io.quorate.core.quorum.LogRepair;
 import io.quorate.raft.message.RaftMessage.FetchEntries;
 import io.quorate.raft.message.RaftMessage.FetchReply;
 import io.quorate.raft.message.RaftMessage.SnapshotWanted;
-import io.quorate.raft.protocol.election.Phase;
+import io.quorate.raft.protocol.election.RaftRole;
 import io.quorate.raft.protocol.election.SoftState;
 import io.quorate.raft.protocol.log.RaftLog;
 import java.util.List;
@@ -90,7 +90,8 @@ public final class EntryRepair {
       nacks.clear();
     }
     for (FaultySlot absent : reply.absent()) {
-      boolean counts = state.phase() == Phase.LEADER && !log.faulty().isBeingMended(absent.slot());
+      boolean counts =
+          state.phase() == RaftRole.LEADER && !log.faulty().isBeingMended(absent.slot());
       if (counts && log.faulty().has(absent)) {
         nacks.computeIfAbsent(absent.slot(), slot -> new TreeSet<>()).add(from);
       }
@@ -156,7 +157,7 @@ public final class EntryRepair {
   private boolean neverCommitted(long slot) {
     TreeSet<NodeId> certain = nacks.get(slot);
     return certain != null
-        && state.phase() == Phase.LEADER
+        && state.phase() == RaftRole.LEADER
         && nackTerm == log.term()
         && !log.faulty().isBeingMended(slot)
         && !log.configurations().current().quorumHolds(voter -> !certain.contains(voter));

@@ -5,8 +5,8 @@
  * certain that they were never committed.
  *
  * <p>Starting points: {@link io.quorate.raft.protocol.repair.EntryRepair} requests entries, and
- * {@link io.quorate.raft.protocol.repair.EntrySupplier} serves them. This is not in the Raft paper;
- * it follows Protocol-Aware Recovery for Consensus-Based Storage (FAST '18).
+ * {@link io.quorate.raft.protocol.repair.RepairRequestHandler} serves them. This is not in the Raft
+ * paper; it follows Protocol-Aware Recovery for Consensus-Based Storage (FAST '18).
  */
 @NullMarked
 package io.quorate.raft.protocol.repair;

@@ -7,12 +7,12 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.protocol.Forgotten;
+import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
 import io.quorate.raft.message.RaftMessage;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
 import io.quorate.raft.protocol.election.SoftState;
@@ -40,9 +40,9 @@ public final class AppendHandler {
    * @return the slot up to which the log is now known to match the leader's, or −1 if the message
    *     was rejected
    */
-  public long onAppend(NodeId from, Append message, Now now, Effects out) {
+  public long onAppend(NodeId from, AppendEntries message, Now now, Effects out) {
     long prev = message.prevSlot();
-    if (forgets(from, message, out)) {
+    if (conflictsWithCommitted(from, message, out)) {
       return -1;
     }
     if (prev > log.base().slot() && !log.matches(prev, message.prevTerm())) {
@@ -69,12 +69,12 @@ public final class AppendHandler {
     return through;
   }
 
-  private AppendOk ok(long match, Append message) {
+  private AppendOk ok(long match, AppendEntries message) {
     return new AppendOk(log.term(), match, echo(message), state.diskFull(), log.votesLost());
   }
 
   /** An echoed round confirms that the sender has not voted in a later term. */
-  private long echo(Append message) {
+  private long echo(AppendEntries message) {
     return log.votesLost() ? 0 : message.round();
   }
 
@@ -83,12 +83,13 @@ public final class AppendHandler {
    * By Leader Completeness (§5.4.3), this means that other members have lost data, including
    * acknowledged writes. The local copy of those writes must be preserved.
    */
-  private boolean forgets(NodeId leader, Append message, Effects out) {
+  private boolean conflictsWithCommitted(NodeId leader, AppendEntries message, Effects out) {
     long slot = message.prevSlot();
     long term = message.prevTerm();
     for (int i = 0; slot <= log.everCommitted(); i++) {
       if (log.contradicts(slot, term)) {
-        out.standAside(Forgotten.at(slot, log.termAt(slot), leader, "an entry of epoch " + term));
+        out.standAside(
+            LostWritesMessage.at(slot, log.termAt(slot), leader, "an entry of epoch " + term));
         return true;
       }
       if (i == message.entries().size()) {
@@ -101,7 +102,7 @@ public final class AppendHandler {
   }
 
   private boolean appendEntries(List<Entry> entries, Effects out) {
-    boolean news = false;
+    boolean appended = false;
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       long slot = entry.slot();
@@ -127,9 +128,9 @@ public final class AppendHandler {
         log.truncateFrom(slot, entry.parentHash());
       }
       log.append(entry);
-      news = true;
+      appended = true;
     }
-    return news;
+    return appended;
   }
 
   /** Log matching (§5.3): same term at the same slot means the same history. */
@@ -141,7 +142,7 @@ public final class AppendHandler {
         slot);
   }
 
-  private void reject(NodeId from, Append message, Effects out) {
+  private void reject(NodeId from, AppendEntries message, Effects out) {
     long prev = message.prevSlot();
     // The leader of this term has everything that is committed (§5.4.3).
     Check.that(

@@ -8,7 +8,7 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.quorum.Follower;
-import io.quorate.core.quorum.InFlight;
+import io.quorate.core.quorum.InFlightWindow;
 import io.quorate.raft.RaftConfig;
 import java.util.Locale;
 
@@ -39,7 +39,7 @@ public final class Progress extends Follower {
     SNAPSHOT
   }
 
-  private final InFlight inFlight;
+  private final InFlightWindow inFlight;
   private Mode mode = Mode.PROBE;
   private long match;
   private long countedMatch;
@@ -52,7 +52,8 @@ public final class Progress extends Follower {
   Progress(NodeId node, long next, Now now, RaftConfig.Pipeline config) {
     super(node, now);
     this.next = next;
-    this.inFlight = new InFlight(config.appendsInFlightMax(), config.appendBytesInFlightMax());
+    this.inFlight =
+        new InFlightWindow(config.appendsInFlightMax(), config.appendBytesInFlightMax());
   }
 
   /** Returns the replication mode. */
@@ -100,8 +101,8 @@ public final class Progress extends Follower {
   }
 
   /** Returns true if enough bytes are in flight to delay a heartbeat queued behind them. */
-  boolean isCrowded() {
-    return probing ? inFlight.isCrowd(probeBytes) : inFlight.isCrowd();
+  boolean isCongested() {
+    return probing ? inFlight.isCongested(probeBytes) : inFlight.isCongested();
   }
 
   /** Records that entries up to {@code lastSlot} were sent. */

@@ -16,13 +16,13 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.Followers;
 import io.quorate.core.quorum.Heartbeats;
 import io.quorate.core.quorum.LeaderDuties;
-import io.quorate.core.quorum.LoadIds;
+import io.quorate.core.quorum.LoadIdGenerator;
 import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.raft.RaftConfig;
-import io.quorate.raft.message.RaftMessage.Append;
+import io.quorate.raft.message.RaftMessage.AppendEntries;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
-import io.quorate.raft.message.RaftMessage.SnapshotChunk;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
 import io.quorate.raft.protocol.log.RaftLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +36,12 @@ public final class Replicator {
   private final RaftLog log;
   private final Followers<Progress> followers;
   private final Heartbeats heartbeats;
-  private final LoadIds loads;
-  private @Nullable Append lastBuilt;
+  private final LoadIdGenerator loads;
+  private @Nullable AppendEntries lastBuilt;
 
   /** Creates a replicator that has no followers until {@link #follow} is called. */
-  public Replicator(RaftConfig config, RaftLog log, LeaderDuties<Progress> duties, LoadIds loads) {
+  public Replicator(
+      RaftConfig config, RaftLog log, LeaderDuties<Progress> duties, LoadIdGenerator loads) {
     this.config = config;
     this.log = log;
     this.followers = duties.followers();
@@ -93,7 +94,7 @@ public final class Replicator {
     }
   }
 
-  private static void send(Progress follower, Append message, Effects out) {
+  private static void send(Progress follower, AppendEntries message, Effects out) {
     long sizeBytes = 0;
     for (int i = 0; i < message.entries().size(); i++) {
       sizeBytes += message.entries().get(i).sizeBytes();
@@ -103,10 +104,11 @@ public final class Replicator {
   }
 
   /**
-   * Builds an Append. Followers at the same slot share one instance, so it is encoded only once.
+   * Builds an AppendEntries. Followers at the same slot share one instance, so it is encoded only
+   * once.
    */
-  private Append build(long from, Now now) {
-    Append built = lastBuilt;
+  private AppendEntries build(long from, Now now) {
+    AppendEntries built = lastBuilt;
     if (built != null
         && built.prevSlot() == from - 1
         && built.commit() == log.commit()
@@ -117,24 +119,24 @@ public final class Replicator {
     }
     List<Entry> entries = log.read(from, log.last(), config.pipeline().appendBytesMax());
     Check.that(!entries.isEmpty(), "slot %s is not in the in-memory log window", from);
-    Append message = message(entries, now);
+    AppendEntries message = message(entries, now);
     lastBuilt = message;
     return message;
   }
 
-  private Append message(List<Entry> entries, Now now) {
+  private AppendEntries message(List<Entry> entries, Now now) {
     Entry first = entries.get(0);
     return append(first.slot() - 1, first.parentHash(), 0, 0, entries, now);
   }
 
-  private Append append(
+  private AppendEntries append(
       long prevSlot,
       @Nullable ChainHash prevHash,
       long echoedRound,
       long pauseNanos,
       List<Entry> entries,
       Now now) {
-    return new Append(
+    return new AppendEntries(
         log.term(),
         prevSlot,
         log.has(prevSlot) ? log.termAt(prevSlot) : 0,
@@ -148,9 +150,9 @@ public final class Replicator {
   }
 
   /**
-   * Sends an empty Append to every follower. It carries the commit slot and the round, and checks
-   * that earlier entries have arrived, so it cannot overtake them. If many bytes are in flight, an
-   * additional heartbeat without that check is sent ahead of them.
+   * Sends an empty AppendEntries to every follower. It carries the commit slot and the round, and
+   * checks that earlier entries have arrived, so it cannot overtake them. If many bytes are in
+   * flight, an additional heartbeat without that check is sent ahead of them.
    *
    * @param pauseNanos the extra delay before the next heartbeat
    */
@@ -165,10 +167,10 @@ public final class Replicator {
       boolean waits = follower.mode() == Progress.Mode.SNAPSHOT || compacted;
       long prev = waits ? 0 : follower.next() - 1;
       ChainHash hash = prev == 0 ? ChainHash.ROOT : log.hashAt(prev);
-      if (prev > 0 && follower.isCrowded()) {
+      if (prev > 0 && follower.isCongested()) {
         out.send(new Outgoing(follower.node(), append(0, ChainHash.ROOT, 0, 0, List.of(), now)));
       }
-      Append heartbeat = append(prev, hash, follower.round(), pauseNanos, List.of(), now);
+      AppendEntries heartbeat = append(prev, hash, follower.round(), pauseNanos, List.of(), now);
       out.send(new Outgoing(follower.node(), heartbeat));
     }
   }
@@ -301,11 +303,12 @@ public final class Replicator {
       return;
     }
     SnapshotRef snapshot = chunk.snapshot();
-    SnapshotTransfer.Read read = follower.onChunkRead(chunk, now);
-    if (read == SnapshotTransfer.Read.NEXT) {
+    SnapshotTransfer.ChunkStatus read = follower.onChunkRead(chunk, now);
+    if (read == SnapshotTransfer.ChunkStatus.NEXT) {
       out.send(
-          new Outgoing(to, new SnapshotChunk(log.term(), snapshot, chunk.offset(), chunk.bytes())));
-    } else if (read == SnapshotTransfer.Read.GONE) {
+          new Outgoing(
+              to, new InstallSnapshot(log.term(), snapshot, chunk.offset(), chunk.bytes())));
+    } else if (read == SnapshotTransfer.ChunkStatus.GONE) {
       SnapshotRef newest = log.snapshot();
       out.trace(
           new Trace.Noted("raft §7 snapshot", snapshot + " was deleted; the newest is " + newest));

@@ -86,22 +86,22 @@ public final class S3Effects implements EffectHandler {
       if (e.statusCode() != 412) {
         throw e;
       }
-      findOwn(wanted, attempt.key());
+      checkCreatedByEffect(wanted, attempt.key());
     }
     return done.apply(payload);
   }
 
-  private void findOwn(PutObjectRequest wanted, String effect) throws Exception {
-    HeadObjectResponse there;
+  private void checkCreatedByEffect(PutObjectRequest wanted, String effect) throws Exception {
+    HeadObjectResponse existing;
     try {
-      there = await(client.headObject(headOf(wanted)));
+      existing = await(client.headObject(headOf(wanted)));
     } catch (S3Exception e) {
       throw new IOException(
           "cannot read the metadata of the existing object: " + e.getMessage(), e);
     }
     // Metadata travels in HTTP headers, and a proxy may change the case of their names.
     Map<String, String> metadata = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
-    metadata.putAll(there.metadata());
+    metadata.putAll(existing.metadata());
     String creator = metadata.get(EFFECT);
     if (!effect.equals(creator)) {
       throw new GivenUp(

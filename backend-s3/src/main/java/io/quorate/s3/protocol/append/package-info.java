@@ -4,7 +4,7 @@
  * Internal: The leader's write path: writes slots to the bucket and detects the seal that ends its
  * epoch.
  *
- * <p>Starting point: {@link io.quorate.s3.protocol.append.Pipeline}.
+ * <p>Starting point: {@link io.quorate.s3.protocol.append.AppendPipeline}.
  */
 @NullMarked
 package io.quorate.s3.protocol.append;

@@ -3,7 +3,7 @@
 /**
  * Internal: Starts an epoch, by bootstrapping a group or by taking over from the previous leader.
  *
- * <p>Starting point: {@link io.quorate.s3.protocol.claim.Claim}.
+ * <p>Starting point: {@link io.quorate.s3.protocol.claim.TakeoverAttempt}.
  */
 @NullMarked
 package io.quorate.s3.protocol.claim;

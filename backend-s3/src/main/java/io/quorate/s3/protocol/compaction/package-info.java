@@ -3,7 +3,7 @@
 /**
  * Internal: Log compaction: publishes snapshots, raises the watermark and deletes obsolete objects.
  *
- * <p>Starting point: {@link io.quorate.s3.protocol.compaction.Publisher}.
+ * <p>Starting point: {@link io.quorate.s3.protocol.compaction.SnapshotPublisher}.
  */
 @NullMarked
 package io.quorate.s3.protocol.compaction;

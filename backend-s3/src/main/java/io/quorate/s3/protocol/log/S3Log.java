@@ -19,8 +19,8 @@ import io.quorate.core.protocol.Effects;
  */
 public final class S3Log {
   private final LogTail tail;
-  private LogMark head = LogMark.START;
-  private LogMark committed = LogMark.START;
+  private LogPosition head = LogPosition.START;
+  private LogPosition committed = LogPosition.START;
   private long applied;
   private long unappliedBytes;
 
@@ -30,7 +30,7 @@ public final class S3Log {
    * @param windowBytes the approximate size of the applied entries to retain for followers
    */
   public S3Log(long windowBytes) {
-    this.tail = new LogTail(LogMark.START.base(), windowBytes);
+    this.tail = new LogTail(LogPosition.START.base(), windowBytes);
   }
 
   /** Initializes the log from a snapshot that the state machine has already restored. */
@@ -46,7 +46,7 @@ public final class S3Log {
         "%s is not ahead of commit slot %s",
         snapshot,
         committed.slot());
-    committed = LogMark.behind(snapshot);
+    committed = LogPosition.after(snapshot);
     head = committed;
     tail.reset(committed.base());
     unappliedBytes = 0;
@@ -58,12 +58,12 @@ public final class S3Log {
   }
 
   /** Returns the position after the last entry. */
-  public LogMark head() {
+  public LogPosition head() {
     return head;
   }
 
   /** Returns the position after the last committed entry. */
-  public LogMark committed() {
+  public LogPosition committed() {
     return committed;
   }
 
@@ -82,7 +82,7 @@ public final class S3Log {
     Check.that(head.linksTo(entry), "%s does not follow slot %s", entry, head.slot());
     tail.append(entry);
     unappliedBytes += entry.sizeBytes();
-    head = LogMark.behind(entry);
+    head = LogPosition.after(entry);
   }
 
   /** Commits all entries up to and including {@code slot}. */
@@ -99,7 +99,7 @@ public final class S3Log {
     Entry last = tail.get(slot);
     Check.that(last != null, "committed slot %s is not in memory", slot);
     if (last != null) {
-      committed = LogMark.behind(last);
+      committed = LogPosition.after(last);
       out.commit(slot);
     }
   }

@@ -4,8 +4,8 @@
  * Internal: Group membership. A replica joins by registering in the bucket and is removed after it
  * stops. Membership determines which replicas communicate and does not affect safety.
  *
- * <p>Starting points: {@link io.quorate.s3.protocol.members.Roster} is one replica's view, and
- * {@link io.quorate.s3.protocol.members.Registry} synchronizes it with the bucket.
+ * <p>Starting points: {@link io.quorate.s3.protocol.members.MembershipView} is one replica's view,
+ * and {@link io.quorate.s3.protocol.members.MemberRegistry} synchronizes it with the bucket.
  */
 @NullMarked
 package io.quorate.s3.protocol.members;

@@ -9,12 +9,12 @@ public final class LatencyEstimate {
   private static final int SAMPLES = 256;
 
   /** Minimum number of samples needed to estimate tail latency. */
-  private static final int ENOUGH = 20;
+  private static final int SAMPLES_MIN = 20;
 
   /** Number of samples between recomputations. Tail latency changes slowly. */
   private static final int REFRESH = 16;
 
-  private static final int PATIENCE = 4;
+  private static final int TIMEOUT_FACTOR = 4;
 
   private final long[] samples = new long[SAMPLES];
   private long count;
@@ -33,7 +33,7 @@ public final class LatencyEstimate {
    * the larger of p97 and twice the median, because slightly exceeding p97 means little when
    * latencies are uniform. Hedging at this threshold adds 3 to 5% more PUTs.
    */
-  public long lateNanos() {
+  public long hedgeDelayNanos() {
     compute();
     return late;
   }
@@ -50,7 +50,7 @@ public final class LatencyEstimate {
     if (slow == Long.MAX_VALUE) {
       slow = highest();
     }
-    return slow >= maxNanos / PATIENCE ? maxNanos : Math.max(minNanos, PATIENCE * slow);
+    return slow >= maxNanos / TIMEOUT_FACTOR ? maxNanos : Math.max(minNanos, TIMEOUT_FACTOR * slow);
   }
 
   private void compute() {
@@ -58,7 +58,7 @@ public final class LatencyEstimate {
     if (fresh) {
       return;
     }
-    if (count < ENOUGH) {
+    if (count < SAMPLES_MIN) {
       late = Long.MAX_VALUE;
       p99 = Long.MAX_VALUE;
       return;

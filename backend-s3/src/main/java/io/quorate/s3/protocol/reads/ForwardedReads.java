@@ -21,43 +21,43 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ForwardedReads {
 
-  private record Waiting(long readId, long untilNanos) {}
+  private record PendingRead(long readId, long deadlineNanos) {}
 
-  private final long patienceNanos;
+  private final long timeoutNanos;
   private final long repeatNanos;
-  private final List<Waiting> asked = new ArrayList<>();
-  private final List<Waiting> queued = new ArrayList<>();
+  private final List<PendingRead> inFlight = new ArrayList<>();
+  private final List<PendingRead> queued = new ArrayList<>();
   private long requestId;
   private long repeatAtNanos = Long.MAX_VALUE;
 
   /**
    * Creates an instance with no pending reads.
    *
-   * @param patienceNanos the timeout after which a read is rejected
+   * @param timeoutNanos the timeout after which a read is rejected
    * @param repeatNanos the retry interval for ReadIndex requests
    * @param firstRequestId a random ID, so that replies to an earlier process do not match
    */
-  public ForwardedReads(long patienceNanos, long repeatNanos, long firstRequestId) {
-    this.patienceNanos = patienceNanos;
+  public ForwardedReads(long timeoutNanos, long repeatNanos, long firstRequestId) {
+    this.timeoutNanos = timeoutNanos;
     this.repeatNanos = repeatNanos;
     this.requestId = firstRequestId;
   }
 
   /** Queues a read for confirmation by the leader. */
   public void add(long readId, NodeId leader, long epoch, Now now, Effects out) {
-    queued.add(new Waiting(readId, now.monotonicNanos() + patienceNanos));
-    if (asked.isEmpty()) {
-      askNext(leader, epoch, now, out);
+    queued.add(new PendingRead(readId, now.monotonicNanos() + timeoutNanos));
+    if (inFlight.isEmpty()) {
+      sendNext(leader, epoch, now, out);
     }
   }
 
-  private void askNext(NodeId leader, long epoch, Now now, Effects out) {
-    asked.addAll(queued);
+  private void sendNext(NodeId leader, long epoch, Now now, Effects out) {
+    inFlight.addAll(queued);
     queued.clear();
-    ask(leader, epoch, now, out);
+    send(leader, epoch, now, out);
   }
 
-  private void ask(NodeId leader, long epoch, Now now, Effects out) {
+  private void send(NodeId leader, long epoch, Now now, Effects out) {
     requestId++;
     repeatAtNanos = now.monotonicNanos() + repeatNanos;
     out.send(new Outgoing(leader, new S3Message.ReadIndex(epoch, requestId)));
@@ -65,32 +65,32 @@ public final class ForwardedReads {
 
   /** Completes the reads covered by the outstanding request. */
   public void onReply(NodeId from, S3Message.ReadIndexReply reply, Now now, Effects out) {
-    if (asked.isEmpty() || reply.requestId() != requestId) {
+    if (inFlight.isEmpty() || reply.requestId() != requestId) {
       out.trace(new Trace.Ignored(from, reply.name(), "the request was retried or abandoned"));
       return;
     }
-    for (Waiting read : asked) {
+    for (PendingRead read : inFlight) {
       out.answer(read.readId, reply.slot());
     }
-    asked.clear();
+    inFlight.clear();
     if (!queued.isEmpty()) {
-      askNext(from, reply.epoch(), now, out);
+      sendNext(from, reply.epoch(), now, out);
     }
   }
 
   /** Retries the request if due, and rejects reads that have timed out. */
   public void tick(@Nullable NodeId leader, long epoch, Now now, Effects out) {
-    refuseLate(asked, now, out);
-    refuseLate(queued, now, out);
-    boolean any = !asked.isEmpty() || !queued.isEmpty();
+    rejectExpired(inFlight, now, out);
+    rejectExpired(queued, now, out);
+    boolean any = !inFlight.isEmpty() || !queued.isEmpty();
     if (any && leader != null && now.monotonicNanos() >= repeatAtNanos) {
-      askNext(leader, epoch, now, out);
+      sendNext(leader, epoch, now, out);
     }
   }
 
-  private static void refuseLate(List<Waiting> reads, Now now, Effects out) {
+  private static void rejectExpired(List<PendingRead> reads, Now now, Effects out) {
     int late = 0;
-    while (late < reads.size() && reads.get(late).untilNanos <= now.monotonicNanos()) {
+    while (late < reads.size() && reads.get(late).deadlineNanos <= now.monotonicNanos()) {
       out.rejectRead(
           reads.get(late).readId,
           Refusal.of(RefusalCode.NOT_READY, "the leader did not confirm the read in time"));
@@ -100,10 +100,10 @@ public final class ForwardedReads {
   }
 
   /** Rejects all pending reads when this replica becomes the leader. */
-  public void refuseAll(Refusal why, Effects out) {
-    for (List<Waiting> reads : List.of(asked, queued)) {
-      for (Waiting read : reads) {
-        out.rejectRead(read.readId, why);
+  public void rejectAll(Refusal reason, Effects out) {
+    for (List<PendingRead> reads : List.of(inFlight, queued)) {
+      for (PendingRead read : reads) {
+        out.rejectRead(read.readId, reason);
       }
       reads.clear();
     }

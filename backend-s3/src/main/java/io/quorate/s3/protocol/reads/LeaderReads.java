@@ -11,8 +11,8 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootReader;
-import io.quorate.s3.protocol.store.Site;
 import java.util.LinkedHashSet;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,18 +28,18 @@ public final class LeaderReads {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   /** A local read, or a ReadIndex request from a follower. */
-  private record Waiting(@Nullable NodeId asker, long id, long slot, long order) {}
+  private record PendingRead(@Nullable NodeId requester, long id, long slot, long order) {}
 
-  private final Site site;
+  private final ReplicaContext context;
   private final long epoch;
   private final S3Log log;
   private final RootReader reader;
   private final long leaseNanos;
   private final LongSupplier sentSlot;
   private final LongSupplier oldestSentNanos;
-  private final LinkedHashSet<Waiting> waiting = new LinkedHashSet<>();
+  private final LinkedHashSet<PendingRead> waiting = new LinkedHashSet<>();
   private long orders;
-  private long provedNanos = NEVER;
+  private long confirmedNanos = NEVER;
   private boolean ended;
 
   /**
@@ -51,14 +51,14 @@ public final class LeaderReads {
    *     if there is none
    */
   public LeaderReads(
-      Site site,
+      ReplicaContext context,
       long epoch,
       S3Log log,
       RootReader reader,
       long leaseNanos,
       LongSupplier sentSlot,
       LongSupplier oldestSentNanos) {
-    this.site = site;
+    this.context = context;
     this.epoch = epoch;
     this.log = log;
     this.reader = reader;
@@ -68,18 +68,18 @@ public final class LeaderReads {
   }
 
   /** Records that this replica was the leader at some instant after {@code sentNanos}. */
-  public void proved(long sentNanos) {
-    provedNanos = Math.max(provedNanos, sentNanos);
+  public void confirmLeadership(long sentNanos) {
+    confirmedNanos = Math.max(confirmedNanos, sentNanos);
   }
 
   /** Returns the send time of the latest request that confirmed leadership. */
-  public long provedNanos() {
-    return provedNanos;
+  public long confirmedNanos() {
+    return confirmedNanos;
   }
 
   /** Handles a local read. */
   public void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
-    long age = now.monotonicNanos() - provedNanos;
+    long age = now.monotonicNanos() - confirmedNanos;
     boolean atOnce =
         switch (consistency) {
           case ReadConsistency.Linearizable linearizable -> false;
@@ -93,18 +93,18 @@ public final class LeaderReads {
     } else if (atOnce) {
       out.answer(readId, barrierSlot(consistency, now));
     } else {
-      await(new Waiting(null, readId, barrierSlot(consistency, now), orders++), now, out);
+      await(new PendingRead(null, readId, barrierSlot(consistency, now), orders++), now, out);
     }
   }
 
   /** Returns true if no other replica can be leading yet, assuming bounded clock drift. */
   private boolean holdsLease(Now now) {
-    return leaseNanos > 0 && now.monotonicNanos() - provedNanos < leaseNanos;
+    return leaseNanos > 0 && now.monotonicNanos() - confirmedNanos < leaseNanos;
   }
 
   private long barrierSlot(ReadConsistency consistency, Now now) {
     boolean sent =
-        site.config().reads().barrier() == S3Config.ReadBarrier.SENT
+        context.config().reads().barrier() == S3Config.ReadBarrier.SENT
             && (consistency instanceof ReadConsistency.Linearizable
                 || consistency instanceof ReadConsistency.Lease
                 || isOlderThanBound(consistency, now));
@@ -123,18 +123,18 @@ public final class LeaderReads {
   }
 
   /** Handles a follower's ReadIndex request. */
-  public void onReadIndex(NodeId from, S3Message.ReadIndex question, Now now, Effects out) {
+  public void onReadIndex(NodeId from, S3Message.ReadIndex request, Now now, Effects out) {
     long slot = barrierSlot(ReadConsistency.LINEARIZABLE, now);
-    await(new Waiting(from, question.requestId(), slot, orders++), now, out);
+    await(new PendingRead(from, request.requestId(), slot, orders++), now, out);
   }
 
-  private void await(Waiting read, Now now, Effects out) {
+  private void await(PendingRead read, Now now, Effects out) {
     waiting.add(read);
-    reader.ask(
+    reader.read(
         (sentNanos, then, effects) -> {
           // If the root has a later epoch, the root watcher has already ended these reads.
           if (!ended && waiting.remove(read)) {
-            proved(sentNanos);
+            confirmLeadership(sentNanos);
             serve(read, effects);
           }
         },
@@ -142,27 +142,27 @@ public final class LeaderReads {
         out);
   }
 
-  private void serve(Waiting read, Effects out) {
-    NodeId asker = read.asker;
-    if (asker == null) {
+  private void serve(PendingRead read, Effects out) {
+    NodeId requester = read.requester;
+    if (requester == null) {
       out.answer(read.id, read.slot);
     } else {
-      out.send(new Outgoing(asker, new S3Message.ReadIndexReply(epoch, read.id, read.slot)));
+      out.send(new Outgoing(requester, new S3Message.ReadIndexReply(epoch, read.id, read.slot)));
     }
   }
 
   /** Rejects pending reads and discards the proof of leadership. Followers will retry elsewhere. */
-  public void end(Refusal why, Effects out) {
+  public void end(Refusal reason, Effects out) {
     ended = true;
-    provedNanos = NEVER;
-    refuseAll(why, out);
+    confirmedNanos = NEVER;
+    rejectAll(reason, out);
   }
 
   /** Rejects pending local reads and drops pending ReadIndex requests. */
-  public void refuseAll(Refusal why, Effects out) {
-    for (Waiting read : waiting) {
-      if (read.asker == null) {
-        out.rejectRead(read.id, why);
+  public void rejectAll(Refusal reason, Effects out) {
+    for (PendingRead read : waiting) {
+      if (read.requester == null) {
+        out.rejectRead(read.id, reason);
       }
     }
     waiting.clear();

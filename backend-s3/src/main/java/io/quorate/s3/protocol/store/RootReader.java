@@ -7,8 +7,8 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Trace;
-import io.quorate.s3.layout.CorruptObject;
-import io.quorate.s3.layout.Root;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.HardState;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,9 +25,9 @@ public final class RootReader {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   /** A caller waiting for the current root. */
-  public interface Asker {
+  public interface ReadCallback {
     /**
-     * Called when the read has completed. The {@link RootView} holds the root, if one exists.
+     * Called when the read has completed. The {@link RootCache} holds the root, if one exists.
      *
      * @param sentNanos when the read was sent; the root was current at some instant after that
      */
@@ -35,33 +35,38 @@ public final class RootReader {
   }
 
   /** A listener for root changes. */
-  public interface Watcher {
+  public interface RootListener {
     /** Called when a newer root has been read, before any waiting caller is notified. */
     void onNewRoot(Now now, Effects out);
   }
 
-  private final Site site;
-  private final RootView view;
-  private final Requests requests;
-  private final Agenda agenda;
-  private final Watcher watcher;
-  private List<Asker> queued = new ArrayList<>();
-  private List<Asker> flying = new ArrayList<>();
-  private final Doubt doubt = new Doubt();
-  private boolean underWay;
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
+  private final RootListener watcher;
+  private List<ReadCallback> queued = new ArrayList<>();
+  private List<ReadCallback> waiting = new ArrayList<>();
+  private final FaultConfirmation confirmation = new FaultConfirmation();
+  private boolean inFlight;
   private long sends;
   private long firstSend;
   private int failures;
-  private int silences;
+  private int timeouts;
   private long failingSinceNanos = Long.MAX_VALUE;
   private long answeredNanos = NEVER;
 
   /** Creates an idle reader. */
-  public RootReader(Site site, RootView view, Requests requests, Agenda agenda, Watcher watcher) {
-    this.site = site;
+  public RootReader(
+      ReplicaContext context,
+      RootCache view,
+      StoreRequestTracker requests,
+      TimerQueue timers,
+      RootListener watcher) {
+    this.context = context;
     this.view = view;
     this.requests = requests;
-    this.agenda = agenda;
+    this.timers = timers;
     this.watcher = watcher;
   }
 
@@ -76,18 +81,18 @@ public final class RootReader {
   }
 
   /** Requests a read of the root that starts no earlier than this call. */
-  public void ask(Asker asker, Now now, Effects out) {
-    queued.add(asker);
-    if (!underWay) {
+  public void read(ReadCallback callback, Now now, Effects out) {
+    queued.add(callback);
+    if (!inFlight) {
       begin(now, out);
     }
   }
 
   private void begin(Now now, Effects out) {
-    List<Asker> empty = flying;
-    flying = queued;
+    List<ReadCallback> empty = waiting;
+    waiting = queued;
     queued = empty;
-    underWay = true;
+    inFlight = true;
     firstSend = sends + 1;
     send(now, out);
   }
@@ -97,39 +102,39 @@ public final class RootReader {
     long number = sends;
     HardState atSend = view.floor();
     requests.attempt(
-        new ObjectRequest.Get(site.keys().root(), view.etag()),
-        silences + 1,
+        new ObjectRequest.Get(context.keys().root(), view.etag()),
+        timeouts + 1,
         (result, sentNanos, then, effects) -> {
           // Use the first definite response to any attempt made for the current callers.
           boolean last = number == sends;
-          if (underWay && number >= firstSend && (last || Requests.isDefinite(result))) {
-            onAnswer(result, atSend, sentNanos, then, effects);
+          if (inFlight && number >= firstSend && (last || StoreRequestTracker.isDefinite(result))) {
+            onResponse(result, atSend, sentNanos, then, effects);
           }
         },
         now,
         out);
-    againAt(
-        now.monotonicNanos() + requests.impatienceNanos(silences + 1),
+    retryAt(
+        now.monotonicNanos() + requests.hedgeDelayNanos(timeouts + 1),
         number,
         () -> {
-          silences++;
+          timeouts++;
           failingSinceNanos = Math.min(failingSinceNanos, now.monotonicNanos());
         });
   }
 
   /** Schedules a retry, which is skipped if a response or another attempt comes first. */
-  private void againAt(long atNanos, long number, Runnable first) {
-    agenda.at(
+  private void retryAt(long atNanos, long number, Runnable first) {
+    timers.at(
         atNanos,
         (now, out) -> {
-          if (underWay && number == sends) {
+          if (inFlight && number == sends) {
             first.run();
             send(now, out);
           }
         });
   }
 
-  private void onAnswer(
+  private void onResponse(
       ObjectResult result, HardState atSend, long sentNanos, Now now, Effects out) {
     boolean answered =
         switch (result) {
@@ -137,31 +142,31 @@ public final class RootReader {
           case ObjectResult.Found found -> onFound(found, atSend, sentNanos, now, out);
           case ObjectResult.Absent absent -> onAbsent(atSend, sentNanos, out);
           default -> {
-            doubt.end();
+            confirmation.end();
             yield false;
           }
         };
     if (!answered) {
       failures++;
-      silences += requests.isSilence(result, sentNanos, now) ? 1 : 0;
+      timeouts += requests.isTimeout(result, sentNanos, now) ? 1 : 0;
       failingSinceNanos = Math.min(failingSinceNanos, sentNanos);
       sends++;
       long number = sends;
-      againAt(now.monotonicNanos() + requests.backoffNanos(failures), number, () -> {});
+      retryAt(now.monotonicNanos() + requests.backoffNanos(failures), number, () -> {});
       return;
     }
-    doubt.end();
+    confirmation.end();
     failures = 0;
-    silences = 0;
+    timeouts = 0;
     failingSinceNanos = Long.MAX_VALUE;
     answeredNanos = sentNanos;
-    List<Asker> served = List.copyOf(flying);
-    flying.clear();
-    underWay = false;
-    for (Asker asker : served) {
-      asker.onRoot(sentNanos, now, out);
+    List<ReadCallback> served = List.copyOf(waiting);
+    waiting.clear();
+    inFlight = false;
+    for (ReadCallback callback : served) {
+      callback.onRoot(sentNanos, now, out);
     }
-    if (!underWay && !queued.isEmpty()) {
+    if (!inFlight && !queued.isEmpty()) {
       begin(now, out);
     }
   }
@@ -169,10 +174,10 @@ public final class RootReader {
   /** Processes a root that was read. Returns false if the read must be retried. */
   private boolean onFound(
       ObjectResult.Found found, HardState atSend, long sentNanos, Now now, Effects out) {
-    Root root;
+    RootManifest root;
     try {
-      root = Root.decode(site.keys().root(), site.group(), found.bytes());
-    } catch (CorruptObject e) {
+      root = RootManifest.decode(context.keys().root(), context.group(), found.bytes());
+    } catch (CorruptObjectException e) {
       haltIfConfirmed(
           e.getMessage()
               + ". The group cannot run without its root; restore the latest root from the "
@@ -182,17 +187,17 @@ public final class RootReader {
       return false;
     }
     return switch (view.accept(root, found.etag(), atSend)) {
-      case RootView.Verdict.Same same -> true;
-      case RootView.Verdict.Newer newer -> {
+      case RootCache.ValidationResult.Unchanged same -> true;
+      case RootCache.ValidationResult.Newer newer -> {
         watcher.onNewRoot(now, out);
         yield true;
       }
-      case RootView.Verdict.Late late -> {
+      case RootCache.ValidationResult.Stale late -> {
         out.trace(new Trace.Noted("s3 root", "ignoring a stale response to an earlier read"));
         yield false;
       }
-      case RootView.Verdict.Fault fault -> {
-        out.halt(fault.sentence());
+      case RootCache.ValidationResult.Invalid fault -> {
+        out.halt(fault.message());
         yield false;
       }
     };
@@ -201,7 +206,7 @@ public final class RootReader {
   private boolean onAbsent(HardState atSend, long sentNanos, Effects out) {
     if (atSend.version() > 0) {
       haltIfConfirmed(
-          site.keys().root()
+          context.keys().root()
               + " is missing, but this replica has seen version "
               + atSend.version()
               + "; restore the bucket's latest state, or correct the bucket and quorate.s3.prefix",
@@ -212,11 +217,11 @@ public final class RootReader {
     return view.root() == null;
   }
 
-  private void haltIfConfirmed(String why, long sentNanos, Effects out) {
-    if (doubt.isConfirmed(why, sentNanos)) {
-      out.halt(why);
+  private void haltIfConfirmed(String reason, long sentNanos, Effects out) {
+    if (confirmation.isConfirmed(reason, sentNanos)) {
+      out.halt(reason);
     } else {
-      requests.noteTrouble("retrying to confirm this error: " + why, out);
+      requests.recordError("retrying to confirm this error: " + reason, out);
     }
   }
 }

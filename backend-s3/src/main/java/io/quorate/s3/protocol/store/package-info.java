@@ -5,7 +5,7 @@
  * known root and timers.
  *
  * <p>Starting points: {@link io.quorate.s3.protocol.store.RootReader}, {@link
- * io.quorate.s3.protocol.store.Requests}.
+ * io.quorate.s3.protocol.store.StoreRequestTracker}.
  */
 @NullMarked
 package io.quorate.s3.protocol.store;

@@ -9,20 +9,20 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Trace;
-import io.quorate.s3.layout.CorruptObject;
+import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
-import io.quorate.s3.layout.Root;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPart;
-import io.quorate.s3.layout.SnapshotPlace;
 import io.quorate.s3.protocol.log.S3Log;
-import io.quorate.s3.protocol.store.Agenda;
-import io.quorate.s3.protocol.store.Doubt;
-import io.quorate.s3.protocol.store.Requests;
+import io.quorate.s3.protocol.store.FaultConfirmation;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
 import io.quorate.s3.protocol.store.RootReader;
-import io.quorate.s3.protocol.store.RootView;
-import io.quorate.s3.protocol.store.Site;
-import io.quorate.s3.protocol.store.Store;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,32 +42,32 @@ public final class SnapshotDownload {
     void onOvertaken(Now now, Effects out);
   }
 
-  private final Site site;
-  private final RootView view;
+  private final ReplicaContext context;
+  private final RootCache view;
   private final RootReader reader;
-  private final Requests requests;
-  private final Agenda agenda;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
   private final S3Log log;
   private final Receiver receiver;
   private boolean active;
   private long round;
-  private @Nullable SnapshotPlace place;
+  private @Nullable SnapshotLocation location;
   private @Nullable SnapshotManifest manifest;
-  private @Nullable SnapshotPlace failing;
-  private final Doubt doubt = new Doubt();
+  private @Nullable SnapshotLocation failing;
+  private final FaultConfirmation confirmation = new FaultConfirmation();
   private int failures;
   private boolean newestFailed;
   private int writing;
   private char zero = '0';
-  private boolean disturbed;
+  private boolean discarded;
 
   /** Creates an idle downloader. */
-  public SnapshotDownload(Store store, S3Log log, Receiver receiver) {
-    this.site = store.site();
+  public SnapshotDownload(StoreContext store, S3Log log, Receiver receiver) {
+    this.context = store.context();
     this.view = store.view();
     this.reader = store.reader();
     this.requests = store.requests();
-    this.agenda = store.agenda();
+    this.timers = store.timers();
     this.log = log;
     this.receiver = receiver;
   }
@@ -81,7 +81,7 @@ public final class SnapshotDownload {
   public void begin(Now now, Effects out) {
     if (!active) {
       active = true;
-      disturbed = false;
+      discarded = false;
       restart(now, out);
     }
   }
@@ -90,31 +90,31 @@ public final class SnapshotDownload {
     round++;
     manifest = null;
     zero = '0';
-    Root root = view.known();
-    SnapshotPlace newest = root.snapshot();
-    SnapshotPlace before = root.previousSnapshot();
-    SnapshotPlace chosen = newestFailed && before != null ? before : newest;
+    RootManifest root = view.known();
+    SnapshotLocation newest = root.snapshot();
+    SnapshotLocation before = root.previousSnapshot();
+    SnapshotLocation chosen = newestFailed && before != null ? before : newest;
     if (chosen == null) {
       active = false;
       out.halt(
-          site.keys().root()
+          context.keys().root()
               + " references no snapshot, but this replica needs slots that were "
               + "truncated; restore the latest version of the root");
       return;
     }
-    place = chosen;
-    String key = site.keys().manifest(chosen);
-    long asked = round;
-    requests.untilAnswered(
+    location = chosen;
+    String key = context.keys().manifest(chosen);
+    long expectedRound = round;
+    requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == asked,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> onManifest(chosen, key, result, then, effects),
         now,
         out);
   }
 
   private void onManifest(
-      SnapshotPlace from, String key, ObjectResult result, Now now, Effects out) {
+      SnapshotLocation from, String key, ObjectResult result, Now now, Effects out) {
     if (!(result instanceof ObjectResult.Found found)) {
       fail(from, "object " + key + " is missing", now, out);
       return;
@@ -124,17 +124,18 @@ public final class SnapshotDownload {
           SnapshotManifest.decode(key, view.known().group(), from, found.bytes());
       manifest = read;
       getPart(from, read, 0, now, out);
-    } catch (CorruptObject e) {
+    } catch (CorruptObjectException e) {
       fail(from, String.valueOf(e.getMessage()), now, out);
     }
   }
 
-  private void getPart(SnapshotPlace from, SnapshotManifest whole, int part, Now now, Effects out) {
-    String key = site.keys().part(from, part, zero);
-    long asked = round;
-    requests.untilAnswered(
+  private void getPart(
+      SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
+    String key = context.keys().part(from, part, zero);
+    long expectedRound = round;
+    requests.sendWithRetries(
         new ObjectRequest.Get(key, null),
-        () -> round == asked,
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           if (!(result instanceof ObjectResult.Found found)) {
             findDigits(from, whole, part, then, effects);
@@ -145,7 +146,7 @@ public final class SnapshotDownload {
                 SnapshotPart.decode(key, view.known().group(), from, part, found.bytes());
             writing = part;
             effects.writeSnapshot(whole.snapshot(), whole.offset(part), bytes);
-          } catch (CorruptObject e) {
+          } catch (CorruptObjectException e) {
             fail(from, String.valueOf(e.getMessage()), then, effects);
           }
         },
@@ -155,12 +156,12 @@ public final class SnapshotDownload {
 
   /** Checks whether a missing part is numbered in non-ASCII digits, as by older releases. */
   private void findDigits(
-      SnapshotPlace from, SnapshotManifest whole, int part, Now now, Effects out) {
-    String key = site.keys().part(from, part, zero);
-    long asked = round;
-    requests.untilAnswered(
-        new ObjectRequest.List(site.keys().parts(from), null),
-        () -> round == asked,
+      SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
+    String key = context.keys().part(from, part, zero);
+    long expectedRound = round;
+    requests.sendWithRetries(
+        new ObjectRequest.List(context.keys().parts(from), null),
+        () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           char found =
               result instanceof ObjectResult.Listed listed && !listed.items().isEmpty()
@@ -179,13 +180,13 @@ public final class SnapshotDownload {
 
   /** Records that a local snapshot was taken, which discards the partial download. */
   public void onOwnSnapshot() {
-    disturbed = active;
+    discarded = active;
   }
 
   /** Continues after a part has been written to the local store. */
   public void onReceived(Event.SnapshotReceived received, Now now, Effects out) {
     SnapshotManifest whole = manifest;
-    SnapshotPlace from = place;
+    SnapshotLocation from = location;
     if (!active || whole == null || from == null || !whole.snapshot().equals(received.snapshot())) {
       return; // belongs to an abandoned attempt
     }
@@ -198,10 +199,10 @@ public final class SnapshotDownload {
       round++;
       failures = 0;
       newestFailed = false;
-      doubt.end();
+      confirmation.end();
       receiver.onDownloaded(received.snapshot(), now, out);
-    } else if (received.nextOffset() == 0 && disturbed) {
-      disturbed = false;
+    } else if (received.nextOffset() == 0 && discarded) {
+      discarded = false;
       getPart(from, whole, 0, now, out);
     } else if (writing == whole.parts() - 1 || received.nextOffset() % whole.partBytes() != 0) {
       fail(from, received.snapshot() + " does not match its checksum", now, out);
@@ -211,7 +212,7 @@ public final class SnapshotDownload {
   }
 
   /** Returns true if the log has already reached the snapshot's slot. */
-  private boolean isOvertaken(SnapshotPlace from) {
+  private boolean isOvertaken(SnapshotLocation from) {
     return log.committed().slot() >= from.slot();
   }
 
@@ -221,21 +222,21 @@ public final class SnapshotDownload {
     manifest = null;
     failures = 0;
     newestFailed = false;
-    doubt.end();
+    confirmation.end();
     receiver.onOvertaken(now, out);
   }
 
-  private void fail(SnapshotPlace from, String what, Now now, Effects out) {
+  private void fail(SnapshotLocation from, String what, Now now, Effects out) {
     if (isOvertaken(from)) {
       giveUp(now, out);
       return;
     }
     round++;
     manifest = null;
-    long asked = round;
-    reader.ask(
+    long expectedRound = round;
+    reader.read(
         (sentNanos, then, effects) -> {
-          if (round == asked && active) {
+          if (round == expectedRound && active) {
             onFailed(from, what, then, effects);
           }
         },
@@ -243,8 +244,8 @@ public final class SnapshotDownload {
         out);
   }
 
-  private void onFailed(SnapshotPlace from, String what, Now now, Effects out) {
-    Root root = view.known();
+  private void onFailed(SnapshotLocation from, String what, Now now, Effects out) {
+    RootManifest root = view.known();
     boolean named = from.equals(root.snapshot()) || from.equals(root.previousSnapshot());
     if (!named) {
       failures = 0;
@@ -260,7 +261,7 @@ public final class SnapshotDownload {
       if (older) {
         newestFailed = true;
         failures = 0;
-      } else if (doubt.isConfirmed(from.folder(), now.monotonicNanos())) {
+      } else if (confirmation.isConfirmed(from.directoryName(), now.monotonicNanos())) {
         active = false;
         out.halt(
             what
@@ -271,11 +272,11 @@ public final class SnapshotDownload {
         return;
       }
     }
-    long asked = round;
-    agenda.at(
+    long expectedRound = round;
+    timers.at(
         now.monotonicNanos() + requests.backoffNanos(failures + 1),
         (then, effects) -> {
-          if (round == asked && active) {
+          if (round == expectedRound && active) {
             restart(then, effects);
           }
         });

@@ -4,8 +4,8 @@
  * Internal: Delivers the log to followers, through pushes from the leader and by pulling entries
  * and snapshots from the bucket.
  *
- * <p>Starting points: {@link io.quorate.s3.protocol.tail.Puller}, {@link
- * io.quorate.s3.protocol.tail.Pushes}.
+ * <p>Starting points: {@link io.quorate.s3.protocol.tail.LogFetcher}, {@link
+ * io.quorate.s3.protocol.tail.EntryPusher}.
  */
 @NullMarked
 package io.quorate.s3.protocol.tail;

@@ -18,7 +18,7 @@ final class PacingTest {
   private static final long SECOND = 1_000 * MS;
 
   @Nested
-  final class GovernorTest {
+  final class TokenBucketTest {
     @ParameterizedTest
     @ValueSource(longs = {0, 1, -5_000_000_000L, Long.MAX_VALUE - 100})
     void allowsTheBurstAtOnceAndThenTheRate(long start) {
@@ -49,7 +49,7 @@ final class PacingTest {
     }
 
     @Test
-    void savesNoMoreThanTheBurst() {
+    void capacityIsLimitedToBurst() {
       TokenBucket tokens = new TokenBucket(10, 2);
       tokens.take(0);
       long later = 3_600 * SECOND;
@@ -68,7 +68,7 @@ final class PacingTest {
     }
 
     @Test
-    void whatIsTakenBeyondTheBucketDelaysTheNext() {
+    void overdraftDelaysNextToken() {
       TokenBucket tokens = new TokenBucket(10, 1);
       tokens.take(0);
       tokens.take(0);
@@ -80,8 +80,8 @@ final class PacingTest {
   @Nested
   final class WindowTest {
     @Test
-    void isHalvedDownToOneAndGrowsByOneForEachWholeWindow() {
-      Window window = new Window(16);
+    void halvesOnThrottlingAndGrowsAdditively() {
+      CongestionWindow window = new CongestionWindow(16);
       assertThat(window.throttled(1, 10)).isTrue();
       assertThat(window.size()).isEqualTo(8);
       for (int i = 0; i < 8; i++) {
@@ -99,8 +99,8 @@ final class PacingTest {
     }
 
     @Test
-    void isCutOnceForRequestsThatWereOnTheirWayTogether() {
-      Window window = new Window(16);
+    void shrinksOnceForConcurrentRequests() {
+      CongestionWindow window = new CongestionWindow(16);
       assertThat(window.throttled(1, 100)).isTrue();
       assertThat(window.throttled(2, 101)).isFalse();
       assertThat(window.throttled(99, 102)).isFalse();
@@ -111,7 +111,7 @@ final class PacingTest {
 
     @Test
     void neverExceedsItsBound() {
-      Window window = new Window(3);
+      CongestionWindow window = new CongestionWindow(3);
       for (int i = 0; i < 100; i++) {
         window.stored();
       }
@@ -124,7 +124,7 @@ final class PacingTest {
   final class LingerTest {
     @Test
     void doublesUpToItsBoundAndComesBackToItsBase() {
-      Linger linger = new Linger(20 * MS, 2 * SECOND);
+      AdaptiveLinger linger = new AdaptiveLinger(20 * MS, 2 * SECOND);
       linger.grow();
       assertThat(linger.nanos()).isEqualTo(40 * MS);
       for (int i = 0; i < 20; i++) {
@@ -141,7 +141,7 @@ final class PacingTest {
 
     @Test
     void growsFromZero() {
-      Linger linger = new Linger(0, 5 * MS);
+      AdaptiveLinger linger = new AdaptiveLinger(0, 5 * MS);
       linger.shrink();
       assertThat(linger.nanos()).isZero();
       linger.grow();
@@ -151,7 +151,7 @@ final class PacingTest {
 
     @Test
     void neverExceedsABoundBelowItsStep() {
-      Linger linger = new Linger(0, 0);
+      AdaptiveLinger linger = new AdaptiveLinger(0, 0);
       linger.grow();
       assertThat(linger.nanos()).isZero();
     }
@@ -160,7 +160,7 @@ final class PacingTest {
   @Nested
   final class BackoffTest {
     @Test
-    void drawsAnythingUpToABoundThatDoubles() {
+    void usesExponentialBackoffWithFullJitter() {
       Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(3));
       for (int attempt = 1; attempt <= 20; attempt++) {
         long bound = Math.min(5 * SECOND, 100 * MS << Math.min(10, attempt - 1));
@@ -177,7 +177,7 @@ final class PacingTest {
     }
 
     @Test
-    void isTheSameForTheSameSeedAndBearsAnyAttempt() {
+    void isDeterministicAndNeverOverflows() {
       Backoff one = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(3));
       Backoff two = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), new Random(3));
       for (int attempt : new int[] {0, 1, 2, 40, 63, 64, 1_000, Integer.MAX_VALUE}) {
@@ -191,14 +191,14 @@ final class PacingTest {
   @Nested
   final class LatencyEstimateTest {
     @Test
-    void knowsNothingOfTailsUntilItSawEnough() {
+    void requiresMinimumSampleCount() {
       LatencyEstimate estimate = new LatencyEstimate();
       for (int i = 0; i < 19; i++) {
-        assertThat(estimate.lateNanos()).isEqualTo(Long.MAX_VALUE);
+        assertThat(estimate.hedgeDelayNanos()).isEqualTo(Long.MAX_VALUE);
         estimate.add(30 * MS);
       }
       estimate.add(30 * MS);
-      assertThat(estimate.lateNanos()).as("twice the median").isEqualTo(60 * MS);
+      assertThat(estimate.hedgeDelayNanos()).as("twice the median").isEqualTo(60 * MS);
     }
 
     @Test
@@ -208,14 +208,14 @@ final class PacingTest {
       int late = 0;
       for (int i = 0; i < 20_000; i++) {
         long nanos = (long) (30 * MS * Math.exp(random.nextGaussian()));
-        late += nanos > estimate.lateNanos() ? 1 : 0;
+        late += nanos > estimate.hedgeDelayNanos() ? 1 : 0;
         estimate.add(nanos);
       }
       assertThat(late).isBetween(400, 700);
     }
 
     @Test
-    void tellsTheTailFromTheBody() {
+    void estimatesP99() {
       LatencyEstimate estimate = new LatencyEstimate();
       for (int i = 1; i <= 200; i++) {
         estimate.add(i * MS);
@@ -224,7 +224,7 @@ final class PacingTest {
     }
 
     @Test
-    void forgetsWhatIsLongPast() {
+    void evictsOldSamples() {
       LatencyEstimate estimate = new LatencyEstimate();
       for (int i = 0; i < 300; i++) {
         estimate.add(SECOND);
@@ -236,7 +236,7 @@ final class PacingTest {
     }
 
     @Test
-    void awaitsFourTimesTheTailWithinBounds() {
+    void timeoutIsFourTimesP99WithinBounds() {
       LatencyEstimate estimate = new LatencyEstimate();
       assertThat(estimate.timeoutNanos(500 * MS, 10 * SECOND)).isEqualTo(500 * MS);
       for (int i = 0; i < 100; i++) {
@@ -250,7 +250,7 @@ final class PacingTest {
     }
 
     @Test
-    void becomesMorePatientWithAStoreThatAnswersNothingInTime() {
+    void timeoutGrowsWithSlowStore() {
       LatencyEstimate estimate = new LatencyEstimate();
       long timeout = 0;
       for (int i = 0; i < 4; i++) {

@@ -4,7 +4,7 @@ package io.quorate.vsr.protocol.clock;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.time.SteadyTime;
+import io.quorate.core.time.SlewingClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
@@ -30,7 +30,7 @@ public final class GroupClock {
   private final TreeMap<NodeId, Sample> samples = new TreeMap<>();
   private final int majority;
   private final long toleranceNanos;
-  private @Nullable SteadyTime time;
+  private @Nullable SlewingClock time;
 
   /**
    * Creates a clock with no samples.
@@ -71,7 +71,7 @@ public final class GroupClock {
   }
 
   /** Returns true if there is an unexpired sample from this node. */
-  public boolean knows(NodeId node, Now now) {
+  public boolean hasSample(NodeId node, Now now) {
     Sample known = samples.get(node);
     return known != null && now.monotonicNanos() - known.atNanos < SAMPLE_LIFE_NANOS;
   }
@@ -87,31 +87,31 @@ public final class GroupClock {
    * are adjusted. While no majority agrees, it follows the median of the known clocks.
    */
   public long stamp(long floorNanos, Now now) {
-    long shownNanos = shown(now);
-    SteadyTime begun = time;
+    long shownNanos = estimate(now);
+    SlewingClock begun = time;
     if (begun == null) {
-      begun = new SteadyTime(Math.max(floorNanos, shownNanos), now.monotonicNanos());
+      begun = new SlewingClock(Math.max(floorNanos, shownNanos), now.monotonicNanos());
       time = begun;
     }
-    return Math.max(floorNanos, begun.follow(shownNanos, now.monotonicNanos()));
+    return Math.max(floorNanos, begun.slewTowards(shownNanos, now.monotonicNanos()));
   }
 
-  private long shown(Now now) {
-    Interval.Agreement agreed = agreement(now);
+  private long estimate(Now now) {
+    Interval.Overlap agreed = agreement(now);
     if (agreed.sources() < majority) {
-      return middle(now);
+      return median(now);
     }
     long low = agreed.interval().low() + now.monotonicNanos();
     long high = agreed.interval().high() + now.monotonicNanos();
     return Math.min(Math.max(now.wallNanos(), low), high);
   }
 
-  private long middle(Now now) {
+  private long median(Now now) {
     long[] offsets = known(now).stream().mapToLong(Interval::middle).sorted().toArray();
     return offsets[(offsets.length - 1) / 2] + now.monotonicNanos();
   }
 
-  private Interval.Agreement agreement(Now now) {
+  private Interval.Overlap agreement(Now now) {
     return Interval.agreement(known(now));
   }
 
@@ -121,7 +121,7 @@ public final class GroupClock {
     intervals.add(new Interval(own - toleranceNanos, own + toleranceNanos));
     for (NodeId node : samples.keySet()) {
       Sample sample = samples.get(node);
-      if (sample != null && knows(node, now)) {
+      if (sample != null && hasSample(node, now)) {
         intervals.add(sample.offset);
       }
     }

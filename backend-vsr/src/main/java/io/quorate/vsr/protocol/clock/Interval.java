@@ -22,14 +22,14 @@ record Interval(long low, long high) {
   /**
    * The interval on which the most sources agree (Marzullo 1984), and the number of those sources.
    */
-  record Agreement(Interval interval, int sources) {}
+  record Overlap(Interval interval, int sources) {}
 
   /**
    * Returns the range contained in the largest number of intervals. Ties go to the lowest range.
    *
    * @param sources at least one interval
    */
-  static Agreement agreement(List<Interval> sources) {
+  static Overlap agreement(List<Interval> sources) {
     Interval best = sources.get(0);
     int most = 0;
     for (Interval candidate : sources) {
@@ -47,6 +47,6 @@ record Interval(long low, long high) {
         best = new Interval(candidate.low, high);
       }
     }
-    return new Agreement(best, most);
+    return new Overlap(best, most);
   }
 }

@@ -11,7 +11,7 @@ import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Checksums;
 import io.quorate.vsr.message.Incarnation;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,11 +43,11 @@ public record Superblock(
     long view,
     long lastNormalView,
     boolean muted,
-    @Nullable LogShape target,
+    @Nullable LogSummary target,
     boolean diskLost,
     List<Incarnation> incarnations,
     @Nullable GroupView members) {
-  private static final String STOPPED =
+  private static final String RECOVERY_HINT =
       "keep this replica stopped and see 'Lost or damaged files' in docs/operating/recovery.md";
   private static final byte FORMAT = 1;
   private static final int MUTED = 1;
@@ -69,14 +69,14 @@ public record Superblock(
       long view,
       long lastNormalView,
       boolean muted,
-      @Nullable LogShape target,
+      @Nullable LogSummary target,
       boolean diskLost,
       List<Incarnation> incarnations) {
     this(view, lastNormalView, muted, target, diskLost, incarnations, null);
   }
 
   /** Creates a superblock for a group with no membership change and no disk loss. */
-  public Superblock(long view, long lastNormalView, boolean muted, @Nullable LogShape target) {
+  public Superblock(long view, long lastNormalView, boolean muted, @Nullable LogSummary target) {
     this(view, lastNormalView, muted, target, false, List.of(), null);
   }
 
@@ -106,11 +106,11 @@ public record Superblock(
     return out.putCrc32c().toBytes();
   }
 
-  private static void writeTarget(LogShape target, ByteWriter out) {
+  private static void writeTarget(LogSummary target, ByteWriter out) {
     ChainHash hash = target.hash();
     out.putLong(target.base()).putLong(target.baseView()).putLong(target.op());
     out.putHash(hash == null ? ChainHash.ROOT : hash).putInt(target.runs().size());
-    for (LogShape.Run run : target.runs()) {
+    for (LogSummary.Run run : target.runs()) {
       out.putLong(run.firstOp()).putLong(run.view());
     }
   }
@@ -119,8 +119,8 @@ public record Superblock(
   public static Superblock decode(byte[] bytes) {
     Check.that(
         bytes.length >= TARGET_AT + Integer.BYTES && bytes[0] == FORMAT,
-        "the superblock has an unknown format; " + STOPPED);
-    Check.that(Checksums.endsWithCrc32c(bytes), "the superblock is damaged; " + STOPPED);
+        "the superblock has an unknown format; " + RECOVERY_HINT);
+    Check.that(Checksums.endsWithCrc32c(bytes), "the superblock is damaged; " + RECOVERY_HINT);
     var in =
         new ByteReader<>(bytes, ByteReader.Errors.of("the superblock", InvariantViolation::new));
     in.skip(1);
@@ -147,18 +147,18 @@ public record Superblock(
     return decoded;
   }
 
-  private static LogShape readTarget(ByteReader<InvariantViolation> in, boolean hasHash) {
+  private static LogSummary readTarget(ByteReader<InvariantViolation> in, boolean hasHash) {
     long base = in.getLong();
     long baseView = in.getLong();
     long op = in.getLong();
     ChainHash hash = in.getHash();
-    List<LogShape.Run> runs = new ArrayList<>();
+    List<LogSummary.Run> runs = new ArrayList<>();
     int count = in.getInt();
     Check.that(count >= 0, "the superblock has a negative run count: %s", count);
     for (int i = 0; i < count; i++) {
-      runs.add(new LogShape.Run(in.getLong(), in.getLong()));
+      runs.add(new LogSummary.Run(in.getLong(), in.getLong()));
     }
-    return new LogShape(base, baseView, runs, op, hasHash ? hash : null);
+    return new LogSummary(base, baseView, runs, op, hasHash ? hash : null);
   }
 
   private static List<Incarnation> readIncarnations(ByteReader<InvariantViolation> in) {

@@ -18,8 +18,8 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.quorum.ReplicaLog;
-import io.quorate.vsr.message.LogShape;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,23 +41,24 @@ import org.jspecify.annotations.Nullable;
  */
 public final class VsrLog implements ReplicaLog {
   private final EntryLog entries;
-  private final Incarnations incarnations = new Incarnations();
+  private final IncarnationTable incarnations = new IncarnationTable();
 
   private long view;
   private long lastNormalView;
   private boolean muted;
-  private @Nullable LogShape target;
-  private @Nullable GroupView told;
+  private @Nullable LogSummary target;
+  private @Nullable GroupView reportedMembers;
   private boolean superblockChanged;
 
   /**
    * Creates an empty log.
    *
-   * @param founders the initial configuration, used until the log or another replica provides one
+   * @param initialMembers the initial configuration, used until the log or another replica provides
+   *     one
    * @param windowBytesMax the maximum size of the log tail kept in memory
    */
-  public VsrLog(Configuration founders, long windowBytesMax) {
-    this.entries = new EntryLog(founders, windowBytesMax);
+  public VsrLog(Configuration initialMembers, long windowBytesMax) {
+    this.entries = new EntryLog(initialMembers, windowBytesMax);
   }
 
   /** Restores the state from disk and fixes inconsistencies left by a crash between two writes. */
@@ -68,10 +69,10 @@ public final class VsrLog implements ReplicaLog {
     lastNormalView = found.lastNormalView();
     muted = found.muted();
     incarnations.restore(found);
-    told = found.members();
+    reportedMembers = found.members();
     entries.restore(state);
     if (state.memory() == Memory.PROMISES_LOST) {
-      incarnations.forget();
+      incarnations.markDiskLost();
       mute(true);
     } else if ((!state.headCertain() || state.committed() > last()) && !muted) {
       mute(true);
@@ -85,18 +86,18 @@ public final class VsrLog implements ReplicaLog {
     }
   }
 
-  private void restoreTarget(@Nullable LogShape aim) {
-    if (aim != null && aim.op() > last() && aim.base() <= last()) {
+  private void restoreTarget(@Nullable LogSummary targetLog) {
+    if (targetLog != null && targetLog.op() > last() && targetLog.base() <= last()) {
       // A snapshot from a later view may have been stored before that view's log was installed.
       // Target ops that conflict with it were never committed, and this replica never stored or
       // acknowledged them.
-      boolean fits = aim.viewAt(last()) == viewAt(last());
+      boolean fits = targetLog.viewAt(last()) == viewAt(last());
       Check.that(
           fits || isSnapshot(last()),
           "the log of view %s conflicts with the stored log at op %s",
           lastNormalView,
           last());
-      target = fits ? aim.from(last()) : null;
+      target = fits ? targetLog.from(last()) : null;
     }
   }
 
@@ -138,14 +139,14 @@ public final class VsrLog implements ReplicaLog {
    */
   public GroupView members() {
     GroupView here = configurations().at(Math.min(everCommitted(), last()));
-    GroupView elsewhere = told;
-    return Group.inTermOf(
+    GroupView elsewhere = reportedMembers;
+    return ReplicaGroup.inTermOf(
         view, elsewhere != null && elsewhere.slot() > here.slot() ? elsewhere : here);
   }
 
   /** Records a later committed configuration that another replica reported. */
   public void learnMembers(GroupView later) {
-    told = later;
+    reportedMembers = later;
     superblockChanged = true;
   }
 
@@ -162,7 +163,7 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Returns the record of members known to have lost their disks. */
-  public Incarnations incarnations() {
+  public IncarnationTable incarnations() {
     return incarnations;
   }
 
@@ -177,7 +178,7 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Returns the missing ops of the last normal view's log after {@link #last}, or null if none. */
-  public @Nullable LogShape target() {
+  public @Nullable LogSummary target() {
     return target;
   }
 
@@ -185,8 +186,8 @@ public final class VsrLog implements ReplicaLog {
    * Returns the last op of the last normal view's log, even if it is missing (op-number in VRR).
    */
   public long op() {
-    LogShape aim = target;
-    return aim == null ? last() : aim.op();
+    LogSummary targetLog = target;
+    return targetLog == null ? last() : targetLog.op();
   }
 
   /** Returns the last op that may be acknowledged once this step's changes are durable. */
@@ -209,7 +210,7 @@ public final class VsrLog implements ReplicaLog {
    *
    * @param agreed the op up to which the logs match
    */
-  public boolean isForgottenBy(LogShape other, long agreed) {
+  public boolean losesCommittedOps(LogSummary other, long agreed) {
     long known = Math.min(everCommitted(), last());
     return agreed < known && known >= other.base();
   }
@@ -225,42 +226,44 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Returns the shape of the stored entries. */
-  public LogShape here() {
+  public LogSummary storedSummary() {
     return describe(last(), lastHash(), List.of());
   }
 
   /** Returns the shape of the last normal view's log, including missing ops. */
-  public LogShape shape() {
-    LogShape aim = target;
-    return aim == null ? here() : describe(aim.op(), aim.hash(), aim.runs());
+  public LogSummary summary() {
+    LogSummary targetLog = target;
+    return targetLog == null
+        ? storedSummary()
+        : describe(targetLog.op(), targetLog.hash(), targetLog.runs());
   }
 
-  private LogShape describe(long op, @Nullable ChainHash hash, List<LogShape.Run> behind) {
-    ArrayList<LogShape.Run> runs = new ArrayList<>();
+  private LogSummary describe(long op, @Nullable ChainHash hash, List<LogSummary.Run> behind) {
+    ArrayList<LogSummary.Run> runs = new ArrayList<>();
     for (long at = last(); at > base().slot(); ) {
       long first = entries.firstSlotOfRun(at);
-      runs.add(0, new LogShape.Run(first, entries.epochAt(at)));
+      runs.add(0, new LogSummary.Run(first, entries.epochAt(at)));
       at = first - 1;
     }
-    for (LogShape.Run run : behind) {
+    for (LogSummary.Run run : behind) {
       if (runs.isEmpty() || runs.get(runs.size() - 1).view() != run.view()) {
         runs.add(run);
       }
     }
-    return new LogShape(base().slot(), base().epoch(), runs, op, hash);
+    return new LogSummary(base().slot(), base().epoch(), runs, op, hash);
   }
 
   /** Appends an entry to the end of the log. It must match the target, if there is one. */
   public void append(Entry entry) {
-    LogShape aim = target;
+    LogSummary targetLog = target;
     Check.that(
         entry.epoch() <= view, "cannot append an entry of view %s in view %s", entry.epoch(), view);
     entries.append(entry);
-    target = aim == null ? null : aim.behind(entry);
+    target = targetLog == null ? null : targetLog.after(entry);
   }
 
   /** Returns true if {@link #install} can truncate after this op without reading it from disk. */
-  public boolean atHand(long op) {
+  public boolean isInMemory(long op) {
     return op == last() || window().get(op) != null || isSnapshot(op) || op == 0;
   }
 
@@ -277,9 +280,11 @@ public final class VsrLog implements ReplicaLog {
    * @param agreed the op up to which the stored entries match that log
    * @param at the entry at {@code agreed} if it had to be read from disk, otherwise null
    */
-  public void install(LogShape log, long agreed, @Nullable Entry at) {
+  public void install(LogSummary log, long agreed, @Nullable Entry at) {
     Check.that(
-        !isForgottenBy(log, agreed), "cannot truncate committed ops starting at op %s", agreed + 1);
+        !losesCommittedOps(log, agreed),
+        "cannot truncate committed ops starting at op %s",
+        agreed + 1);
     Check.that(
         agreed >= commit() && agreed <= last() && log.has(agreed),
         "matching op %s is out of range (commit-number %s, last op %s)",
@@ -321,7 +326,7 @@ public final class VsrLog implements ReplicaLog {
    * @param log the log of the current view, which is installed in the same write; null if no ops
    *     after the snapshot are known
    */
-  public void beginBehind(SnapshotRef received, @Nullable LogShape log) {
+  public void beginBehind(SnapshotRef received, @Nullable LogSummary log) {
     long slot = received.slot();
     Check.that(
         slot > commit(), "snapshot at op %s is not ahead of commit-number %s", slot, commit());
@@ -335,11 +340,11 @@ public final class VsrLog implements ReplicaLog {
       target = null;
     }
     if (log == null || !log.has(slot)) {
-      install(new LogShape(slot, received.epoch(), List.of(), slot, received.hash()), slot, null);
+      install(new LogSummary(slot, received.epoch(), List.of(), slot, received.hash()), slot, null);
       return;
     }
-    LogShape rest = log.from(slot);
-    install(rest, Math.max(slot, rest.agreement(here().from(slot))), null);
+    LogSummary rest = log.from(slot);
+    install(rest, Math.max(slot, rest.lastCommonOp(storedSummary().from(slot))), null);
   }
 
   /** Returns true if this log contains the snapshot's last entry, so later entries extend it. */
@@ -369,7 +374,7 @@ public final class VsrLog implements ReplicaLog {
         target,
         incarnations.diskLost(),
         incarnations.all(),
-        told == null && members().configuration().firstEpoch() == 0 ? null : members());
+        reportedMembers == null && members().configuration().firstEpoch() == 0 ? null : members());
   }
 
   @Override

@@ -8,15 +8,15 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.quorum.RoundEchoes;
+import io.quorate.core.quorum.HeartbeatAckTimes;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
+import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.message.VsrMessage.Prepares;
 import io.quorate.vsr.protocol.log.VsrLog;
-import io.quorate.vsr.protocol.statetransfer.Missing;
+import io.quorate.vsr.protocol.statetransfer.OpFetcher;
 import io.quorate.vsr.protocol.viewchange.SoftState;
 
 /**
@@ -28,21 +28,21 @@ import io.quorate.vsr.protocol.viewchange.SoftState;
  */
 public final class Backup {
   private final VsrLog log;
-  private final Missing missing;
+  private final OpFetcher fetcher;
   private final SoftState state;
-  private final RoundEchoes echoes = new RoundEchoes();
+  private final HeartbeatAckTimes echoes = new HeartbeatAckTimes();
   private long commit;
 
   /** Creates a backup that appends to the given log. */
-  public Backup(VsrLog log, Missing missing, SoftState state) {
+  public Backup(VsrLog log, OpFetcher fetcher, SoftState state) {
     this.log = log;
-    this.missing = missing;
+    this.fetcher = fetcher;
     this.state = state;
   }
 
   /** Handles a Prepare (VRR §4.1 step 4). */
   public void onPrepare(NodeId from, Prepare prepare, Now now, Effects out) {
-    boolean grown = missing.take(prepare.entry(), now);
+    boolean grown = fetcher.appendOrBuffer(prepare.entry(), now);
     learnCommit(prepare.commit(), out);
     if (grown) {
       acknowledge(from);
@@ -50,16 +50,16 @@ public final class Backup {
   }
 
   /** Appends fetched ops, and requests more if the log is still incomplete. */
-  public void onPrepares(NodeId from, Prepares prepares, Now now, Effects out) {
+  public void onNewState(NodeId from, NewState prepares, Now now, Effects out) {
     boolean grown = false;
     for (Entry entry : prepares.entries()) {
-      grown |= missing.take(entry, now);
+      grown |= fetcher.appendOrBuffer(entry, now);
     }
     learnCommit(commit, out);
     if (grown) {
       acknowledge(from);
-      missing.answered(now);
-      missing.askSoon(now);
+      fetcher.onReply(now);
+      fetcher.requestNow(now);
     }
   }
 
@@ -79,7 +79,7 @@ public final class Backup {
 
   /** Handles a heartbeat (VRR §4.1 step 6). */
   public void onCommit(NodeId from, Commit message, Now now, Effects out) {
-    missing.reaches(message.op(), now);
+    fetcher.expectThrough(message.op(), now);
     learnCommit(message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
       // The message's delay is unknown, but it was sent after our echo.
@@ -92,7 +92,7 @@ public final class Backup {
     echoes.echo(log.view(), message.round(), now.monotonicNanos());
     // Acknowledge ops that are already durable now, so that a slow disk does not delay reads.
     long op = Math.min(log.durable(), log.last());
-    VsrMessage answer =
+    VsrMessage response =
         new CommitOk(
             log.view(),
             op,
@@ -102,7 +102,7 @@ public final class Backup {
             message.sentNanos(),
             now.wallNanos(),
             state.diskFull());
-    log.send(new Outgoing(from, answer), out);
+    log.send(new Outgoing(from, response), out);
   }
 
   /** Records the primary's commit-number, and commits the stored ops up to it. */

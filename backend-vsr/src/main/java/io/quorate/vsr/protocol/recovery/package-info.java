@@ -4,7 +4,7 @@
  * Internal: Recovery of a replica that has lost its disk or acknowledged ops (adapted from VRR
  * §4.3).
  *
- * <p>Starting point: {@link io.quorate.vsr.protocol.recovery.HeadRecovery}.
+ * <p>Starting point: {@link io.quorate.vsr.protocol.recovery.LogTailRecovery}.
  */
 @NullMarked
 package io.quorate.vsr.protocol.recovery;

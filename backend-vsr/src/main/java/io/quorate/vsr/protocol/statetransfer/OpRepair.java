@@ -10,9 +10,9 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.quorum.Defects;
-import io.quorate.vsr.message.VsrMessage.GetPrepares;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.core.quorum.FatalLogChecks;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
@@ -22,58 +22,59 @@ import java.util.List;
  * compacted instead. Damage never causes an op to be nacked or truncated.
  */
 public final class OpRepair {
-  private static final int AT_ONCE = 64;
+  private static final int BATCH_SIZE = 64;
 
   private final VsrLog log;
-  private final Group group;
-  private final long repeatNanos;
-  private long askAtNanos = Long.MAX_VALUE;
+  private final ReplicaGroup group;
+  private final long retryNanos;
+  private long nextRequestNanos = Long.MAX_VALUE;
   private int asked;
-  private int inVain;
+  private int failedRequests;
 
   /** Creates an instance with no repair in progress. */
-  public OpRepair(VsrLog log, Group group, long repeatNanos) {
+  public OpRepair(VsrLog log, ReplicaGroup group, long retryNanos) {
     this.log = log;
     this.group = group;
-    this.repeatNanos = repeatNanos;
+    this.retryNanos = retryNanos;
   }
 
   /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no ops are damaged. */
   public long deadlineNanos() {
-    return askAtNanos;
+    return nextRequestNanos;
   }
 
   /**
    * Halts the replica and returns true if ops are damaged and there is no peer to repair them from.
    */
   public boolean haltsAlone(List<FaultySlot> slots, Effects out) {
-    boolean alone = group.votes(group.self()) && group.others().isEmpty();
-    return Defects.haltsAlone(slots, alone, out);
+    boolean alone = group.isVoter(group.self()) && group.others().isEmpty();
+    return FatalLogChecks.haltIfUnrepairable(slots, alone, out);
   }
 
   /** Marks the slots as damaged and schedules their repair. */
-  public void wake(List<FaultySlot> slots, Now now, Effects out) {
+  public void start(List<FaultySlot> slots, Now now, Effects out) {
     for (FaultySlot slot : slots) {
       log.markFaulty(slot);
     }
     if (!log.faulty().isEmpty()) {
-      askAtNanos = now.monotonicNanos();
+      nextRequestNanos = now.monotonicNanos();
       out.trace(new Trace.Noted("vsr damage", log.faulty().size() + " ops are corrupt on disk"));
     }
   }
 
   /** Requests damaged ops from the next peer if a request is due. */
   public void tick(Now now, Effects out) {
-    if (now.monotonicNanos() < askAtNanos) {
+    if (now.monotonicNanos() < nextRequestNanos) {
       return;
     }
     dropCovered();
-    List<FaultySlot> wanted = log.faulty().toMend(AT_ONCE);
+    List<FaultySlot> wanted = log.faulty().toMend(BATCH_SIZE);
     if (wanted.isEmpty()) {
-      askAtNanos = log.faulty().isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + repeatNanos;
+      nextRequestNanos =
+          log.faulty().isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + retryNanos;
       return;
     }
-    askAtNanos = now.monotonicNanos() + repeatNanos;
+    nextRequestNanos = now.monotonicNanos() + retryNanos;
     if (group.others().isEmpty()) {
       return;
     }
@@ -83,9 +84,9 @@ public final class OpRepair {
         && wanted.get((int) (last - first + 1)).slot() == last + 1) {
       last++;
     }
-    inVain++;
+    failedRequests++;
     NodeId from = group.others().get(asked++ % group.others().size());
-    log.send(new Outgoing(from, new GetPrepares(log.view(), first, last)), out);
+    log.send(new Outgoing(from, new GetState(log.view(), first, last)), out);
   }
 
   /**
@@ -95,7 +96,7 @@ public final class OpRepair {
    * @param applied the op up to which the log is no longer needed
    */
   public boolean stuck(long applied) {
-    return inVain > 4 * group.others().size()
+    return failedRequests > 4 * group.others().size()
         && log.faulty().firstFrom(applied + 1) != Long.MAX_VALUE;
   }
 
@@ -115,19 +116,19 @@ public final class OpRepair {
    *
    * @return true if any op was repaired
    */
-  public boolean take(List<Entry> entries, Now now) {
+  public boolean onEntries(List<Entry> entries, Now now) {
     if (log.faulty().isEmpty()) {
-      inVain = 0;
+      failedRequests = 0;
       return false;
     }
-    boolean mended = false;
+    boolean repaired = false;
     for (Entry entry : entries) {
-      mended |= log.repair(entry);
+      repaired |= log.repair(entry);
     }
-    if (mended) {
-      inVain = 0;
-      askAtNanos = now.monotonicNanos();
+    if (repaired) {
+      failedRequests = 0;
+      nextRequestNanos = now.monotonicNanos();
     }
-    return mended;
+    return repaired;
   }
 }

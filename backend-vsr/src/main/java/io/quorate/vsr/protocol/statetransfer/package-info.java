@@ -4,8 +4,8 @@
  * Internal: State transfer to lagging replicas (VRR §5.2), and log compaction at checkpoints
  * (§5.1).
  *
- * <p>Starting points: {@link io.quorate.vsr.protocol.statetransfer.Missing} requests ops, and
- * {@link io.quorate.vsr.protocol.statetransfer.Supplier} serves them.
+ * <p>Starting points: {@link io.quorate.vsr.protocol.statetransfer.OpFetcher} requests ops, and
+ * {@link io.quorate.vsr.protocol.statetransfer.OpSender} serves them.
  */
 @NullMarked
 package io.quorate.vsr.protocol.statetransfer;

@@ -5,10 +5,10 @@ package io.quorate.vsr.protocol.viewchange;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.protocol.Forgotten;
+import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.quorum.LoadIds;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -22,18 +22,18 @@ final class LogInstaller {
     INSTALLED,
 
     /** An entry must first be read from disk, or this replica is halting. */
-    NOT_YET,
+    PENDING,
 
     /** The log of the view starts after the local commit-number, so a snapshot is needed first. */
-    OUT_OF_REACH
+    NEEDS_SNAPSHOT
   }
 
   private final VsrLog log;
-  private final LoadIds loads;
+  private final LoadIdGenerator loads;
   private long loadId;
   private @Nullable Entry readBack;
 
-  LogInstaller(VsrLog log, LoadIds loads) {
+  LogInstaller(VsrLog log, LoadIdGenerator loads) {
     this.log = log;
     this.loads = loads;
   }
@@ -45,16 +45,16 @@ final class LogInstaller {
   }
 
   /** Installs the log that {@code primary} has or will have. */
-  Outcome install(LogShape chosen, NodeId primary, Effects out) {
-    long agreed = log.here().agreement(chosen);
-    if (haltsForgotten(chosen, agreed, primary, out)) {
-      return Outcome.NOT_YET;
+  Outcome install(LogSummary chosen, NodeId primary, Effects out) {
+    long agreed = log.storedSummary().lastCommonOp(chosen);
+    if (haltIfCommittedOpsLost(chosen, agreed, primary, out)) {
+      return Outcome.PENDING;
     }
     if (agreed < log.commit()) {
-      return Outcome.OUT_OF_REACH;
+      return Outcome.NEEDS_SNAPSHOT;
     }
-    if (!isAtHand(agreed, out)) {
-      return Outcome.NOT_YET;
+    if (!ensureLoaded(agreed, out)) {
+      return Outcome.PENDING;
     }
     noteConflict(agreed, out);
     log.install(chosen, agreed, readBackAt(agreed));
@@ -62,13 +62,14 @@ final class LogInstaller {
   }
 
   /** Halts if the selected log lacks committed ops, to preserve the local copy of them. */
-  private boolean haltsForgotten(LogShape chosen, long agreed, NodeId primary, Effects out) {
-    if (!log.isForgottenBy(chosen, agreed)) {
+  private boolean haltIfCommittedOpsLost(
+      LogSummary chosen, long agreed, NodeId primary, Effects out) {
+    if (!log.losesCommittedOps(chosen, agreed)) {
       return false;
     }
     long op = Math.max(agreed + 1, log.base().slot() + 1);
     String there = chosen.has(op) ? "an entry of epoch " + chosen.viewAt(op) : "none";
-    out.standAside(Forgotten.at(op, log.viewAt(op), primary, there));
+    out.standAside(LostWritesMessage.at(op, log.viewAt(op), primary, there));
     return true;
   }
 
@@ -91,8 +92,8 @@ final class LogInstaller {
     return loaded != null && loaded.slot() == op ? loaded : null;
   }
 
-  private boolean isAtHand(long op, Effects out) {
-    if (op == log.last() || log.atHand(op) || readBackAt(op) != null) {
+  private boolean ensureLoaded(long op, Effects out) {
+    if (op == log.last() || log.isInMemory(op) || readBackAt(op) != null) {
       return true;
     }
     if (loadId == 0) {

@@ -32,17 +32,17 @@ public enum Status {
   /** Has lost its disk, and has not yet learned which view to resume in (VRR §4.3). */
   RECOVERING("recovering", Role.RECOVERING);
 
-  private final String word;
+  private final String label;
   private final Role role;
 
-  Status(String word, Role role) {
-    this.word = word;
+  Status(String label, Role role) {
+    this.label = label;
     this.role = role;
   }
 
   /** Returns the name of this status, for display. */
-  public String word() {
-    return word;
+  public String label() {
+    return label;
   }
 
   /** Returns the corresponding backend-independent role. */

@@ -11,14 +11,14 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.LoadIds;
+import io.quorate.core.quorum.LoadIdGenerator;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.RequestStartView;
 import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StartViewChange;
-import io.quorate.vsr.protocol.group.Group;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -34,13 +34,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ViewChange {
   private final VsrLog log;
-  private final Group group;
+  private final ReplicaGroup group;
   private final SoftState state;
-  private final Votes votes;
-  private final LeasePromise promise;
-  private final PrimaryWatch watch;
+  private final ViewChangeVotes votes;
+  private final BackupLease lease;
+  private final ViewChangeTimer timer;
   private final LogInstaller installer;
-  private final LogGathering gathering;
+  private final DoViewChangeCollector collector;
   private final long heartbeatNanos;
   private long resendNanos = Long.MAX_VALUE;
 
@@ -51,27 +51,27 @@ public final class ViewChange {
   public ViewChange(
       VsrConfig config,
       VsrLog log,
-      Group group,
+      ReplicaGroup group,
       SoftState state,
-      LoadIds loads,
-      AdaptiveTimeout patience,
+      LoadIdGenerator loads,
+      AdaptiveTimeout timeout,
       RandomGenerator random) {
     this.log = log;
     this.group = group;
     this.state = state;
-    this.votes = new Votes(config.patienceMinNanos());
-    this.promise = new LeasePromise(config);
-    this.watch = new PrimaryWatch(config, patience, random);
+    this.votes = new ViewChangeVotes(config.patienceMinNanos());
+    this.lease = new BackupLease(config);
+    this.timer = new ViewChangeTimer(config, timeout, random);
     this.installer = new LogInstaller(log, loads);
-    this.gathering = new LogGathering(log, group, state, installer);
+    this.collector = new DoViewChangeCollector(log, group, state, installer);
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
   /** Determines the initial status from the restored state. */
   public void start(Now now, Effects out) {
     // With leases, a promise may have been made just before the restart.
-    promise.renew(now);
-    watch.start(now);
+    lease.renew(now);
+    timer.start(now);
     if (log.muted()) {
       state.become(
           mutedStatus(),
@@ -88,7 +88,7 @@ public final class ViewChange {
       sendLog(now);
     } else if (group.leads(log.view())) {
       // It may have lost ops that it had already sent to backups. Rule: Never lead a view twice.
-      abdicate("restarted as the primary of view " + log.view(), now, out);
+      stepDown("restarted as the primary of view " + log.view(), now, out);
     } else {
       state.become(Status.BACKUP, null, "restarted as a backup");
       announce(out);
@@ -109,23 +109,23 @@ public final class ViewChange {
 
   /** Returns when {@link #onTick} is due. */
   public long deadlineNanos() {
-    long due = Math.min(resendNanos, promise.deadlineNanos());
-    return state.status() == Status.PRIMARY ? due : Math.min(due, watch.deadlineNanos());
+    long due = Math.min(resendNanos, lease.deadlineNanos());
+    return state.status() == Status.PRIMARY ? due : Math.min(due, timer.deadlineNanos());
   }
 
   /** Handles the view-change timeout, lease expiry and retransmissions. */
   public void onTick(Now now, Effects out) {
     long nowNanos = now.monotonicNanos();
-    long later = promise.viewToEnter(now);
+    long later = lease.viewToEnter(now);
     if (later != 0) {
       enter(later, "a peer is in view " + later, now, out);
     }
     if (state.status() == Status.BACKUP) {
-      watch.allowForOversleeping(now);
+      timer.extendAfterProcessPause(now);
     }
-    if (nowNanos >= watch.deadlineNanos() && state.status() != Status.PRIMARY) {
-      watch.restart(now);
-      if (!log.muted() && group.votes(group.self())) {
+    if (nowNanos >= timer.deadlineNanos() && state.status() != Status.PRIMARY) {
+      timer.restart(now);
+      if (!log.muted() && group.isVoter(group.self())) {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 view change", "timed out waiting for the primary of view " + log.view()));
@@ -146,19 +146,19 @@ public final class ViewChange {
   /** Handles a closed connection, which may indicate that the primary has died. */
   public void onDisconnected(NodeId peer, Now now) {
     if (state.status() == Status.BACKUP && peer.equals(state.primary())) {
-      watch.onDisconnected(now);
+      timer.onDisconnected(now);
     }
   }
 
   /** Returns true if the message's later view must wait because the primary may hold a lease. */
   public boolean postpones(NodeId from, VsrMessage message, Now now) {
     return state.status() != Status.PRIMARY
-        && promise.postpones(from, message, group.primaryOf(log.view()), now);
+        && lease.postpones(from, message, group.primaryOf(log.view()), now);
   }
 
   /** Returns true if this replica will enter a later view as soon as the lease expires. */
   public boolean isLeaving() {
-    return promise.hasViewWaiting();
+    return lease.hasViewWaiting();
   }
 
   /** Sends StartViewChange, and enters the view if a quorum has voted for it (VRR §4.2 step 1). */
@@ -172,7 +172,7 @@ public final class ViewChange {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     // A primary gives up its lease before it yields.
     boolean yields =
-        group.leads(log.view()) && (gathering.gaveUp() || state.status() == Status.PRIMARY);
+        group.leads(log.view()) && (collector.gaveUp() || state.status() == Status.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
     for (NodeId other : group.otherVoters()) {
       log.send(new Outgoing(other, vote), out);
@@ -197,14 +197,14 @@ public final class ViewChange {
       out.trace(new Trace.Ignored(from, vote.name(), "the local log tail may have been lost"));
       return;
     }
-    if (!group.votes(from) || !group.votes(group.self())) {
+    if (!group.isVoter(from) || !group.isVoter(group.self())) {
       out.trace(new Trace.Ignored(from, vote.name(), "learners do not vote"));
       return;
     }
     votes.record(from, vote.proposed(), now.monotonicNanos());
     boolean willing =
         (vote.yields() && from.equals(group.primaryOf(log.view())))
-            || (state.status() != Status.PRIMARY && watch.isQuiet(now));
+            || (state.status() != Status.PRIMARY && timer.isQuiet(now));
     if (willing && campaign != vote.proposed() && vote.proposed() > campaign) {
       propose(vote.proposed(), now, out);
     } else {
@@ -222,11 +222,11 @@ public final class ViewChange {
   /** Enters a later view, whose log is not known yet (VRR §4.2 step 2). */
   public void enter(long view, String why, Now now, Effects out) {
     log.enterView(view);
-    promise.end(now);
+    lease.end(now);
     withdraw();
     installer.reset();
-    gathering.reset();
-    watch.onView(now);
+    collector.reset();
+    timer.onView(now);
     state.become(log.muted() ? mutedStatus() : Status.VIEW_CHANGE, null, why);
     announce(out);
     if (!log.muted()) {
@@ -235,11 +235,11 @@ public final class ViewChange {
   }
 
   /** Steps down as primary and proposes the next view, because a view has only one primary. */
-  public void abdicate(String why, Now now, Effects out) {
+  public void stepDown(String why, Now now, Effects out) {
     state.become(Status.VIEW_CHANGE, null, why);
     announce(out);
-    watch.restart(now);
-    gathering.giveUp();
+    timer.restart(now);
+    collector.giveUp();
     propose(log.view() + 1, now, out);
   }
 
@@ -248,18 +248,18 @@ public final class ViewChange {
    *
    * @param pauseNanos the extra delay before the primary's next heartbeat
    */
-  public void hearPrimary(NodeId from, long pauseNanos, Now now, Effects out) {
+  public void onPrimaryContact(NodeId from, long pauseNanos, Now now, Effects out) {
     Check.that(
         from.equals(group.primaryOf(log.view())),
         "%s is not the primary of view %s",
         from,
         log.view());
     withdraw();
-    promise.renew(now);
+    lease.renew(now);
     if (state.status() == Status.BACKUP) {
-      watch.succeed();
+      timer.resetBackoff();
     }
-    watch.hear(log.view(), pauseNanos, now);
+    timer.onPrimaryContact(log.view(), pauseNanos, now);
     if (!from.equals(state.primary())) {
       state.become(state.status(), from, "discovered the primary of view " + log.view());
       announce(out);
@@ -281,7 +281,7 @@ public final class ViewChange {
    * StartView.
    */
   private VsrMessage offer() {
-    return group.votes(group.self()) ? gathering.ownLog() : new RequestStartView(log.view(), 0);
+    return group.isVoter(group.self()) ? collector.ownLog() : new RequestStartView(log.view(), 0);
   }
 
   private void sendLogAgain(Now now, Effects out) {
@@ -294,14 +294,14 @@ public final class ViewChange {
 
   /** Handles a DoViewChange as the new primary (VRR §4.2 step 3). */
   public void onDoViewChange(NodeId from, DoViewChange change, Now now, Effects out) {
-    if (gathering.add(from, change, out)) {
+    if (collector.add(from, change, out)) {
       choose(now, out);
     }
   }
 
   /** Counts the new primary's own log towards the quorum once it is durable. */
   public void onDurable(Now now, Effects out) {
-    if (gathering.addOwn()) {
+    if (collector.addOwn()) {
       choose(now, out);
     }
   }
@@ -316,31 +316,31 @@ public final class ViewChange {
   }
 
   private void choose(Now now, Effects out) {
-    if (!gathering.choose(out)) {
+    if (!collector.choose(out)) {
       propose(log.view() + 1, now, out);
     }
   }
 
   /** Returns true if this replica has selected the log but has not yet started the view. */
   public boolean completing() {
-    return gathering.completing();
+    return collector.completing();
   }
 
   /** Returns true if the entire selected log is durable locally, so the view can start. */
   public boolean mayLead() {
-    return gathering.mayLead();
+    return collector.mayLead();
   }
 
   /** Returns the highest commit-number in the DoViewChange messages. */
   public long commit() {
-    return gathering.commit();
+    return collector.commit();
   }
 
   /**
    * Returns a replica that holds the op, preferably not {@code before}, or null if there is none.
    */
   public @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
-    return gathering.holderOf(op, before);
+    return collector.holderOf(op, before);
   }
 
   /** Becomes primary. */
@@ -348,8 +348,8 @@ public final class ViewChange {
     Check.that(mayLead(), "not ready to become the primary of view %s", log.view());
     resendNanos = Long.MAX_VALUE;
     withdraw();
-    watch.succeed();
-    gathering.end();
+    timer.resetBackoff();
+    collector.end();
     state.become(Status.PRIMARY, group.self(), "installed the log of view " + log.view());
     announce(out);
   }
@@ -369,7 +369,7 @@ public final class ViewChange {
   public void follow(NodeId primary, String why, Now now, Effects out) {
     resendNanos = Long.MAX_VALUE;
     state.become(Status.BACKUP, primary, why);
-    watch.follow(now);
+    timer.follow(now);
     announce(out);
   }
 

@@ -4,7 +4,7 @@
  * Internal: The view change protocol (VRR §4.2). Replicas vote for a view, its primary collects
  * their logs and selects one, and the backups install it.
  *
- * <p>Starting points: {@link io.quorate.vsr.protocol.viewchange.LogChoice}, then {@link
+ * <p>Starting points: {@link io.quorate.vsr.protocol.viewchange.LogSelector}, then {@link
  * io.quorate.vsr.protocol.viewchange.ViewChange}.
  */
 @NullMarked

@@ -25,28 +25,28 @@ final class GroupClockTest {
   }
 
   @Test
-  void whatMostSourcesShare() {
-    Interval.Agreement agreed =
+  void findsIntervalSharedByMostSources() {
+    Interval.Overlap agreed =
         Interval.agreement(
             List.of(new Interval(8, 12), new Interval(11, 13), new Interval(14, 15)));
-    assertThat(agreed).isEqualTo(new Interval.Agreement(new Interval(11, 12), 2));
+    assertThat(agreed).isEqualTo(new Interval.Overlap(new Interval(11, 12), 2));
     assertThat(Interval.agreement(List.of(new Interval(1, 2), new Interval(5, 9))).interval())
         .isEqualTo(new Interval(1, 2));
     assertThat(
             Interval.agreement(
                 List.of(new Interval(1, 10), new Interval(2, 9), new Interval(3, 8))))
-        .isEqualTo(new Interval.Agreement(new Interval(3, 8), 3));
+        .isEqualTo(new Interval.Overlap(new Interval(3, 8), 3));
   }
 
   @Test
-  void aloneItIsItsOwnMajority() {
+  void singleClockIsMajority() {
     GroupClock clock = new GroupClock(1, 5 * MILLI);
     assertThat(clock.synchronised(at(100, 0))).isTrue();
     assertThat(clock.stamp(0, at(100, 0))).isEqualTo(WALL + 100 * MILLI);
   }
 
   @Test
-  void ofClocksThatDisagreeTheMiddleOneCounts() {
+  void usesMedianIfClocksDisagree() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     assertThat(clock.synchronised(at(100, 0))).isFalse();
     observe(clock, N2, 100, 1_000);
@@ -56,7 +56,7 @@ final class GroupClockTest {
   }
 
   @Test
-  void timeGoesOnAtItsPaceWhereverTheClocksAreSet() {
+  void advancesSteadilyDespiteClockJumps() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     observe(clock, N2, 100, 0);
     long before = clock.stamp(0, at(100, 0));
@@ -69,7 +69,7 @@ final class GroupClockTest {
   }
 
   @Test
-  void anOwnClockThatJumpsIsHeldByTheOthers() {
+  void majorityOverridesLocalClockJump() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     observe(clock, N2, 100, 0);
     observe(clock, N3, 100, 1);
@@ -96,8 +96,8 @@ final class GroupClockTest {
   void oldSamplesDoNotCount() {
     GroupClock clock = new GroupClock(3, 5 * MILLI);
     observe(clock, N2, 100, 0);
-    assertThat(clock.knows(N2, at(9_000, 0))).isTrue();
-    assertThat(clock.knows(N2, at(10_200, 0))).isFalse();
+    assertThat(clock.hasSample(N2, at(9_000, 0))).isTrue();
+    assertThat(clock.hasSample(N2, at(10_200, 0))).isFalse();
     assertThat(clock.synchronised(at(10_200, 0))).isFalse();
   }
 }

@@ -20,14 +20,14 @@ final class QuorumsTest {
   }
 
   @Test
-  void oneOfTheTwoMakesTheOther() {
+  void derivesViewChangeQuorumFromReplicationQuorum() {
     assertThat(Quorums.of(6, 3, 0)).isEqualTo(new Quorums(6, 3, 4));
     assertThat(Quorums.of(6, 3, 0).nack()).isEqualTo(4);
     assertThat(Quorums.of(5, 2, 0)).isEqualTo(new Quorums(5, 2, 4));
   }
 
   @Test
-  void quorumsThatCouldMissEachOtherAreRefused() {
+  void rejectsDisjointQuorums() {
     assertThatThrownBy(() -> Quorums.of(5, 2, 3))
         .hasMessageContaining("quorate.vsr.replication-quorum")
         .hasMessageContaining("more than the 5 members");
@@ -36,10 +36,10 @@ final class QuorumsTest {
   }
 
   @Test
-  void membersTakeTurns() {
+  void primaryRotatesRoundRobin() {
     List<NodeId> members = List.of(NodeId.of("n1"), NodeId.of("n2"), NodeId.of("n3"));
-    Group group =
-        new Group(members.get(1), Configuration.ofVoters(members), n -> Quorums.of(n, 0, 0));
+    ReplicaGroup group =
+        new ReplicaGroup(members.get(1), Configuration.ofVoters(members), n -> Quorums.of(n, 0, 0));
     assertThat(group.primaryOf(0)).isEqualTo(members.get(0));
     assertThat(group.leads(4)).isTrue();
     assertThat(group.nextViewOf(members.get(0), 4)).isEqualTo(6);

@@ -11,15 +11,19 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.log.ChainHash;
 import io.quorate.vsr.message.Incarnation;
-import io.quorate.vsr.message.LogShape;
+import io.quorate.vsr.message.LogSummary;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class SuperblockTest {
-  private static final LogShape TARGET =
-      new LogShape(
-          5, 2, List.of(new LogShape.Run(6, 2), new LogShape.Run(8, 4)), 9, new ChainHash(11, 12));
+  private static final LogSummary TARGET =
+      new LogSummary(
+          5,
+          2,
+          List.of(new LogSummary.Run(6, 2), new LogSummary.Run(8, 4)),
+          9,
+          new ChainHash(11, 12));
 
   private static final List<Incarnation> INCARNATIONS =
       List.of(new Incarnation(NodeId.of("a"), 1, -9), new Incarnation(NodeId.of("node-2"), 30, 9));
@@ -29,7 +33,7 @@ final class SuperblockTest {
           60, Configuration.ofVoters(List.of(NodeId.of("n2"), NodeId.of("n4"))).from(1_000_001));
 
   @Test
-  void comesBackAsItWas() {
+  void encodingRoundTrips() {
     for (Superblock block :
         List.of(
             Superblock.NONE,
@@ -40,7 +44,7 @@ final class SuperblockTest {
             new Superblock(7, 4, false, null, false, INCARNATIONS),
             new Superblock(7, 4, false, TARGET, false, INCARNATIONS, MEMBERS),
             new Superblock(7, 4, false, null, false, List.of(), MEMBERS),
-            new Superblock(7, 4, false, TARGET.cutAfter(8)))) {
+            new Superblock(7, 4, false, TARGET.truncateAfter(8)))) {
       assertThat(Superblock.decode(block.encode())).isEqualTo(block);
     }
   }

@@ -33,20 +33,20 @@ import org.jspecify.annotations.Nullable;
  * starts=5f0c… 99a1…
  * met.n2=0 4 17ee… 1200      generation, number and id of its start, acknowledged slot
  * aside=…                    why this replica is excluded
- * place=60 0 0 02000…        once the members have changed, or while joining: see {@link Place}
+ * place=60 0 0 02000…        once the members have changed, or while joining: see {@link MembershipState}
  * line=7d20…                 the lineage, after a forced recovery
  * id=5c1e…                   the group id, once it is known
  * checksum=1d2c3b4a
  * </pre>
  *
- * @param place the members and this replica's status among them
- * @param aside why this replica is excluded from the group, or null if it is not
+ * @param memberState the members and this replica's status among them
+ * @param exclusionReason why this replica is excluded from the group, or null if it is not
  */
 record MembersRecord(
-    Place place,
+    MembershipState memberState,
     Starts starts,
-    SortedMap<NodeId, Met> met,
-    @Nullable String aside,
+    SortedMap<NodeId, Met> peers,
+    @Nullable String exclusionReason,
     GroupIdentity identity) {
   private static final int FORMAT = 1;
   private static final String PLACE = "place";
@@ -56,43 +56,43 @@ record MembersRecord(
   private static final HexFormat HEX = HexFormat.of();
 
   MembersRecord {
-    met = Collections.unmodifiableSortedMap(new TreeMap<>(met));
+    peers = Collections.unmodifiableSortedMap(new TreeMap<>(peers));
   }
 
   /** Creates the record of a replica that has never connected to a peer and knows no group id. */
-  MembersRecord(Place place, Starts starts) {
-    this(place, starts, new TreeMap<>(), null, GroupIdentity.UNKNOWN);
+  MembersRecord(MembershipState memberState, Starts starts) {
+    this(memberState, starts, new TreeMap<>(), null, GroupIdentity.UNKNOWN);
   }
 
   MembersRecord with(GroupIdentity changed) {
-    return new MembersRecord(place, starts, met, aside, changed);
+    return new MembersRecord(memberState, starts, peers, exclusionReason, changed);
   }
 
   MembersRecord with(Starts changed) {
-    return new MembersRecord(place, changed, met, aside, identity);
+    return new MembersRecord(memberState, changed, peers, exclusionReason, identity);
   }
 
   MembersRecord with(NodeId peer, Met last) {
-    SortedMap<NodeId, Met> changed = new TreeMap<>(met);
+    SortedMap<NodeId, Met> changed = new TreeMap<>(peers);
     changed.put(peer, last);
-    return new MembersRecord(place, starts, changed, aside, identity);
+    return new MembersRecord(memberState, starts, changed, exclusionReason, identity);
   }
 
   /** Returns a copy with the new membership, without the records of removed peers. */
-  MembersRecord with(Place changed) {
-    SortedMap<NodeId, Met> known = new TreeMap<>(met);
-    if (changed.slot() > place.slot()) {
+  MembersRecord with(MembershipState changed) {
+    SortedMap<NodeId, Met> known = new TreeMap<>(peers);
+    if (changed.slot() > memberState.slot()) {
       known.keySet().removeIf(peer -> !changed.committed().has(peer));
     }
-    return new MembersRecord(changed, starts, known, aside, identity);
+    return new MembersRecord(changed, starts, known, exclusionReason, identity);
   }
 
   List<NodeId> members() {
-    return place.committed().members().stream().map(Member::node).toList();
+    return memberState.committed().members().stream().map(Member::node).toList();
   }
 
-  MembersRecord aside(String why) {
-    return new MembersRecord(place, starts, met, why.replaceAll("\\R", " "), identity);
+  MembersRecord exclusionReason(String why) {
+    return new MembersRecord(memberState, starts, peers, why.replaceAll("\\R", " "), identity);
   }
 
   byte[] encode() {
@@ -102,7 +102,7 @@ record MembersRecord(
     line(text, "generation", Long.toString(starts.generation()));
     line(text, "first", Long.toString(starts.first()));
     line(text, "starts", String.join(" ", starts.ids().stream().map(HEX::toHexDigits).toList()));
-    met.forEach((peer, last) ->
+    peers.forEach((peer, last) ->
         line(
             text,
             MET + peer,
@@ -113,25 +113,26 @@ record MembersRecord(
                 + HEX.toHexDigits(last.last().id())
                 + " "
                 + last.acknowledgedSlot()));
-    if (aside != null) {
-      line(text, "aside", aside);
+    if (exclusionReason != null) {
+      line(text, "aside", exclusionReason);
     }
-    if (!place.equals(Place.founding(place.committed())) || !place.isMember()) {
+    if (!memberState.equals(MembershipState.initial(memberState.committed()))
+        || !memberState.isMember()) {
       line(
           text,
           PLACE,
-          place.slot()
+          memberState.slot()
               + " "
-              + place.since()
+              + memberState.since()
               + " "
-              + place.expectedAfter()
+              + memberState.expectedAfter()
               + " "
-              + (place.committed().members().isEmpty()
+              + (memberState.committed().members().isEmpty()
                   ? ""
-                  : HEX.formatHex(place.committed().encode())));
+                  : HEX.formatHex(memberState.committed().encode())));
     }
-    if (place.line() != 0) {
-      line(text, LINE, HEX.toHexDigits(place.line()));
+    if (memberState.lineage() != 0) {
+      line(text, LINE, HEX.toHexDigits(memberState.lineage()));
     }
     if (identity.isKnown()) {
       line(text, ID, identity.toString());
@@ -167,36 +168,38 @@ record MembersRecord(
       throw new IllegalArgumentException(
           "the file has format " + format + ", but this release reads format " + FORMAT);
     }
-    SortedMap<NodeId, Met> met = new TreeMap<>();
+    SortedMap<NodeId, Met> peers = new TreeMap<>();
     fields.forEach((name, value) -> {
       if (name.startsWith(MET)) {
         String[] parts = value.split(" ");
         Start last = new Start(number(parts[0]), number(parts[1]), id(parts[2]));
-        met.put(NodeId.of(name.substring(MET.length())), new Met(last, number(parts[3])));
+        peers.put(NodeId.of(name.substring(MET.length())), new Met(last, number(parts[3])));
       }
     });
     return new MembersRecord(
-        place(fields),
+        memberState(fields),
         new Starts(
             number(fields.get("generation")),
             number(fields.get("first")),
             words(fields.get("starts")).stream().map(MembersRecord::id).toList()),
-        met,
+        peers,
         fields.get("aside"),
         GroupIdentity.parse(fields.getOrDefault(ID, "0")));
   }
 
-  private static Place place(Map<String, String> fields) {
-    List<String> told = words(fields.get(PLACE));
-    if (told.isEmpty()) {
-      return Place.founding(
+  private static MembershipState memberState(Map<String, String> fields) {
+    List<String> tokens = words(fields.get(PLACE));
+    if (tokens.isEmpty()) {
+      return MembershipState.initial(
           Configuration.ofVoters(words(fields.get("members")).stream().map(NodeId::of).toList()));
     }
-    return new Place(
-        number(told.get(0)),
-        told.size() < 4 ? Configuration.UNKNOWN : Configuration.decode(HEX.parseHex(told.get(3))),
-        number(told.get(1)),
-        number(told.get(2)),
+    return new MembershipState(
+        number(tokens.get(0)),
+        tokens.size() < 4
+            ? Configuration.UNKNOWN
+            : Configuration.decode(HEX.parseHex(tokens.get(3))),
+        number(tokens.get(1)),
+        number(tokens.get(2)),
         fields.containsKey(LINE) ? id(String.valueOf(fields.get(LINE))) : 0);
   }
 

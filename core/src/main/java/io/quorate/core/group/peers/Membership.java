@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * write fails, they continue anyway, because a full disk must not prevent replicas from connecting.
  */
 public final class Membership {
-  static final String MANUAL = "; see 'Lost or damaged files' in docs/operating/recovery.md";
+  static final String SEE_DOCS = "; see 'Lost or damaged files' in docs/operating/recovery.md";
 
   private static final Admission REGISTERED = new Admission(0, Admission.Word.UNDECIDED, 0);
 
@@ -65,7 +65,7 @@ public final class Membership {
    * for lost data.
    */
   public static Membership unknown(NodeId self, long startId) {
-    return without(self, false, startId);
+    return withoutFile(self, false, startId);
   }
 
   /**
@@ -74,17 +74,17 @@ public final class Membership {
    * report defines the membership.
    */
   public static Membership registered(NodeId self, long startId) {
-    return without(self, true, startId);
+    return withoutFile(self, true, startId);
   }
 
-  private static Membership without(NodeId self, boolean registers, long startId) {
+  private static Membership withoutFile(NodeId self, boolean registers, long startId) {
     return new Membership(
         null,
         self,
         false,
         registers,
         startId,
-        new MembersRecord(Place.founding(Configuration.UNKNOWN), Starts.NONE));
+        new MembersRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE));
   }
 
   /**
@@ -99,7 +99,7 @@ public final class Membership {
     byte @Nullable [] bytes = file.read();
     if (bytes == null) {
       return new Membership(
-          file, self, true, false, startId, new MembersRecord(founding(members), Starts.NONE));
+          file, self, true, false, startId, new MembersRecord(initialState(members), Starts.NONE));
     }
     MembersRecord found;
     try {
@@ -109,8 +109,8 @@ public final class Membership {
           "cannot read the members file: "
               + e.getMessage()
               + ". The replica cannot start safely without it. Move the data directory away"
-              + " and run quorate recover --amnesia"
-              + MANUAL,
+              + " and run quorate recover --lost-disk"
+              + SEE_DOCS,
           e);
     }
     return new Membership(file, self, false, false, startId, found);
@@ -124,7 +124,7 @@ public final class Membership {
    */
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());
-    Place place = Place.recovered(Configuration.ofVoters(members));
+    MembershipState place = MembershipState.recovered(Configuration.ofVoters(members));
     file.replace(new MembersRecord(place, none).encode());
   }
 
@@ -135,21 +135,22 @@ public final class Membership {
    * @param configuration the log entry that makes it the only member
    * @param line a random, non-zero id for the new lineage
    */
-  public synchronized void goOnAlone(Entry configuration, long line) {
+  public synchronized void forceSingleMember(Entry configuration, long line) {
     Configuration only = Configuration.decode(configuration.body());
-    MembersRecord changed = record.with(record.place().alone(configuration.slot(), only, line));
+    MembersRecord changed =
+        record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, line));
     if (file != null) {
       file.replace(changed.encode());
     }
     record = changed;
   }
 
-  private static Place founding(List<NodeId> members) {
-    return Place.founding(Configuration.ofVoters(members));
+  private static MembershipState initialState(List<NodeId> members) {
+    return MembershipState.initial(Configuration.ofVoters(members));
   }
 
   /** Returns the message for configured members that differ from the group's actual members. */
-  public static String otherMembers(String source, List<NodeId> group, List<NodeId> configured) {
+  public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
     return "the group has the members "
         + names(group)
         + " according to "
@@ -169,12 +170,12 @@ public final class Membership {
    * remotely.
    */
   public synchronized Configuration configuration() {
-    return registers && inForce != null ? inForce : record.place().committed();
+    return registers && inForce != null ? inForce : record.memberState().committed();
   }
 
   /** Returns the slot of the last committed membership change, or 0 if there has been none. */
   public synchronized long configuredAt() {
-    return record.place().slot();
+    return record.memberState().slot();
   }
 
   /**
@@ -182,20 +183,20 @@ public final class Membership {
    * removed.
    */
   public synchronized boolean isMember() {
-    return file == null || record.place().isMember();
+    return file == null || record.memberState().isMember();
   }
 
   /** Returns true if this replica has learned that it was removed from the group. */
   public synchronized boolean isRemoved() {
-    return record.place().isRemoved();
+    return record.memberState().isRemoved();
   }
 
   /**
    * Returns true if this replica lost its disk and no peer has confirmed its membership since. It
    * then cannot know whether it was removed.
    */
-  public synchronized boolean hasForgotten() {
-    return record.place().hasForgotten();
+  public synchronized boolean isMembershipUnconfirmed() {
+    return record.memberState().isJoinSlotUnknown();
   }
 
   /** Returns the members whose last handshake came from a release without membership changes. */
@@ -214,10 +215,10 @@ public final class Membership {
    * @return true if the membership changed
    */
   public synchronized boolean committed(long slot, Configuration members) {
-    if (slot <= record.place().slot() || members.equals(record.place().committed())) {
+    if (slot <= record.memberState().slot() || members.equals(record.memberState().committed())) {
       return false;
     }
-    keep(record.with(record.place().changed(self, slot, members)));
+    persist(record.with(record.memberState().changed(self, slot, members)));
     return true;
   }
 
@@ -234,7 +235,7 @@ public final class Membership {
   /** Stores the group id that the log has committed. May block on disk I/O. */
   public synchronized void identify(GroupIdentity committed) {
     if (!committed.equals(record.identity())) {
-      keep(record.with(committed));
+      persist(record.with(committed));
     }
   }
 
@@ -247,22 +248,22 @@ public final class Membership {
   }
 
   /** Returns why this replica is excluded from the group, or null if it is not. */
-  public synchronized @Nullable String aside() {
-    return record.aside();
+  public synchronized @Nullable String exclusionReason() {
+    return record.exclusionReason();
   }
 
   /**
    * Records this start. Must be called before the replica connects to any peer.
    *
-   * @param picture supplies the replica's recent status
+   * @param replicaStatus supplies the replica's recent status
    * @throws StorageFault if the write fails and no earlier start is recorded
    */
-  public synchronized void begin(Supplier<ReplicaStatus> picture) {
-    status = picture;
+  public synchronized void begin(Supplier<ReplicaStatus> replicaStatus) {
+    status = replicaStatus;
     // A recovering replica already knows that its log may be incomplete, possibly since an earlier
     // start.
-    lastSlot = recovering() ? Long.MAX_VALUE : picture.get().lastSlot();
-    if (file == null || record.aside() != null) {
+    lastSlot = recovering() ? Long.MAX_VALUE : replicaStatus.get().lastSlot();
+    if (file == null || record.exclusionReason() != null) {
       return;
     }
     MembersRecord changed = record.with(record.starts().with(startId));
@@ -280,7 +281,7 @@ public final class Membership {
 
   /** Returns true if this replica has recorded the other's current start. For tests. */
   public synchronized boolean knows(Membership other) {
-    Met known = record.met().get(other.self);
+    Met known = record.peers().get(other.self);
     return known != null && known.last().id() == other.startId;
   }
 
@@ -290,50 +291,54 @@ public final class Membership {
       Admission admission = registers ? REGISTERED : Admission.UNTOLD;
       return new Greeting(Starts.NONE, false, 0, null, admission, record.identity());
     }
-    Admission admission = record.place().wordFor(to, inForce);
+    Admission admission = record.memberState().admissionFor(to, inForce);
     return new Greeting(
-        record.starts(), recovering(), lastSlot, met(to), admission, record.identity());
+        record.starts(), recovering(), lastSlot, peerRecord(to), admission, record.identity());
   }
 
   /**
-   * Checks a peer's handshake, which may exclude this replica; see {@link #aside()}. A rejected
-   * peer changes no state.
+   * Checks a peer's handshake, which may exclude this replica; see {@link #exclusionReason()}. A
+   * rejected peer changes no state.
    *
    * @return the reason for refusing the connection, or null to accept it
    */
-  public @Nullable String meet(NodeId from, Greeting theirs) {
+  public @Nullable String onOutboundHandshake(NodeId from, Greeting theirs) {
     return check(from, theirs, true);
   }
 
-  /** Same as {@link #meet}, for a peer that opened the connection from an unknown address. */
-  public @Nullable String meetCaller(NodeId from, Greeting theirs) {
+  /**
+   * Same as {@link #onOutboundHandshake}, for a peer that opened the connection from an unknown
+   * address.
+   */
+  public @Nullable String onInboundHandshake(NodeId from, Greeting theirs) {
     return check(from, theirs, false);
   }
 
   private synchronized @Nullable String check(NodeId from, Greeting theirs, boolean dialed) {
     if (file == null) {
       boolean foreign = record.identity().conflictsWith(theirs.identity());
-      return foreign ? PeerCheck.otherGroup(self, record.identity(), from, theirs) : null;
+      return foreign ? HandshakeValidator.otherGroup(self, record.identity(), from, theirs) : null;
     }
-    if (record.aside() != null) {
+    if (record.exclusionReason() != null) {
       return excluded();
     }
-    switch (new PeerCheck(self, record, inForce, greeting(from), from, theirs, dialed).verdict()) {
-      case PeerCheck.Rejected rejected -> {
+    switch (new HandshakeValidator(self, record, inForce, greeting(from), from, theirs, dialed)
+        .verdict()) {
+      case HandshakeValidator.Rejected rejected -> {
         return rejected.reason();
       }
-      case PeerCheck.Excluded excluded -> {
-        keep(excluded.record());
+      case HandshakeValidator.Excluded excluded -> {
+        persist(excluded.record());
         return excluded();
       }
-      case PeerCheck.Accepted accepted -> {
+      case HandshakeValidator.Accepted accepted -> {
         if (theirs.admission().word() == Admission.Word.UNTOLD) {
           olderReleases.add(from);
         } else {
           olderReleases.remove(from);
         }
         if (!accepted.record().equals(record)) {
-          keep(accepted.record());
+          persist(accepted.record());
         }
         return null;
       }
@@ -341,38 +346,39 @@ public final class Membership {
   }
 
   private String excluded() {
-    return self + " is excluded from its group: " + record.aside();
+    return self + " is excluded from its group: " + record.exclusionReason();
   }
 
   /** Persists the last slot that a peer acknowledged, after its connection has ended. */
-  public synchronized void parted(NodeId from) {
-    Met known = met(from);
-    if (file != null && known != null && !known.equals(record.met().get(from))) {
-      keep(record.with(from, known));
+  public synchronized void onDisconnect(NodeId from) {
+    Met known = peerRecord(from);
+    if (file != null && known != null && !known.equals(record.peers().get(from))) {
+      persist(record.with(from, known));
     }
   }
 
   /** Returns the record of a peer, updated with its replication progress if this replica leads. */
-  private @Nullable Met met(NodeId peer) {
-    Met known = record.met().get(peer);
-    ReplicaStatus picture = picture();
-    if (known == null || picture.role() != Role.LEADER) {
+  private @Nullable Met peerRecord(NodeId peer) {
+    Met known = record.peers().get(peer);
+    ReplicaStatus replicaStatus = replicaStatus();
+    if (known == null || replicaStatus.role() != Role.LEADER) {
       return known;
     }
     long acknowledged = known.acknowledgedSlot();
-    for (ReplicaStatus.Peer each : picture.peers()) {
+    for (ReplicaStatus.Peer each : replicaStatus.peers()) {
       if (each.node().equals(peer)) {
-        acknowledged = Math.max(acknowledged, Math.min(each.matchSlot(), picture.commitSlot()));
+        acknowledged =
+            Math.max(acknowledged, Math.min(each.matchSlot(), replicaStatus.commitSlot()));
       }
     }
     return new Met(known.last(), acknowledged);
   }
 
   private boolean recovering() {
-    return picture().role() == Role.RECOVERING;
+    return replicaStatus().role() == Role.RECOVERING;
   }
 
-  private ReplicaStatus picture() {
+  private ReplicaStatus replicaStatus() {
     Supplier<ReplicaStatus> known = status;
     if (known == null) {
       throw new InvariantViolation(self + " received a handshake before it started");
@@ -380,7 +386,7 @@ public final class Membership {
     return known.get();
   }
 
-  private void keep(MembersRecord changed) {
+  private void persist(MembersRecord changed) {
     record = changed;
     SmallFile place = file;
     if (place != null) {

@@ -47,7 +47,7 @@ public final class RestoredMembers {
     Starts own = new Starts(restore, 1, List.of(startOf(self, restore, backup)));
     // All members derive the same new id, and so differ from the old group before they first start.
     GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
-    Place place = Place.founding(Configuration.ofVoters(sorted));
+    MembershipState place = MembershipState.initial(Configuration.ofVoters(sorted));
     file.replace(new MembersRecord(place, own, met, null, identity).encode());
   }
 

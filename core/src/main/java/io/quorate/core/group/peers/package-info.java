@@ -6,7 +6,7 @@
  * and so detect a foreign, removed or rolled-back peer.
  *
  * <p>Starting points: {@link io.quorate.core.group.peers.Membership}, then {@link
- * io.quorate.core.group.peers.PeerCheck}.
+ * io.quorate.core.group.peers.HandshakeValidator}.
  */
 @NullMarked
 package io.quorate.core.group.peers;

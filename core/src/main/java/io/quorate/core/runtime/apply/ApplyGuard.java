@@ -4,12 +4,12 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.CannotApply;
+import io.quorate.core.apply.FatalApplyException;
 import io.quorate.core.log.Entry;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.verify.Difference;
-import io.quorate.core.verify.Explanations;
+import io.quorate.core.verify.Divergence;
+import io.quorate.core.verify.DivergenceMessages;
 import io.quorate.core.verify.ResultRecord;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -87,16 +87,16 @@ public final class ApplyGuard {
   /**
    * Compares the results so far with those of the first run, if they are known.
    *
-   * @throws CannotApply if they differ
+   * @throws FatalApplyException if they differ
    */
   public void applied(Entry entry) {
-    Difference difference = verifier.replay().after(entry);
+    Divergence difference = verifier.replay().after(entry);
     ResultRecord logged = applier.loggedResults();
     if (difference == null && logged != null) {
       difference = logged.differenceFrom(applier.history(), verifier.version());
     }
     if (difference != null) {
-      throw new CannotApply(Explanations.ofReplay(difference), null);
+      throw new FatalApplyException(DivergenceMessages.ofReplay(difference), null);
     }
   }
 

@@ -2,8 +2,8 @@
 
 package io.quorate.core.runtime.apply;
 
-import io.quorate.core.apply.CannotApply;
-import io.quorate.core.events.EventQuestions;
+import io.quorate.core.apply.FatalApplyException;
+import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
@@ -24,9 +24,9 @@ public final class ApplyLoop implements Actor {
 
   private final EntryBacklog backlog;
   private final EntryApplier applier;
-  private final StateReads reads;
-  private final EventQuestions watchers;
-  private final Retries retries;
+  private final QueryExecutor reads;
+  private final WatchRequestQueue watchers;
+  private final RetryDeduplicator retries;
   private final TimerProposer timers;
   private final SnapshotManager snapshots;
   private final ReplyBuffer replies;
@@ -37,9 +37,9 @@ public final class ApplyLoop implements Actor {
   public ApplyLoop(
       EntryBacklog backlog,
       EntryApplier applier,
-      StateReads reads,
-      EventQuestions watchers,
-      Retries retries,
+      QueryExecutor reads,
+      WatchRequestQueue watchers,
+      RetryDeduplicator retries,
       TimerProposer timers,
       SnapshotManager snapshots,
       ReplyBuffer replies,
@@ -66,7 +66,7 @@ public final class ApplyLoop implements Actor {
     boolean more;
     try {
       more = backlog.work(now, requests);
-    } catch (CannotApply e) {
+    } catch (FatalApplyException e) {
       stop(e);
       return Long.MAX_VALUE;
     }
@@ -88,7 +88,7 @@ public final class ApplyLoop implements Actor {
     }
   }
 
-  private void stop(CannotApply reason) {
+  private void stop(FatalApplyException reason) {
     if (reason.getCause() != null) {
       LOG.error("the state machine failed", reason.getCause());
     }
@@ -99,7 +99,7 @@ public final class ApplyLoop implements Actor {
 
   /** Refuses all waiting calls after the replica has halted. */
   public void refuseEverything() {
-    Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, halt.sentence());
+    Refusal lost = Refusal.of(RefusalCode.INDETERMINATE, halt.message());
     Refusal halted = halt.refusal();
     retries.refuseAll(halted);
     replies.abort(lost);

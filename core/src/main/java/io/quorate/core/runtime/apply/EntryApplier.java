@@ -8,7 +8,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue;
@@ -28,8 +28,8 @@ public final class EntryApplier {
   private final MembershipTracker group;
   private final IdentityTracker identity;
   private final ConsensusMetrics metrics;
-  private final Observer observer;
-  private final @Nullable ApplyTraces traces;
+  private final ReplicaObserver observer;
+  private final @Nullable ApplyTracer traces;
   private final Runnable onEffects;
 
   public EntryApplier(
@@ -41,8 +41,8 @@ public final class EntryApplier {
       MembershipTracker group,
       IdentityTracker identity,
       ConsensusMetrics metrics,
-      Observer observer,
-      @Nullable ApplyTraces traces,
+      ReplicaObserver observer,
+      @Nullable ApplyTracer traces,
       Runnable onEffects) {
     this.applier = applier;
     this.guard = guard;
@@ -73,12 +73,12 @@ public final class EntryApplier {
     if (skipIfCovered(entry.slot(), batch)) {
       return;
     }
-    Applier.Witness witness = traces == null ? null : traces.of(entry, batch);
+    Applier.ExecutionListener listener = traces == null ? null : traces.of(entry, batch);
     if (batch == null) {
-      applier.apply(entry, null, witness);
+      applier.apply(entry, null, listener);
     } else {
       replies.begin(batch);
-      applier.apply(entry, replies, witness);
+      applier.apply(entry, replies, listener);
       replies.end(batch);
     }
     guard.applied(entry);

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * No entry is ever skipped. Confined to the apply loop.
  */
 public final class EntryBacklog {
-  private static final int ENTRIES_A_TURN_MAX = 64;
+  private static final int ENTRIES_PER_TURN_MAX = 64;
 
   private final ApplyQueue queue;
   private final LogStore log;
@@ -62,7 +62,7 @@ public final class EntryBacklog {
     if (stalled && queue.repairs() != repairsWhenStalled) {
       stalled = false;
     }
-    for (int entries = 0; entries < ENTRIES_A_TURN_MAX; ) {
+    for (int entries = 0; entries < ENTRIES_PER_TURN_MAX; ) {
       boolean blocked = stalled || unverified;
       if (range != null && !blocked) {
         entries += applyRange(range, now);

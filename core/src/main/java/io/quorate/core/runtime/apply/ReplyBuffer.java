@@ -16,7 +16,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the apply loop's replies, and flushes each sink once per turn. Confined to that loop. */
-public final class ReplyBuffer implements Applier.Replies {
+public final class ReplyBuffer implements Applier.ReplyHandler {
   private static final int SINKS_MAX = 64;
 
   private final Batcher batcher;

@@ -10,10 +10,10 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.Waker;
-import io.quorate.core.verify.Difference;
-import io.quorate.core.verify.Explanations;
+import io.quorate.core.verify.AppliedPosition;
+import io.quorate.core.verify.Divergence;
+import io.quorate.core.verify.DivergenceMessages;
 import io.quorate.core.verify.MajorityCheck;
-import io.quorate.core.verify.Position;
 import io.quorate.core.verify.ReplayCheck;
 import io.quorate.core.verify.ResultHistory;
 import io.quorate.core.verify.ResultRecord;
@@ -145,14 +145,14 @@ public final class ResultVerifier implements Actor {
   }
 
   /** Returns why this replica's state may be wrong; null if there is no sign of that. */
-  @Nullable String doubt() {
-    Difference replayed = replay.difference();
-    return replayed == null ? dispute : Explanations.ofReplay(replayed);
+  @Nullable String divergenceWarning() {
+    Divergence replayed = replay.difference();
+    return replayed == null ? dispute : DivergenceMessages.ofReplay(replayed);
   }
 
   /** Returns why this replica must not serve clients; null if it may. */
   public @Nullable String suspension() {
-    return replay.difference() == null ? suspension : doubt();
+    return replay.difference() == null ? suspension : divergenceWarning();
   }
 
   /**
@@ -180,7 +180,7 @@ public final class ResultVerifier implements Actor {
   }
 
   private boolean isAllowed(long index) {
-    return !enabled || (index <= allowedIndex && doubt() == null);
+    return !enabled || (index <= allowedIndex && divergenceWarning() == null);
   }
 
   /**
@@ -266,7 +266,8 @@ public final class ResultVerifier implements Actor {
     long due = Math.min(save(nowNanos), Math.min(check.deadlineNanos(), roundDueNanos(nowNanos)));
     long commands = unverifiedSinceNanos == NEVER ? 1 : ROUND_COMMANDS_MAX;
     wakeIndex = check.inRound() ? NEVER : check.confirmedIndex() + commands;
-    Position last = history.last(); // the apply loop may have passed these before they were set
+    AppliedPosition last =
+        history.last(); // the apply loop may have passed these before they were set
     if (last.slot() >= wakeSlot || last.index() >= wakeIndex) {
       return nowNanos;
     }
@@ -288,10 +289,10 @@ public final class ResultVerifier implements Actor {
 
   private void act(MajorityCheck.Verdict verdict, long nowNanos) {
     if (verdict instanceof MajorityCheck.Outvoted outvoted) {
-      dispute = Explanations.of(outvoted);
+      dispute = DivergenceMessages.of(outvoted);
       // The peers may have forgotten these results by the time this replica restarts.
       file.save(check.recordOf(outvoted));
-      halt.halt(Explanations.of(outvoted));
+      halt.halt(DivergenceMessages.of(outvoted));
       onChange.run();
       return;
     }
@@ -326,14 +327,14 @@ public final class ResultVerifier implements Actor {
       answeredDisputed =
           role.get().role() == Role.LEADER && inheritedIndex < open.difference().through();
     }
-    return Explanations.of(open, answeredDisputed);
+    return DivergenceMessages.of(open, answeredDisputed);
   }
 
   /** Saves the confirmed results if that is due, and returns when it will be. */
   private long save(long nowNanos) {
     boolean flushing = afterFlush != null && (wantedIndex <= allowedIndex || dispute != null);
     // Results that may be wrong must not stop the corrected code at the next start.
-    Position confirmed = check.hadUnresolvedDispute() ? null : check.confirmed();
+    AppliedPosition confirmed = check.hadUnresolvedDispute() ? null : check.confirmed();
     boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
     if (!flushing && (!unsaved || nowNanos < saveNanos)) {
       return unsaved ? saveNanos : NEVER;

@@ -3,7 +3,7 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.core.apply.Applier;
-import io.quorate.core.apply.StateNotSaved;
+import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -15,7 +15,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.Replies;
-import io.quorate.core.snapshot.SnapshotLoan;
+import io.quorate.core.snapshot.SnapshotDownload;
 import java.io.IOException;
 import java.io.InputStream;
 
@@ -25,7 +25,7 @@ public final class SnapshotManager {
   private static final long PAUSE_MAX_NANOS = 120_000_000_000L;
 
   /** The least amount of log that justifies a snapshot on a full disk. */
-  private static final long WORTH_BYTES = 256 << 10;
+  private static final long MIN_RECLAIM_BYTES = 256 << 10;
 
   private final Applier applier;
   private final SnapshotStore store;
@@ -33,7 +33,7 @@ public final class SnapshotManager {
   private final DiskMonitor disk;
   private final long everyBytes;
   private final Backend.Needs needs;
-  private long againNanos = Long.MIN_VALUE;
+  private long retryNanos = Long.MIN_VALUE;
   private long pauseNanos = PAUSE_MIN_NANOS;
 
   // Applied since the last snapshot.
@@ -62,7 +62,7 @@ public final class SnapshotManager {
     if (!needs.checkpointsInLog() || !applier.wasInternal()) {
       bytes += entry.sizeBytes();
     }
-    if (needs.checkpointsInLog() && applier.asksForCheckpoint()) {
+    if (needs.checkpointsInLog() && applier.isCheckpointRequested()) {
       restart(); // even if this replica skips the checkpoint because its writer is busy
       take(now, Replies.IGNORED, 0);
     }
@@ -75,7 +75,7 @@ public final class SnapshotManager {
 
   /** Captures a snapshot if one is due, and returns when one may be due without further log. */
   long turn(Now now) {
-    boolean lowSpace = !disk.isEnough();
+    boolean lowSpace = !disk.hasSpace();
     boolean failed = disk.lacksSnapshot();
     boolean due =
         !needs.checkpointsInLog() && (bytes >= everyBytes || slots >= needs.snapshotEverySlots());
@@ -83,7 +83,7 @@ public final class SnapshotManager {
       take(now, Replies.IGNORED, 0);
     }
     return isWorthwhile(lowSpace, failed)
-        ? Math.max(againNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
+        ? Math.max(retryNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
         : Long.MAX_VALUE;
   }
 
@@ -95,21 +95,21 @@ public final class SnapshotManager {
     if (!lowSpace && !failed) {
       pauseNanos = PAUSE_MIN_NANOS;
     }
-    if (!isWorthwhile(lowSpace, failed) || now.monotonicNanos() < againNanos) {
+    if (!isWorthwhile(lowSpace, failed) || now.monotonicNanos() < retryNanos) {
       return false;
     }
-    againNanos = now.monotonicNanos() + pauseNanos;
+    retryNanos = now.monotonicNanos() + pauseNanos;
     pauseNanos = Math.min(PAUSE_MAX_NANOS, 2 * pauseNanos);
     return true;
   }
 
   private boolean isWorthwhile(boolean lowSpace, boolean failed) {
-    return failed || (lowSpace && bytes >= WORTH_BYTES);
+    return failed || (lowSpace && bytes >= MIN_RECLAIM_BYTES);
   }
 
   void take(Now now, ReplySink sink, long tag) {
     if (writer.busy()) {
-      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotLoan.UNDER_WAY));
+      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownload.IN_PROGRESS));
     } else if (applier.appliedSlot() == 0) {
       Replies.refuse(
           sink,
@@ -119,7 +119,7 @@ public final class SnapshotManager {
       restart();
       try {
         writer.offer(applier.capture(), now, sink, tag);
-      } catch (StateNotSaved e) {
+      } catch (SnapshotFailedException e) {
         writer.refuse(e, sink, tag);
       }
     }

@@ -3,8 +3,8 @@
 package io.quorate.core.runtime.apply;
 
 import io.quorate.api.NodeId;
-import io.quorate.core.apply.Capture;
-import io.quorate.core.apply.StateNotSaved;
+import io.quorate.core.apply.CapturedSnapshot;
+import io.quorate.core.apply.SnapshotFailedException;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.Actor;
@@ -36,7 +36,7 @@ public final class SnapshotWriter implements Actor {
   private static final long VERIFY_TIMEOUT_NANOS = 5_000_000_000L;
 
   private record Request(
-      Capture capture, String nonce, long deadlineNanos, ReplySink sink, long tag) {}
+      CapturedSnapshot capture, String nonce, long deadlineNanos, ReplySink sink, long tag) {}
 
   private final AtomicReference<@Nullable Request> request = new AtomicReference<>();
   private final SnapshotStore store;
@@ -79,7 +79,7 @@ public final class SnapshotWriter implements Actor {
   /**
    * Takes ownership of a capture. Called by the apply loop, and only when this writer is not busy.
    */
-  void offer(Capture capture, Now now, ReplySink sink, long tag) {
+  void offer(CapturedSnapshot capture, Now now, ReplySink sink, long tag) {
     long deadlineNanos = now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
     request.set(new Request(capture, Long.toHexString(now.wallNanos()), deadlineNanos, sink, tag));
     wake();
@@ -112,8 +112,8 @@ public final class SnapshotWriter implements Actor {
       disk.snapshotEnded(true, "");
       loop.report(new Event.SnapshotSaved(saved));
       request.set(null);
-    } catch (NoSpace | StateNotSaved e) {
-      note(e);
+    } catch (NoSpace | SnapshotFailedException e) {
+      recordFailure(e);
       request.set(null);
       Replies.refuse(
           work.sink, work.tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(e.getMessage())));
@@ -129,10 +129,10 @@ public final class SnapshotWriter implements Actor {
   }
 
   private SnapshotRef save(Request work, Now now) {
-    try (Capture capture = work.capture) {
-      String doubt = verifier.doubt();
-      if (doubt != null && capture.lastIndex() > verifier.verifiedIndex()) {
-        throw new StateNotSaved("the state may be wrong: " + doubt);
+    try (CapturedSnapshot capture = work.capture) {
+      String warning = verifier.divergenceWarning();
+      if (warning != null && capture.lastIndex() > verifier.verifiedIndex()) {
+        throw new SnapshotFailedException("the state may be wrong: " + warning);
       }
       SnapshotRef draft = capture.draft("");
       SnapshotRef saved = existing(draft.slot());
@@ -140,11 +140,11 @@ public final class SnapshotWriter implements Actor {
         String slot = HexFormat.of().toHexDigits(draft.slot());
         String epoch = HexFormat.of().toHexDigits(draft.epoch());
         String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
-        if (!disk.isEnough()) {
+        if (!disk.hasSpace()) {
           store.prune(1, leases.pinned(now)); // Frees space for the new snapshot.
         }
         saved = store.save(capture.draft(id), capture);
-        store.prune(disk.isEnough() ? keep : 1, leases.pinned(now));
+        store.prune(disk.hasSpace() ? keep : 1, leases.pinned(now));
         metrics.snapshotsTaken().increment();
       }
       return saved;
@@ -152,8 +152,8 @@ public final class SnapshotWriter implements Actor {
   }
 
   /** Reports that the state could not be captured. Called by the apply loop. */
-  void refuse(StateNotSaved failure, ReplySink sink, long tag) {
-    note(failure);
+  void refuse(SnapshotFailedException failure, ReplySink sink, long tag) {
+    recordFailure(failure);
     Replies.refuse(
         sink, tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(failure.getMessage())));
   }
@@ -162,13 +162,14 @@ public final class SnapshotWriter implements Actor {
    * Records a failed snapshot. No data is lost: the log is not compacted, and the apply loop
    * retries.
    */
-  private void note(RuntimeException failure) {
+  private void recordFailure(RuntimeException failure) {
     String why = String.valueOf(failure.getMessage());
     if (!disk.lacksSnapshot()) {
       LOG.warn("failed to take a snapshot: {}", why);
       LOG.debug("stack trace of the snapshot failure", failure);
     }
-    boolean postponed = failure instanceof StateNotSaved notSaved && notSaved.isPostponed();
+    boolean postponed =
+        failure instanceof SnapshotFailedException notSaved && notSaved.isPostponed();
     disk.snapshotEnded(false, postponed ? "" : why);
   }
 

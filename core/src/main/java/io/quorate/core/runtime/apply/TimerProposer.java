@@ -14,7 +14,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.time.GroupTime;
+import io.quorate.core.time.ConsensusClock;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -24,12 +24,12 @@ import java.util.function.Supplier;
  * makes the same decision from consensus time. Confined to the apply loop, except for refusals.
  */
 public final class TimerProposer implements ReplySink {
-  private static final int AT_ONCE_MAX = 4096;
-  private static final long LOOK_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+  private static final int PROPOSALS_MAX = 4096;
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final Applier applier;
   private final Batcher batcher;
-  private final GroupTime time;
+  private final ConsensusClock time;
   private final Supplier<RoleChange> role;
   private final LoopQueue loop;
   private final ApplyQueue apply;
@@ -52,7 +52,7 @@ public final class TimerProposer implements ReplySink {
   public TimerProposer(
       Applier applier,
       Batcher batcher,
-      GroupTime time,
+      ConsensusClock time,
       Supplier<RoleChange> role,
       LoopQueue loop,
       ApplyQueue apply) {
@@ -73,7 +73,7 @@ public final class TimerProposer implements ReplySink {
     long nowNanos = now.monotonicNanos();
     if (refused) {
       refused = false;
-      notBeforeNanos = nowNanos + LOOK_AGAIN_NANOS;
+      notBeforeNanos = nowNanos + RETRY_NANOS;
     }
     if (wasEarly) {
       wasEarly = false;
@@ -90,7 +90,7 @@ public final class TimerProposer implements ReplySink {
       long waitNanos = nextNanos - timeNanos;
       return waitNanos < 0 ? Long.MAX_VALUE : saturated(nowNanos, waitNanos);
     }
-    return propose(timers, timeNanos) ? Long.MAX_VALUE : nowNanos + LOOK_AGAIN_NANOS;
+    return propose(timers, timeNanos) ? Long.MAX_VALUE : nowNanos + RETRY_NANOS;
   }
 
   /**
@@ -100,11 +100,12 @@ public final class TimerProposer implements ReplySink {
    */
   private long timeAt(Now now) {
     long floorNanos = applier.timeFloorNanos();
-    long toldNanos = time.at(now, floorNanos).wallNanos();
+    long estimateNanos = time.at(now, floorNanos).wallNanos();
     long passedNanos = now.monotonicNanos() - provedAtNanos;
     return ahead
-        ? Math.max(floorNanos, Math.min(toldNanos, provedNanos + passedNanos + passedNanos / 64))
-        : toldNanos;
+        ? Math.max(
+            floorNanos, Math.min(estimateNanos, provedNanos + passedNanos + passedNanos / 64))
+        : estimateNanos;
   }
 
   private static long saturated(long nowNanos, long waitNanos) {
@@ -114,7 +115,7 @@ public final class TimerProposer implements ReplySink {
 
   private boolean propose(Timers timers, long timeNanos) {
     boolean proposed = false;
-    for (Firing firing : timers.due(timeNanos, AT_ONCE_MAX)) {
+    for (Firing firing : timers.due(timeNanos, PROPOSALS_MAX)) {
       inFlight.incrementAndGet();
       if (!batcher.tryAppend(CommandKind.TIMER, firing.encode(), this)) {
         inFlight.decrementAndGet();

@@ -20,7 +20,7 @@ final class LeaderTerm implements Lead {
   private final long epoch;
   private final ReplicatedLog log;
   private final List<Thread> threads = new ArrayList<>();
-  private volatile boolean over;
+  private volatile boolean ended;
 
   LeaderTerm(long epoch, ReplicatedLog log) {
     this.epoch = epoch;
@@ -39,7 +39,7 @@ final class LeaderTerm implements Lead {
 
   @Override
   public boolean isOver() {
-    return over;
+    return ended;
   }
 
   @Override
@@ -58,7 +58,7 @@ final class LeaderTerm implements Lead {
 
   /** Runs a task on a thread that is interrupted when the leadership ends. */
   synchronized void run(Task work) {
-    if (over) {
+    if (ended) {
       return;
     }
     threads.removeIf(thread -> !thread.isAlive());
@@ -70,7 +70,7 @@ final class LeaderTerm implements Lead {
     while (true) {
       attempt(task);
       boolean unused = Thread.interrupted(); // If end() interrupted us, over is also set.
-      if (over) {
+      if (ended) {
         return;
       }
       long sinceNanos = System.nanoTime() - startNanos;
@@ -83,7 +83,7 @@ final class LeaderTerm implements Lead {
     try {
       task.run();
     } catch (Throwable e) { // Even an Error in user code fails only this run.
-      if (over) {
+      if (ended) {
         LOG.debug("leader task for epoch {} was interrupted", epoch, e);
       } else {
         LOG.warn("leader task for epoch {} failed", epoch, e);
@@ -93,7 +93,7 @@ final class LeaderTerm implements Lead {
 
   /** Ends the leadership, and returns the other threads that may still be running. */
   synchronized List<Thread> end() {
-    over = true;
+    ended = true;
     threads.remove(Thread.currentThread()); // The calling thread must not interrupt itself.
     threads.forEach(Thread::interrupt);
     return List.copyOf(threads);

@@ -10,7 +10,7 @@ import io.quorate.api.RoleChange;
 import io.quorate.core.log.Entry;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,17 +22,17 @@ import java.util.function.Consumer;
  * Notifies role listeners and leader duties of a replica's role. Forwards all calls to another
  * observer.
  */
-public final class RoleNotifier implements Observer, AutoCloseable {
+public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
   /** How long closing waits for listeners and interrupted duties. */
-  private static final Duration LAST_WORK_MAX = Duration.ofSeconds(1);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
   /** The application's listeners and duties. Several replicas may share one instance. */
-  public record Users(List<Consumer<RoleChange>> listeners, List<Lead.Duty> duties) {
+  public record Callbacks(List<Consumer<RoleChange>> listeners, List<Lead.Duty> duties) {
     /** No listeners or duties. */
-    public static final Users NONE = new Users(List.of(), List.of());
+    public static final Callbacks NONE = new Callbacks(List.of(), List.of());
 
     /** Copies the lists. */
-    public Users {
+    public Callbacks {
       listeners = List.copyOf(listeners);
       duties = List.copyOf(duties);
     }
@@ -43,16 +43,16 @@ public final class RoleNotifier implements Observer, AutoCloseable {
     }
   }
 
-  private final Users users;
-  private final Observer next;
+  private final Callbacks callbacks;
+  private final ReplicaObserver next;
   private final List<RoleChangeQueue> feeds = new ArrayList<>();
-  private final List<DutyRunner> runners = new ArrayList<>();
+  private final List<LeaderTaskRunner> runners = new ArrayList<>();
   private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
   private boolean stopped;
 
   /** Creates a notifier that delivers nothing until {@link #begin} is called. */
-  public RoleNotifier(Users users, Observer next) {
-    this.users = users;
+  public RoleNotifier(Callbacks callbacks, ReplicaObserver next) {
+    this.callbacks = callbacks;
     this.next = next;
   }
 
@@ -63,11 +63,11 @@ public final class RoleNotifier implements Observer, AutoCloseable {
    * @param log the log that duties use
    */
   public synchronized void begin(Replica replica, ReplicatedLog log) {
-    for (Lead.Duty duty : users.duties()) {
-      runners.add(new DutyRunner(duty, replica, log));
+    for (Lead.Duty duty : callbacks.duties()) {
+      runners.add(new LeaderTaskRunner(duty, replica, log));
     }
     runners.forEach(each -> feeds.add(new RoleChangeQueue(each)));
-    users.listeners().forEach(each -> feeds.add(new RoleChangeQueue(each)));
+    callbacks.listeners().forEach(each -> feeds.add(new RoleChangeQueue(each)));
     feeds.forEach(feed -> feed.offer(last));
   }
 
@@ -75,7 +75,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
   public void onRole(io.quorate.core.protocol.RoleChange change) {
     next.onRole(change);
     Optional<NodeId> leader = Optional.ofNullable(change.leader());
-    tell(new RoleChange(change.role(), change.epoch(), leader, change.reason()), false);
+    notifyListeners(new RoleChange(change.role(), change.epoch(), leader, change.reason()), false);
   }
 
   @Override
@@ -85,17 +85,17 @@ public final class RoleNotifier implements Observer, AutoCloseable {
   }
 
   @Override
-  public void onStandAside(String reason) {
-    next.onStandAside(reason);
+  public void onExcluded(String reason) {
+    next.onExcluded(reason);
     stop(Role.RECOVERING, reason);
   }
 
   private synchronized void stop(Role role, String reason) {
-    tell(new RoleChange(role, last.epoch(), Optional.empty(), reason), true);
+    notifyListeners(new RoleChange(role, last.epoch(), Optional.empty(), reason), true);
   }
 
   /** Delivers a change. After a halt, any further changes from the replica loop are ignored. */
-  private synchronized void tell(RoleChange change, boolean forGood) {
+  private synchronized void notifyListeners(RoleChange change, boolean permanent) {
     boolean same =
         change.role() == last.role()
             && change.epoch() == last.epoch()
@@ -103,7 +103,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
     if (stopped || same) {
       return;
     }
-    stopped = forGood;
+    stopped = permanent;
     last = change;
     feeds.forEach(feed -> feed.offer(change));
   }
@@ -138,7 +138,7 @@ public final class RoleNotifier implements Observer, AutoCloseable {
     }
     runners.forEach(each -> working.addAll(each.close()));
     working.remove(Thread.currentThread()); // A callback may be closing the replica.
-    long deadline = System.nanoTime() + LAST_WORK_MAX.toNanos();
+    long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     try {
       for (Thread each : working) {
         each.join(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));

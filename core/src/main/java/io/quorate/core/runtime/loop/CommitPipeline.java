@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * not get there. Confined to the replica loop.
  */
 public final class CommitPipeline {
-  private record Waiting(long slot, Batch batch) {}
+  private record ProposedBatch(long slot, Batch batch) {}
 
   private final Batcher batcher;
   private final ApplyQueue apply;
@@ -34,7 +34,7 @@ public final class CommitPipeline {
   private final ConsensusMetrics metrics;
 
   /** Batches that this replica proposed and has not passed to the apply loop, in slot order. */
-  private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+  private final ArrayDeque<ProposedBatch> waiting = new ArrayDeque<>();
 
   // The last slot committed, and the last one passed to the apply loop: fed ≤ committed.
   private long committed;
@@ -79,9 +79,9 @@ public final class CommitPipeline {
 
   void proposed(long slot, Batch batch) {
     metrics.batchesProposed().increment();
-    Waiting last = waiting.peekLast();
+    ProposedBatch last = waiting.peekLast();
     Check.that(last == null || last.slot < slot, "slot %s was already proposed", slot);
-    waiting.add(new Waiting(slot, batch));
+    waiting.add(new ProposedBatch(slot, batch));
   }
 
   void commit(long slot) {
@@ -117,7 +117,7 @@ public final class CommitPipeline {
   }
 
   private @Nullable Batch take(long slot) {
-    Waiting first = waiting.peekFirst();
+    ProposedBatch first = waiting.peekFirst();
     if (first == null || first.slot > slot) {
       return null;
     }
@@ -171,7 +171,7 @@ public final class CommitPipeline {
   /** Ends all proposed batches. This replica will not learn whether they are applied. */
   void abandonProposed(@Nullable NodeId leader, String reason) {
     Refusal why = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
-    for (Waiting next = waiting.poll(); next != null; next = waiting.poll()) {
+    for (ProposedBatch next = waiting.poll(); next != null; next = waiting.poll()) {
       batcher.refuse(next.batch, why);
     }
   }

@@ -29,7 +29,7 @@ public final class Housekeeping {
 
   private final ApplyProgress progress;
   private final Batcher batcher;
-  private final WaitingCalls calls;
+  private final PendingRequests calls;
   private final DiskMonitor disk;
   private final IdentityTracker identity;
   private final VersionManager versions;
@@ -42,7 +42,7 @@ public final class Housekeeping {
       ApplyProgress progress,
       ApplyQueue tasks,
       Batcher batcher,
-      WaitingCalls calls,
+      PendingRequests calls,
       DiskMonitor disk,
       IdentityTracker identity,
       VersionManager versions,
@@ -58,7 +58,7 @@ public final class Housekeeping {
   }
 
   /** Samples the state machine, and transfers leadership if this replica cannot serve. */
-  long supervise(ReplicaCore core, Now now, TurnEffects out) {
+  long supervise(ReplicaCore core, Now now, OutputDispatcher out) {
     long sampleNanos = guard.watchdog().turn(now.monotonicNanos());
     if (out.role().role() != Role.LEADER || guard.suspension() == null) {
       return sampleNanos;
@@ -81,7 +81,7 @@ public final class Housekeeping {
   }
 
   long afterProposals(Now now, long lateNanos, RoleChange role) {
-    if (disk.isNone()) {
+    if (disk.isExhausted()) {
       sessions.pause();
       return Long.MAX_VALUE;
     }

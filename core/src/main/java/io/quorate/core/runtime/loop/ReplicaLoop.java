@@ -19,7 +19,7 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.time.GroupTime;
+import io.quorate.core.time.ConsensusClock;
 
 /**
  * Runs the protocol core, whichever it is. A turn feeds it the queued input and then carries out
@@ -27,20 +27,20 @@ import io.quorate.core.time.GroupTime;
  * grow with the load.
  */
 public final class ReplicaLoop implements Actor {
-  private static final int MESSAGES_A_TURN_MAX = 256;
+  private static final int MESSAGES_PER_TURN_MAX = 256;
   private static final long STATUS_EVERY_NANOS = 20_000_000;
 
   private final ReplicaCore core;
   private final LoopQueue queue;
-  private final TurnEffects out;
-  private final WaitingCalls calls;
+  private final OutputDispatcher out;
+  private final PendingRequests calls;
   private final CommitPipeline commits;
   private final Housekeeping housekeeping;
   private final ApplyProgress progress;
   private final DiskMonitor disk;
-  private final GroupTime time;
+  private final ConsensusClock time;
   private final HaltSwitch halt;
-  private final LeaderWait leaderWait = new LeaderWait();
+  private final ElectionWait leaderWait = new ElectionWait();
 
   private long appliedSeen;
   private boolean refused;
@@ -55,13 +55,13 @@ public final class ReplicaLoop implements Actor {
   public ReplicaLoop(
       ReplicaCore core,
       LoopQueue queue,
-      TurnEffects out,
-      WaitingCalls calls,
+      OutputDispatcher out,
+      PendingRequests calls,
       CommitPipeline commits,
       Housekeeping housekeeping,
       ApplyProgress progress,
       DiskMonitor disk,
-      GroupTime time,
+      ConsensusClock time,
       HaltSwitch halt) {
     this.core = core;
     this.queue = queue;
@@ -176,10 +176,10 @@ public final class ReplicaLoop implements Actor {
   }
 
   private boolean stepMessages(Now now) {
-    for (int left = Math.min(messagesGathered, MESSAGES_A_TURN_MAX); left > 0; left--) {
+    for (int left = Math.min(messagesGathered, MESSAGES_PER_TURN_MAX); left > 0; left--) {
       Event message = requireNonNull(queue.messages.poll());
-      leaderWait.see(message, out.role());
-      if (disk.isNone()
+      leaderWait.onEvent(message, out.role());
+      if (disk.isExhausted()
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
         queue.countDropped(); // the last of the reserve is for votes
@@ -187,12 +187,12 @@ public final class ReplicaLoop implements Actor {
         core.step(message, now, out);
       }
     }
-    return messagesGathered > MESSAGES_A_TURN_MAX;
+    return messagesGathered > MESSAGES_PER_TURN_MAX;
   }
 
   /** Refuses waiting commands once when the disks fill up. Later ones are checked on arrival. */
   private void refuseIfDisksFull() {
-    disk.others(core.withoutRoom());
+    disk.remoteFullReason(core.withoutRoom());
     Refusal full = disk.refusal();
     if (full != null && !refused) {
       commits.rejectUnproposed(full);

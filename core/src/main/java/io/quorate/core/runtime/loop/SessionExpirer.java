@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.LogTime;
+import io.quorate.core.runtime.shared.LogTimeEstimator;
 import io.quorate.core.session.ExpireSessions;
 
 /**
@@ -26,11 +26,11 @@ final class SessionExpirer {
   private final ApplyProgress apply;
   private final ApplyQueue queue;
   private final Batcher batcher;
-  private final LogTime time = new LogTime();
+  private final LogTimeEstimator time = new LogTimeEstimator();
   private long nextNanos = Long.MIN_VALUE;
   private long ledEpoch = -1;
   private long ledNanos;
-  private long unheardNanos;
+  private long unavailableNanos;
   private boolean leads;
 
   SessionExpirer(ApplyProgress apply, ApplyQueue queue, Batcher batcher) {
@@ -57,26 +57,26 @@ final class SessionExpirer {
     }
     long nowNanos = now.monotonicNanos();
     long passedNanos = nowNanos - ledNanos;
-    unheardNanos =
+    unavailableNanos =
         role.epoch() == ledEpoch
-            ? Math.max(0, unheardNanos - passedNanos / 2) + (led ? lateNanos : passedNanos)
+            ? Math.max(0, unavailableNanos - passedNanos / 2) + (led ? lateNanos : passedNanos)
             : 0;
     ledEpoch = role.epoch();
     ledNanos = nowNanos;
-    long heardNanos = time.at(apply.timeFloorNanos(), nowNanos) - unheardNanos;
-    if (nowNanos < nextNanos || apply.earliestExpiryNanos() > heardNanos) {
+    long cutoffNanos = time.at(apply.timeFloorNanos(), nowNanos) - unavailableNanos;
+    if (nowNanos < nextNanos || apply.earliestExpiryNanos() > cutoffNanos) {
       return;
     }
     if (queue.hasSubmissions()) {
       // Commands that wait for validation keep their sessions alive, so they must be logged first.
-      queue.offerSubmission(() -> propose(heardNanos));
-    } else if (!propose(heardNanos)) {
+      queue.offerSubmission(() -> propose(cutoffNanos));
+    } else if (!propose(cutoffNanos)) {
       return;
     }
     nextNanos = nowNanos + PROPOSE_EVERY_NANOS;
   }
 
-  private boolean propose(long heardNanos) {
-    return batcher.tryAppend(CommandKind.EXPIRE_SESSIONS, ExpireSessions.encode(heardNanos), null);
+  private boolean propose(long cutoffNanos) {
+    return batcher.tryAppend(CommandKind.EXPIRE_SESSIONS, ExpireSessions.encode(cutoffNanos), null);
   }
 }

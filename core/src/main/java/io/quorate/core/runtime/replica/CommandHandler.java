@@ -24,7 +24,7 @@ import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.Replies;
-import io.quorate.core.session.IdentityRows;
+import io.quorate.core.session.GroupIdRows;
 import io.quorate.core.session.OpenSession;
 import io.quorate.core.session.VersionRows;
 import io.quorate.core.version.UpgradeRequest;
@@ -122,7 +122,7 @@ final class CommandHandler {
       refusal = identity.check(openedIn, session);
     }
     if (kind == CommandKind.OPEN_SESSION
-        && (IdentityRows.isProposal(payload, offset, bytes)
+        && (GroupIdRows.isProposal(payload, offset, bytes)
             || VersionRows.isProposal(payload, offset, bytes))) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved. Use a random nonce");
     }
@@ -189,7 +189,7 @@ final class CommandHandler {
   private void open(byte[] payload, int offset, int bytes, ReplySink sink, long tag) {
     byte[] request = payload;
     int from = offset;
-    if (OpenSession.leavesExpiryOpen(payload, offset, bytes)) {
+    if (OpenSession.usesDefaultExpiry(payload, offset, bytes)) {
       // The default is logged, so that all replicas apply the same value.
       request = OpenSession.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
       from = 0;
@@ -227,7 +227,8 @@ final class CommandHandler {
       return Refusal.notLeader(role.leader());
     }
     if (kind == CommandKind.UNDER_EPOCH && role.epoch() != sequence) {
-      return Refusal.of(RefusalCode.EPOCH_OVER, Applier.epochOver(sequence, role.epoch()));
+      return Refusal.of(
+          RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(sequence, role.epoch()));
     }
     return health.unavailable();
   }

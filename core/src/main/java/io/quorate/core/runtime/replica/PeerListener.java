@@ -4,7 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Greeting;
-import io.quorate.core.group.Announcement;
+import io.quorate.core.group.StateMachineInfo;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.Event;
@@ -56,17 +56,19 @@ final class PeerListener implements Transport.Listener {
 
   @Override
   public Greeting greeting(NodeId to) {
-    return members.greeting(to).with(new Announcement(versions.version(), verifier.isEnabled()));
+    return members
+        .greeting(to)
+        .with(new StateMachineInfo(versions.version(), verifier.isEnabled()));
   }
 
   @Override
   public @Nullable String meet(NodeId from, Greeting theirs) {
-    return afterHandshake(from, theirs, members.meet(from, theirs));
+    return afterHandshake(from, theirs, members.onOutboundHandshake(from, theirs));
   }
 
   @Override
   public @Nullable String meetCaller(NodeId from, Greeting theirs) {
-    return afterHandshake(from, theirs, members.meetCaller(from, theirs));
+    return afterHandshake(from, theirs, members.onInboundHandshake(from, theirs));
   }
 
   private @Nullable String afterHandshake(NodeId from, Greeting theirs, @Nullable String refused) {
@@ -93,6 +95,6 @@ final class PeerListener implements Transport.Listener {
 
   @Override
   public void parted(NodeId from) {
-    members.parted(from);
+    members.onDisconnect(from);
   }
 }

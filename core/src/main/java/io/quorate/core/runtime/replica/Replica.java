@@ -7,15 +7,15 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
-import io.quorate.core.batch.Admission;
+import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
-import io.quorate.core.events.EventQuestions;
+import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
-import io.quorate.core.outbox.Question;
 import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Backend;
@@ -31,28 +31,28 @@ import io.quorate.core.port.Transport;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ApplyGuard;
 import io.quorate.core.runtime.apply.ApplyLoop;
-import io.quorate.core.runtime.apply.ApplyTraces;
+import io.quorate.core.runtime.apply.ApplyTracer;
 import io.quorate.core.runtime.apply.ApplyWatchdog;
 import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.EntryBacklog;
+import io.quorate.core.runtime.apply.QueryExecutor;
 import io.quorate.core.runtime.apply.ReplyBuffer;
 import io.quorate.core.runtime.apply.ResultFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
-import io.quorate.core.runtime.apply.Retries;
+import io.quorate.core.runtime.apply.RetryDeduplicator;
 import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.runtime.apply.SnapshotWriter;
-import io.quorate.core.runtime.apply.StateReads;
 import io.quorate.core.runtime.apply.TimerProposer;
 import io.quorate.core.runtime.loop.CommitPipeline;
 import io.quorate.core.runtime.loop.Housekeeping;
+import io.quorate.core.runtime.loop.OutputDispatcher;
+import io.quorate.core.runtime.loop.PendingRequests;
 import io.quorate.core.runtime.loop.ReplicaLoop;
-import io.quorate.core.runtime.loop.TurnEffects;
 import io.quorate.core.runtime.loop.VersionManager;
-import io.quorate.core.runtime.loop.WaitingCalls;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.CorruptionReporter;
@@ -69,7 +69,7 @@ import io.quorate.core.runtime.storage.LogWriter;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.time.GroupTime;
+import io.quorate.core.time.ConsensusClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,7 +93,7 @@ public final class Replica implements AutoCloseable {
    * @param tracer receives the executed commands; may be null
    * @param transport must encode messages with a {@link io.quorate.core.verify.PeerCodec}
    */
-  public record Parts(
+  public record Components(
       Seat seat,
       Backend backend,
       StateMachine stateMachine,
@@ -104,15 +104,15 @@ public final class Replica implements AutoCloseable {
       RuntimeLimits limits,
       SessionLimits sessionLimits,
       ConsensusMetrics metrics,
-      Observer observer,
+      ReplicaObserver observer,
       EffectHost effects,
       @Nullable CommandTracer tracer,
       ApplyOptions applyOptions) {}
 
-  private final Parts parts;
+  private final Components parts;
   private final HaltSwitch halt;
   private final LoopQueue queue;
-  private final TurnEffects effects;
+  private final OutputDispatcher effects;
   private final ReplicaLoop loop;
   private final ApplyLoop apply;
   private final SnapshotWriter snapshotWriter;
@@ -130,7 +130,7 @@ public final class Replica implements AutoCloseable {
 
   private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
 
-  private Replica(Parts parts) {
+  private Replica(Components parts) {
     this.parts = parts;
     RuntimeLimits limits = parts.limits();
     ConsensusMetrics metrics = parts.metrics();
@@ -159,7 +159,7 @@ public final class Replica implements AutoCloseable {
     // State that the threads share.
     batcher =
         new Batcher(
-            new Admission(limits.inFlightBytesMax()),
+            new AdmissionLimiter(limits.inFlightBytesMax()),
             limits.batchBytesMax(),
             limits.batchCommandsMax(),
             () -> clock.now().monotonicNanos());
@@ -168,7 +168,7 @@ public final class Replica implements AutoCloseable {
     var disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
     var progress = new ApplyProgress(applier);
     var corruption = new CorruptionReporter(queue, parts.backend().repairs());
-    var time = new GroupTime(clock.now());
+    var time = new ConsensusClock(clock.now());
 
     // The storage threads.
     var leases = new SnapshotLeases();
@@ -178,12 +178,12 @@ public final class Replica implements AutoCloseable {
     var reader = new LogReader(log, store, leases, halt, queue, corruption, snapshotServer);
 
     // The protocol's output.
-    var calls = new WaitingCalls(queue, tasks, limits.readTimeout(), metrics);
+    var calls = new PendingRequests(queue, tasks, limits.readTimeout(), metrics);
     var commits =
         new CommitPipeline(
             batcher, tasks, applier.appliedSlot(), limits.applyBacklogBytesMax(), metrics);
     effects =
-        new TurnEffects(
+        new OutputDispatcher(
             queue,
             calls,
             commits,
@@ -242,16 +242,18 @@ public final class Replica implements AutoCloseable {
             identity,
             metrics,
             parts.observer(),
-            parts.tracer() == null ? null : new ApplyTraces(parts.tracer(), seat, clock),
+            parts.tracer() == null ? null : new ApplyTracer(parts.tracer(), seat, clock),
             this::wakeRunner);
     BooleanSupplier hasLeader = () -> effects.role().leader() != null;
     apply =
         new ApplyLoop(
             new EntryBacklog(tasks, log, corruption, guard, entries),
             entries,
-            new StateReads(applier, limits.readsWaitingMax(), clock, time, metrics, queue, replies),
-            new EventQuestions(applier.events(), applier::appliedIndex, hasLeader, replies::touch),
-            new Retries(applier, batcher, metrics, effects::role, queue::wake, replies),
+            new QueryExecutor(
+                applier, limits.readsWaitingMax(), clock, time, metrics, queue, replies),
+            new WatchRequestQueue(
+                applier.events(), applier::appliedIndex, hasLeader, replies::touch),
+            new RetryDeduplicator(applier, batcher, metrics, effects::role, queue::wake, replies),
             new TimerProposer(applier, batcher, time, effects::role, queue, tasks),
             snapshots,
             replies,
@@ -299,7 +301,7 @@ public final class Replica implements AutoCloseable {
             commands, health, queue, tasks, snapshotServer, group, limits.readTimeout(), clock);
     var peers =
         new PeerListener(
-            self, storage.members(), versions, verifier, queue, this::standAsideIfAsked);
+            self, storage.members(), versions, verifier, queue, this::excludeIfRequired);
     runner =
         parts.effects().types().isEmpty()
             ? null
@@ -337,7 +339,7 @@ public final class Replica implements AutoCloseable {
     if (runner != null) {
       runner.begin(host(name + "-effects", runner));
     }
-    standAsideIfAsked();
+    excludeIfRequired();
     parts.transport().start(peers);
   }
 
@@ -391,22 +393,22 @@ public final class Replica implements AutoCloseable {
   /** Returns the current role; a halted replica is never the leader. */
   public RoleChange role() {
     RoleChange last = effects.role();
-    return halt.halted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.sentence()) : last;
+    return halt.halted() ? new RoleChange(Role.HALTED, last.epoch(), null, halt.message()) : last;
   }
 
   /**
    * Queries timers and side effects with a linearizable read, without calling the user's state
    * machine.
    */
-  public void ask(Question question, ReplySink sink) {
+  public void ask(OutboxQuery question, ReplySink sink) {
     requests.ask(question, sink, 0);
   }
 
   /** Excludes a replica that lost its data from the quorum, at every start. */
-  private void standAsideIfAsked() {
-    String aside = parts.storage().members().aside();
-    if (aside != null && !halt.halted()) {
-      halt.standAside(aside);
+  private void excludeIfRequired() {
+    String exclusionReason = parts.storage().members().exclusionReason();
+    if (exclusionReason != null && !halt.halted()) {
+      halt.exclude(exclusionReason);
       wakeAll();
     }
   }
@@ -423,12 +425,12 @@ public final class Replica implements AutoCloseable {
    *
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    */
-  public static Replica start(Parts parts) {
+  public static Replica start(Components parts) {
     return new Replica(parts);
   }
 
   /** Returns the gateway for local callers, which transports also serve to remote ones. */
-  public ReplicaDoor door() {
+  public ReplicaDoor gateway() {
     return requests;
   }
 

@@ -88,7 +88,7 @@ final class ReplicaHealth {
     boolean healthy = halted == null && suspension == null && status.leader() != null;
     String health = "ok";
     if (halted != null) {
-      health = (halt.aside() ? "excluded from the group: " : "halted: ") + halted;
+      health = (halt.excluded() ? "excluded from the group: " : "halted: ") + halted;
     } else if (suspension != null) {
       health = "suspended: " + suspension;
     } else if (!healthy) {
@@ -148,8 +148,8 @@ final class ReplicaHealth {
       details.put("last_backup_failed", trouble);
     }
     boolean running = halted == null;
-    Role stoppedRole = halt.aside() ? Role.RECOVERING : Role.HALTED;
-    String stoppedPhase = halt.aside() ? ReplicaStatus.ASIDE : "halted";
+    Role stoppedRole = halt.excluded() ? Role.RECOVERING : Role.HALTED;
+    String stoppedPhase = halt.excluded() ? ReplicaStatus.ASIDE : "halted";
     return new ReplicaStatus(
         status.self(),
         running ? status.role() : stoppedRole,

@@ -12,7 +12,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.snapshot.SnapshotMismatch;
+import io.quorate.core.snapshot.SnapshotMismatchException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -49,7 +49,7 @@ public record ReplicaStorage(
         // list() verifies the other snapshots now, so that a running replica need not wait for it.
         LOG.debug("restored {} ({} intact snapshots available)", snapshot, snapshots.list().size());
         return snapshot;
-      } catch (SnapshotMismatch e) {
+      } catch (SnapshotMismatchException e) {
         // The release, group or state machine is wrong, so older snapshots would fail too.
         throw new StorageFault(snapshot + ": " + e.getMessage(), e);
       } catch (IOException | StorageFault e) {

@@ -6,12 +6,12 @@ import static io.quorate.core.group.GroupIdentity.UNKNOWN;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.events.EventPage;
-import io.quorate.core.events.EventQuestions;
+import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.outbox.EffectPage;
+import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
-import io.quorate.core.outbox.Question;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
@@ -25,7 +25,7 @@ import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.ReadCall;
 import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.runtime.storage.SnapshotServer;
-import io.quorate.core.snapshot.SnapshotLoan;
+import io.quorate.core.snapshot.SnapshotDownload;
 import io.quorate.core.version.UpgradeRequest;
 import java.time.Duration;
 import java.util.List;
@@ -126,11 +126,11 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     try {
       switch (subject) {
         case EFFECTS -> {
-          Question asked = EffectPage.Query.decode(question);
+          OutboxQuery asked = EffectPage.Query.decode(question);
           read(ReadConsistency.LINEARIZABLE, NOTHING, asked, sink, tag);
         }
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
-        case SNAPSHOTS -> snapshots.ask(SnapshotLoan.Query.decode(question), sink, tag);
+        case SNAPSHOTS -> snapshots.ask(SnapshotDownload.Query.decode(question), sink, tag);
         case MEMBERS -> members.answer(sink, tag);
         case UPGRADE -> {
           if (!refused(health.unavailable(), sink, tag)) {
@@ -151,11 +151,12 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     }
     long wait = Math.clamp(query.waitNanos(), 0, readTimeout.toNanos());
     long deadline = clock.now().monotonicNanos() + wait;
-    apply.offer(new Task.Watch(new EventQuestions.Asked(query.from(), sink, tag, deadline)));
+    apply.offer(
+        new Task.Watch(new WatchRequestQueue.WatchRequest(query.from(), sink, tag, deadline)));
   }
 
   @Override
-  public void ask(Question question, ReplySink sink, long tag) {
+  public void ask(OutboxQuery question, ReplySink sink, long tag) {
     read(ReadConsistency.LINEARIZABLE, NOTHING, question, sink, tag);
     flush();
   }
@@ -163,7 +164,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   private void read(
       ReadConsistency consistency,
       byte[] query,
-      @Nullable Question question,
+      @Nullable OutboxQuery question,
       ReplySink sink,
       long tag) {
     if (refused(health.unavailable(), sink, tag)) {
@@ -172,7 +173,8 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     long deadline = clock.now().monotonicNanos() + readTimeout.toNanos();
     ReadCall call = new ReadCall(consistency, query, question, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {
-      ReadCall.Terms terms = new ReadCall.Terms(0, local.minIndex(), ReadCall.EVER);
+      ReadCall.Preconditions terms =
+          new ReadCall.Preconditions(0, local.minIndex(), ReadCall.NO_EXPIRY);
       apply.offer(new Task.Reads(List.of(call), terms));
     } else if (queue.offerRead(call)) {
       wakeIfHalted();

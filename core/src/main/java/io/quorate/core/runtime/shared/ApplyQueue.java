@@ -3,7 +3,7 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.core.batch.Batch;
-import io.quorate.core.events.EventQuestions;
+import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
@@ -35,9 +35,9 @@ public final class ApplyQueue {
     /** A call that does not change the state. */
     sealed interface Request extends Task {}
 
-    record Reads(List<ReadCall> calls, ReadCall.Terms terms) implements Request {}
+    record Reads(List<ReadCall> calls, ReadCall.Preconditions terms) implements Request {}
 
-    record Watch(EventQuestions.Asked question) implements Request {}
+    record Watch(WatchRequestQueue.WatchRequest question) implements Request {}
 
     /** A retry of an admitted session command. Its bytes count towards the admission limit. */
     record Retry(

@@ -22,81 +22,81 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DiskMonitor {
   /** The interval between free space checks while the log is being written. */
-  private static final long LOOK_NANOS = 100_000_000;
+  private static final long CHECK_INTERVAL_NANOS = 100_000_000;
 
   /** The interval between checks while space is low. */
-  private static final long LOOK_AGAIN_NANOS = 500_000_000;
+  private static final long LOW_SPACE_CHECK_NANOS = 500_000_000;
 
-  private static final long LOOK_BYTES = 1 << 20;
+  private static final long CHECK_INTERVAL_BYTES = 1 << 20;
 
   private final LogStore log;
   private final StateMachine stateMachine;
 
   /** Whether the log is stored on this disk. */
-  private final boolean logHere;
+  private final boolean logIsLocal;
 
-  private long lookedNanos;
-  private long writtenBytes = LOOK_BYTES;
+  private long lastCheckNanos;
+  private long writtenBytes = CHECK_INTERVAL_BYTES;
 
-  private volatile DiskRoom room = DiskRoom.ENOUGH;
-  private volatile String others = "";
+  private volatile DiskRoom space = DiskRoom.ENOUGH;
+  private volatile String remoteFullReason = "";
   private volatile boolean lacksSnapshot;
-  private volatile String snapshotTrouble = "";
+  private volatile String snapshotError = "";
 
-  public DiskMonitor(LogStore log, StateMachine stateMachine, boolean logHere) {
+  public DiskMonitor(LogStore log, StateMachine stateMachine, boolean logIsLocal) {
     this.log = log;
     this.stateMachine = stateMachine;
-    this.logHere = logHere;
+    this.logIsLocal = logIsLocal;
   }
 
   /**
    * Records a write, and checks the free space if that is due. Called by the log writer.
    *
-   * @return true if the result of {@link #isEnough} changed, so the protocol must be notified
+   * @return true if the result of {@link #hasSpace} changed, so the protocol must be notified
    */
   public boolean written(long bytes, Now now) {
     writtenBytes += bytes;
-    if (writtenBytes < LOOK_BYTES && now.monotonicNanos() < nextLookNanos()) {
+    if (writtenBytes < CHECK_INTERVAL_BYTES && now.monotonicNanos() < nextCheckNanos()) {
       return false;
     }
     writtenBytes = 0;
-    lookedNanos = now.monotonicNanos();
-    return becomes(log.room());
+    lastCheckNanos = now.monotonicNanos();
+    return update(log.room());
   }
 
   /** Returns when the next check is due. An idle disk with enough space is not checked. */
-  public long nextLookNanos() {
-    if (!isEnough()) {
-      return lookedNanos + LOOK_AGAIN_NANOS;
+  public long nextCheckNanos() {
+    if (!hasSpace()) {
+      return lastCheckNanos + LOW_SPACE_CHECK_NANOS;
     }
-    return writtenBytes > 0 ? lookedNanos + LOOK_NANOS : Long.MAX_VALUE;
+    return writtenBytes > 0 ? lastCheckNanos + CHECK_INTERVAL_NANOS : Long.MAX_VALUE;
   }
 
   /** Records that a write failed because the disk is full. Called by the log writer. */
   public boolean refused(LogStore.NoSpace why) {
-    return becomes(new DiskRoom(Level.NONE, String.valueOf(why.getMessage())));
+    return update(new DiskRoom(Level.NONE, String.valueOf(why.getMessage())));
   }
 
-  private boolean becomes(DiskRoom next) {
-    boolean before = isEnough();
-    room = next;
-    return before != isEnough();
+  private boolean update(DiskRoom next) {
+    boolean before = hasSpace();
+    space = next;
+    return before != hasSpace();
   }
 
   /** Returns true if there is enough space for all commands. */
-  public boolean isEnough() {
-    return room.level() == Level.ENOUGH;
+  public boolean hasSpace() {
+    return space.level() == Level.ENOUGH;
   }
 
   /** Returns true if even the log's reserve is almost exhausted. */
-  public boolean isNone() {
-    return logHere && room.level() == Level.NONE;
+  public boolean isExhausted() {
+    return logIsLocal && space.level() == Level.NONE;
   }
 
   /** Records the protocol's report of full remote storage. Called by the replica loop. */
-  public void others(String withoutRoom) {
-    if (!withoutRoom.equals(others)) {
-      others = withoutRoom;
+  public void remoteFullReason(String reason) {
+    if (!reason.equals(remoteFullReason)) {
+      remoteFullReason = reason;
     }
   }
 
@@ -107,7 +107,7 @@ public final class DiskMonitor {
    */
   public void snapshotEnded(boolean saved, String fault) {
     lacksSnapshot = !saved;
-    snapshotTrouble = fault;
+    snapshotError = fault;
   }
 
   /** Returns true if the last snapshot was not saved. */
@@ -117,23 +117,23 @@ public final class DiskMonitor {
 
   /** Returns the refusal for a command that there is no space for, or null if it is accepted. */
   public @Nullable Refusal refusalOf(CommandKind kind, byte[] payload, int offset, int bytes) {
-    String why = why();
+    String why = fullReason();
     if (why.isEmpty()) {
       return null;
     }
     boolean small =
         !kind.isUserCommand() || frees(Arrays.copyOfRange(payload, offset, offset + bytes));
-    return small && logHere && !isNone() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
+    return small && logIsLocal && !isExhausted() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
   }
 
   /** Returns the refusal for waiting commands, or null if there is enough space. */
   public @Nullable Refusal refusal() {
-    String why = why();
+    String why = fullReason();
     return why.isEmpty() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
   }
 
-  private String why() {
-    return isEnough() || !logHere ? others : room.text();
+  private String fullReason() {
+    return hasSpace() || !logIsLocal ? remoteFullReason : space.text();
   }
 
   private boolean frees(byte[] command) {
@@ -146,9 +146,9 @@ public final class DiskMonitor {
 
   /** Returns the current disk or snapshot problem, or an empty string. */
   public String health() {
-    if (!isEnough()) {
-      return room.text();
+    if (!hasSpace()) {
+      return space.text();
     }
-    return others.isEmpty() ? snapshotTrouble : others;
+    return remoteFullReason.isEmpty() ? snapshotError : remoteFullReason;
   }
 }

@@ -5,7 +5,7 @@ package io.quorate.core.runtime.shared;
 import io.quorate.api.Role;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -15,12 +15,12 @@ public final class HaltSwitch {
   /**
    * The reason for stopping.
    *
-   * @param aside whether the process keeps running to answer status requests
+   * @param excluded whether the process keeps running to answer status requests
    */
-  private record Stop(String reason, boolean aside) {}
+  private record StopReason(String reason, boolean excluded) {}
 
-  private final AtomicReference<@Nullable Stop> stop = new AtomicReference<>();
-  private final Observer observer;
+  private final AtomicReference<@Nullable StopReason> stop = new AtomicReference<>();
+  private final ReplicaObserver observer;
   private final BiConsumer<Role, String> ended;
 
   /**
@@ -28,14 +28,14 @@ public final class HaltSwitch {
    *
    * @param ended called once with the final role and the reason
    */
-  public HaltSwitch(Observer observer, BiConsumer<Role, String> ended) {
+  public HaltSwitch(ReplicaObserver observer, BiConsumer<Role, String> ended) {
     this.observer = observer;
     this.ended = ended;
   }
 
   /** Returns the reason for stopping, or null while the replica runs. */
   public @Nullable String reason() {
-    Stop stopped = stop.get();
+    StopReason stopped = stop.get();
     return stopped == null ? null : stopped.reason;
   }
 
@@ -44,40 +44,40 @@ public final class HaltSwitch {
   }
 
   /** Returns true if the replica was excluded from its group, rather than halted by a fault. */
-  public boolean aside() {
-    Stop stopped = stop.get();
-    return stopped != null && stopped.aside;
+  public boolean excluded() {
+    StopReason stopped = stop.get();
+    return stopped != null && stopped.excluded;
   }
 
   /** Returns the error message for callers. Valid only once halted. */
-  public String sentence() {
-    return (aside() ? "the replica is excluded from its group: " : "the replica halted: ")
+  public String message() {
+    return (excluded() ? "the replica is excluded from its group: " : "the replica halted: ")
         + reason();
   }
 
   /** Returns the refusal for calls that were not started. Valid only once halted. */
   public Refusal refusal() {
-    return Refusal.of(RefusalCode.HALTED, sentence());
+    return Refusal.of(RefusalCode.HALTED, message());
   }
 
   public void halt(String why) {
-    if (stop.compareAndSet(null, new Stop(why, false))) {
+    if (stop.compareAndSet(null, new StopReason(why, false))) {
       ended.accept(Role.HALTED, why);
       observer.onHalt(why);
     }
   }
 
   /** Excludes the replica from its group. It stops everything except status reports. */
-  public void standAside(String why) {
-    if (stop.compareAndSet(null, new Stop(why, true))) {
+  public void exclude(String why) {
+    if (stop.compareAndSet(null, new StopReason(why, true))) {
       ended.accept(Role.RECOVERING, why);
-      observer.onStandAside(why);
+      observer.onExcluded(why);
     }
   }
 
   /** Stops the replica for a normal shutdown, without notifying the observer. */
   public void close() {
-    stop.compareAndSet(null, new Stop("closed", false));
+    stop.compareAndSet(null, new StopReason("closed", false));
   }
 
   public void halt(String part, Throwable failure) {

@@ -9,7 +9,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.IdentityRows;
+import io.quorate.core.session.GroupIdRows;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public final class IdentityTracker implements ReplySink {
   private final Membership members;
   private final Batcher batcher;
   private final GroupIdentity candidate;
-  private volatile IdentityRows rows = IdentityRows.NONE;
+  private volatile GroupIdRows rows = GroupIdRows.NONE;
   private volatile boolean inFlight;
   private long retryNanos = Long.MIN_VALUE; // confined to the replica's loop
 
@@ -34,7 +34,7 @@ public final class IdentityTracker implements ReplySink {
 
   /** Records the group id rows after an entry or snapshot is applied. May block on disk I/O. */
   @SuppressWarnings("ReferenceEquality") // the table keeps one instance until the rows change
-  public void applied(IdentityRows latest) {
+  public void applied(GroupIdRows latest) {
     if (latest != rows) {
       rows = latest;
       inFlight = false;
@@ -80,7 +80,7 @@ public final class IdentityTracker implements ReplySink {
   private synchronized void propose() {
     // Prefer the stored id to the candidate, so that the group keeps its id if a client closed the
     // reserved session.
-    byte[] payload = IdentityRows.proposal(members.proposedIdentity());
+    byte[] payload = GroupIdRows.proposal(members.proposedIdentity());
     if (!inFlight) {
       inFlight = true; // set first, since another thread may refuse the proposal at once
       if (!batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
@@ -97,7 +97,7 @@ public final class IdentityTracker implements ReplySink {
    * @return why the command must not be logged; null if it may be
    */
   public @Nullable Refusal check(GroupIdentity openedIn, long session) {
-    IdentityRows known = rows;
+    GroupIdRows known = rows;
     // The candidate counts too: a client may get its session before the rows are published here.
     boolean ours =
         !openedIn.isKnown() || openedIn.equals(candidate) || known.ids().contains(openedIn);

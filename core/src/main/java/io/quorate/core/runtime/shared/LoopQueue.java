@@ -20,7 +20,7 @@ public final class LoopQueue {
   /**
    * The initial queue capacity. It is small because a process may host a thousand idle replicas.
    */
-  private static final int QUEUE_AT_FIRST = 64;
+  private static final int INITIAL_CAPACITY = 64;
 
   /** An administrative request for the protocol. */
   public record AdminCall(AdminCommand command, ReplySink sink, long tag) {}
@@ -46,10 +46,10 @@ public final class LoopQueue {
   }
 
   /** Returns a multi-producer queue that starts small and grows to the given capacity. */
-  private static <T> MessagePassingQueue<T> queueOf(int most) {
-    return most <= QUEUE_AT_FIRST
-        ? new MpscAtomicArrayQueue<>(most)
-        : new MpscGrowableAtomicArrayQueue<>(QUEUE_AT_FIRST, most);
+  private static <T> MessagePassingQueue<T> queueOf(int limit) {
+    return limit <= INITIAL_CAPACITY
+        ? new MpscAtomicArrayQueue<>(limit)
+        : new MpscGrowableAtomicArrayQueue<>(INITIAL_CAPACITY, limit);
   }
 
   /** Queues a peer's message or disconnection, or drops it if too many wait. Does not wake. */
@@ -75,7 +75,7 @@ public final class LoopQueue {
    * Like {@link #report}, but may run the loop on the calling thread, which should be otherwise
    * idle.
    */
-  public void reportHere(Event event) {
+  public void reportInline(Event event) {
     reports.add(event);
     wakeHere();
   }

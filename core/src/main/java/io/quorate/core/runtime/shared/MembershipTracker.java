@@ -32,11 +32,11 @@ public final class MembershipTracker {
   /**
    * Creates the tracker.
    *
-   * @param founders the voters until the log or the data directory names others
+   * @param initialVoters the voters until the log or the data directory names others
    */
-  public MembershipTracker(Membership members, Transport transport, List<NodeId> founders) {
+  public MembershipTracker(Membership members, Transport transport, List<NodeId> initialVoters) {
     Configuration stored = members.configuration();
-    this.latest = stored.members().isEmpty() ? Configuration.ofVoters(founders) : stored;
+    this.latest = stored.members().isEmpty() ? Configuration.ofVoters(initialVoters) : stored;
     this.members = members;
     this.transport = transport;
   }

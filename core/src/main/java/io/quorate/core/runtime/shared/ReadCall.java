@@ -3,7 +3,7 @@
 package io.quorate.core.runtime.shared;
 
 import io.quorate.api.ReadConsistency;
-import io.quorate.core.outbox.Question;
+import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.port.Gateway.ReplySink;
 import org.jspecify.annotations.Nullable;
 
@@ -11,17 +11,17 @@ import org.jspecify.annotations.Nullable;
  * A pending read.
  *
  * @param query the query for the state machine
- * @param question replaces the query if the read is about timers and side effects
+ * @param outboxQuery replaces the query if the read is about timers and side effects
  */
 public record ReadCall(
     ReadConsistency consistency,
     byte[] query,
-    @Nullable Question question,
+    @Nullable OutboxQuery outboxQuery,
     ReplySink sink,
     long tag,
     long deadlineNanos) {
   /** The freshness deadline of reads whose confirmation never expires. */
-  public static final long EVER = Long.MAX_VALUE;
+  public static final long NO_EXPIRY = Long.MAX_VALUE;
 
   /**
    * The conditions for serving a read.
@@ -31,5 +31,5 @@ public record ReadCall(
    * @param freshUntilNanos the monotonic time after which the confirmation exceeds the staleness
    *     bound
    */
-  public record Terms(long minSlot, long minIndex, long freshUntilNanos) {}
+  public record Preconditions(long minSlot, long minIndex, long freshUntilNanos) {}
 }

@@ -77,7 +77,7 @@ public final class LogReader implements Actor {
 
   public void readChunk(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {
     queue.add(now -> {
-      leases.reading(to, snapshot, offset, now); // before it can be pruned
+      leases.pinForPeer(to, snapshot, offset, now); // before it can be pruned
       byte[] chunk = snapshots.readChunk(snapshot, offset, bytesMax);
       return new Event.SnapshotChunk(to, snapshot, offset, chunk);
     });

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * entries. It is throttled to avoid slowing other work.
  */
 public final class LogScrubber implements Actor {
-  private static final int BYTES_A_TURN_MAX = 256 << 10;
+  private static final int BYTES_PER_TURN_MAX = 256 << 10;
   // Together with the size limit per turn, this gives about 12 MiB/s.
   private static final long PAUSE_NANOS = 20_000_000;
 
@@ -82,7 +82,7 @@ public final class LogScrubber implements Actor {
   private void step() {
     List<Entry> entries;
     try {
-      entries = log.read(next, through, BYTES_A_TURN_MAX);
+      entries = log.read(next, through, BYTES_PER_TURN_MAX);
     } catch (DamagedEntries damage) {
       corruption.report(damage);
       next = damage.slots().getLast().slot() + 1;

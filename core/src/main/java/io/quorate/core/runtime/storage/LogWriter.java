@@ -91,15 +91,15 @@ public final class LogWriter implements Actor {
       takeGroup();
     }
     if (group.isEmpty()) {
-      look(0, now);
-      return disk.nextLookNanos();
+      checkFreeSpace(0, now);
+      return disk.nextCheckNanos();
     }
     long begunNanos = clock.now().monotonicNanos();
     try {
       store.write(group);
     } catch (NoSpace full) {
       if (disk.refused(full)) {
-        tellRoom();
+        reportFreeSpace();
       }
       return now.monotonicNanos() + TRY_AGAIN_NANOS;
     }
@@ -114,23 +114,23 @@ public final class LogWriter implements Actor {
       apply.onRepaired();
     }
     sender.flush();
-    look(bytes, now);
+    checkFreeSpace(bytes, now);
     if (queue.isEmpty()) {
-      loop.reportHere(new Event.Persisted(token));
+      loop.reportInline(new Event.Persisted(token));
     } else {
       loop.report(new Event.Persisted(token)); // An inline turn would delay the next write.
     }
-    return queue.isEmpty() ? disk.nextLookNanos() : now.monotonicNanos();
+    return queue.isEmpty() ? disk.nextCheckNanos() : now.monotonicNanos();
   }
 
-  private void look(long written, Now now) {
+  private void checkFreeSpace(long written, Now now) {
     if (disk.written(written, now)) {
-      tellRoom();
+      reportFreeSpace();
     }
   }
 
-  private void tellRoom() {
-    loop.report(new Event.Room(disk.isEnough()));
+  private void reportFreeSpace() {
+    loop.report(new Event.Room(disk.hasSpace()));
     apply.wake(); // A snapshot may free space.
   }
 

@@ -25,10 +25,10 @@ public final class SnapshotLeases {
   private record Lease(SnapshotRef snapshot, long offset, long untilNanos) {}
 
   private final Map<NodeId, Lease> leases = new TreeMap<>();
-  private final Map<Long, Lease> loans = new TreeMap<>();
+  private final Map<Long, Lease> clientLeases = new TreeMap<>();
 
   /** Pins a snapshot before a chunk is read for peer {@code to}. */
-  synchronized void reading(NodeId to, SnapshotRef snapshot, long offset, Now now) {
+  synchronized void pinForPeer(NodeId to, SnapshotRef snapshot, long offset, Now now) {
     Lease last = leases.get(to);
     if (last == null || last.offset != offset || !last.snapshot.equals(snapshot)) {
       leases.put(to, new Lease(snapshot, offset, now.monotonicNanos() + LEASE_NANOS));
@@ -36,15 +36,15 @@ public final class SnapshotLeases {
   }
 
   /** Pins a snapshot that a client is downloading. */
-  synchronized void lending(long borrower, SnapshotRef snapshot, Now now) {
-    loans.put(borrower, new Lease(snapshot, 0, now.monotonicNanos() + LEASE_NANOS));
+  synchronized void pinForClient(long clientId, SnapshotRef snapshot, Now now) {
+    clientLeases.put(clientId, new Lease(snapshot, 0, now.monotonicNanos() + LEASE_NANOS));
   }
 
   /** Returns the snapshots that must not be pruned. */
   public synchronized List<SnapshotRef> pinned(Now now) {
     List<SnapshotRef> pinned = new ArrayList<>();
-    loans.values().removeIf(loan -> loan.untilNanos <= now.monotonicNanos());
-    loans.values().forEach(loan -> pinned.add(loan.snapshot));
+    clientLeases.values().removeIf(loan -> loan.untilNanos <= now.monotonicNanos());
+    clientLeases.values().forEach(loan -> pinned.add(loan.snapshot));
     for (Lease lease : leases.values()) {
       if (lease.untilNanos > now.monotonicNanos()) {
         pinned.add(lease.snapshot);

@@ -12,7 +12,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.runtime.shared.Waker;
-import io.quorate.core.snapshot.SnapshotLoan;
+import io.quorate.core.snapshot.SnapshotDownload;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotServer {
   private static final int WAITING_MAX = 256;
 
-  private record Asked(SnapshotLoan.Query query, ReplySink sink, long tag) {}
+  private record Request(SnapshotDownload.Query query, ReplySink sink, long tag) {}
 
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
   private final HaltSwitch halt;
-  private final ArrayDeque<Asked> waiting = new ArrayDeque<>(); // guarded by this
+  private final ArrayDeque<Request> waiting = new ArrayDeque<>(); // guarded by this
 
   /** Wakes the log reader. */
   final Waker reader = new Waker();
@@ -41,12 +41,12 @@ public final class SnapshotServer {
   }
 
   /** Queues a request, which is answered asynchronously. */
-  public void ask(SnapshotLoan.Query query, ReplySink sink, long tag) {
+  public void ask(SnapshotDownload.Query query, ReplySink sink, long tag) {
     boolean taken;
     synchronized (this) {
       taken = !halt.halted() && waiting.size() < WAITING_MAX;
       if (taken) {
-        waiting.add(new Asked(query, sink, tag));
+        waiting.add(new Request(query, sink, tag));
       }
     }
     if (!taken) {
@@ -62,36 +62,38 @@ public final class SnapshotServer {
     }
   }
 
-  private synchronized @Nullable Asked next() {
+  private synchronized @Nullable Request next() {
     return waiting.poll();
   }
 
   /** Serves one request. Returns true if more are waiting. */
   boolean turn(Now now) {
-    Asked asked = next();
-    if (asked == null) {
+    Request request = next();
+    if (request == null) {
       return false;
     }
     try {
-      byte[] answer = answer(asked.query, now);
+      byte[] answer = answer(request.query, now);
       if (answer.length == 0) {
         Replies.refuse(
-            asked.sink,
-            asked.tag,
+            request.sink,
+            request.tag,
             Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer available"));
       } else {
-        Replies.done(asked.sink, asked.tag, 0, 0, answer);
+        Replies.done(request.sink, request.tag, 0, 0, answer);
       }
     } catch (StorageFault e) { // Not fatal: the store no longer lists this snapshot.
       Replies.refuse(
-          asked.sink, asked.tag, Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
+          request.sink,
+          request.tag,
+          Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
     }
     synchronized (this) {
       return !waiting.isEmpty();
     }
   }
 
-  private byte[] answer(SnapshotLoan.Query query, Now now) {
+  private byte[] answer(SnapshotDownload.Query query, Now now) {
     List<SnapshotRef> complete = snapshots.list();
     SnapshotRef wanted = null;
     for (SnapshotRef snapshot : complete) {
@@ -102,18 +104,18 @@ public final class SnapshotServer {
     if (wanted == null) {
       return new byte[0];
     }
-    leases.lending(query.borrower(), wanted, now);
+    leases.pinForClient(query.clientId(), wanted, now);
     if (query.id().isEmpty()) {
-      return new SnapshotLoan(wanted.id(), wanted.sizeBytes(), wanted.sha256()).encode();
+      return new SnapshotDownload(wanted.id(), wanted.sizeBytes(), wanted.sha256()).encode();
     }
-    int most = Math.clamp(query.bytesMax(), 0, SnapshotLoan.PIECE_BYTES_MAX);
-    return snapshots.readChunk(wanted, query.offset(), most);
+    int limit = Math.clamp(query.bytesMax(), 0, SnapshotDownload.CHUNK_BYTES_MAX);
+    return snapshots.readChunk(wanted, query.offset(), limit);
   }
 
   /** Rejects all waiting requests after the replica has halted. */
   public void refuseEverything() {
-    for (Asked asked = next(); asked != null; asked = next()) {
-      Replies.refuse(asked.sink, asked.tag, halt.refusal());
+    for (Request request = next(); request != null; request = next()) {
+      Replies.refuse(request.sink, request.tag, halt.refusal());
     }
   }
 }

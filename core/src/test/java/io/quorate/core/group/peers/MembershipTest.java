@@ -31,7 +31,7 @@ final class MembershipTest {
   private final SplittableRandom random = new SplittableRandom(1);
 
   /** A replica and its data directory, which survives restarts. */
-  private final class Machine {
+  private final class TestNode {
     private final NodeId self;
     private byte @Nullable [] disk;
     private boolean full;
@@ -40,7 +40,7 @@ final class MembershipTest {
     private List<ReplicaStatus.Peer> peers = List.of();
     private Membership replica;
 
-    Machine(NodeId self) {
+    TestNode(NodeId self) {
       this.self = self;
       replica = start();
     }
@@ -74,117 +74,118 @@ final class MembershipTest {
     }
 
     /** Performs a handshake, and returns true if both sides accept it. */
-    boolean talksTo(Machine other) {
+    boolean handshakeWith(TestNode other) {
       Greeting here = replica.greeting(other.self);
       Greeting there = other.replica.greeting(self);
-      String refused = replica.meet(other.self, there);
-      String refusedThere = other.replica.meet(self, here);
+      String refused = replica.onOutboundHandshake(other.self, there);
+      String refusedThere = other.replica.onOutboundHandshake(self, here);
       return refused == null && refusedThere == null;
     }
   }
 
-  private final Machine a = new Machine(A);
-  private final Machine b = new Machine(B);
+  private final TestNode a = new TestNode(A);
+  private final TestNode b = new TestNode(B);
 
   @Test
-  void replicasOfANewGroupAreWelcomeHoweverOftenTheyStart() {
+  void acceptsPeersAfterAnyNumberOfRestarts() {
     for (int i = 0; i < 3 * Starts.KEPT_MAX; i++) {
-      assertThat(a.talksTo(b)).isTrue();
+      assertThat(a.handshakeWith(b)).isTrue();
       a.start();
       if (i % 3 == 0) {
         b.start();
       }
     }
-    assertThat(a.replica.aside()).isNull();
-    assertThat(b.replica.aside()).isNull();
+    assertThat(a.replica.exclusionReason()).isNull();
+    assertThat(b.replica.exclusionReason()).isNull();
   }
 
   @Test
-  void anOlderCopyOfAFolderTakesNoPartHoweverOftenItStarts() {
+  void outdatedDirectoryStaysExcludedAcrossRestarts() {
     byte @Nullable [] copy = a.disk;
     a.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
 
     a.disk = copy;
     a.start();
 
-    assertThat(a.talksTo(b)).isFalse();
-    assertThat(a.replica.aside())
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(a.replica.exclusionReason())
         .contains("empty or outdated: b has recorded start 2")
-        .contains("quorate recover --amnesia");
-    assertThat(b.replica.aside()).isNull();
+        .contains("quorate recover --lost-disk");
+    assertThat(b.replica.exclusionReason()).isNull();
     for (int i = 0; i < 2 * Starts.KEPT_MAX; i++) {
       a.start();
-      assertThat(a.replica.aside()).isNotNull();
-      assertThat(a.talksTo(b)).isFalse();
+      assertThat(a.replica.exclusionReason()).isNotNull();
+      assertThat(a.handshakeWith(b)).isFalse();
     }
   }
 
   @Test
-  void anEmptyFolderInThePlaceOfAKnownOneTakesNoPart() {
-    assertThat(a.talksTo(b)).isTrue();
+  void emptyDirectoryOfKnownPeerIsExcluded() {
+    assertThat(a.handshakeWith(b)).isTrue();
 
     a.disk = null;
     a.start();
     b.start();
 
-    assertThat(a.talksTo(b)).isFalse();
-    assertThat(a.replica.aside()).contains("b has recorded start 1");
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(a.replica.exclusionReason()).contains("b has recorded start 1");
   }
 
   @Test
-  void aCopyOfTheSameStartIsKnownByTheLogThatItLacks() {
-    assertThat(a.talksTo(b)).isTrue();
+  void detectsCopyFromSameStartByShorterLog() {
+    assertThat(a.handshakeWith(b)).isTrue();
     byte @Nullable [] copy = a.disk;
     b.role = Role.LEADER;
     b.lastSlot = 90;
     b.peers = List.of(new ReplicaStatus.Peer(A, "", 100, 0));
-    b.replica.parted(A);
+    b.replica.onDisconnect(A);
     b.role = Role.FOLLOWER;
     b.start();
 
     a.disk = copy;
     a.lastSlot = 89;
     a.start();
-    assertThat(a.talksTo(b)).isFalse();
-    assertThat(a.replica.aside()).contains("acknowledgement of slot 90", "ends at slot 89");
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(a.replica.exclusionReason())
+        .contains("acknowledgement of slot 90", "ends at slot 89");
 
     a.disk = copy;
     a.lastSlot = 90;
     a.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
   }
 
   @Test
-  void whoWasRecoveredIsWelcomeAndItsOldDiskIsNot() {
-    assertThat(a.talksTo(b)).isTrue();
+  void acceptsRecoveredReplicaAndRejectsItsOldDisk() {
+    assertThat(a.handshakeWith(b)).isTrue();
     final byte @Nullable [] old = a.disk;
     recover(a, 100);
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
     a.role = Role.FOLLOWER;
     a.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
 
     a.disk = old;
     a.start();
-    assertThat(a.talksTo(b)).isFalse();
+    assertThat(a.handshakeWith(b)).isFalse();
   }
 
   @Test
-  void aClockThatWentBackDoesNotKeepARecoveredReplicaOut() {
-    assertThat(a.talksTo(b)).isTrue();
+  void acceptsRecoveredReplicaAfterClockMovesBack() {
+    assertThat(a.handshakeWith(b)).isTrue();
     recover(a, 1_000_000);
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
     recover(a, 100);
 
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
     a.role = Role.FOLLOWER;
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
     a.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
   }
 
-  private static void recover(Machine machine, long wallSeconds) {
+  private static void recover(TestNode machine, long wallSeconds) {
     SmallFile file =
         new SmallFile() {
           @Override
@@ -203,27 +204,27 @@ final class MembershipTest {
   }
 
   @Test
-  void aReplicaOfAnOlderReleaseIsWelcome() {
-    assertThat(a.talksTo(b)).isTrue();
+  void acceptsPeerOfOlderRelease() {
+    assertThat(a.handshakeWith(b)).isTrue();
 
-    assertThat(b.replica.meet(A, Greeting.NOTHING)).isNull();
+    assertThat(b.replica.onOutboundHandshake(A, Greeting.NOTHING)).isNull();
     a.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
   }
 
   @Test
-  void aFullDiskKeepsNobodyApart() {
-    assertThat(a.talksTo(b)).isTrue();
+  void fullDiskDoesNotPreventHandshake() {
+    assertThat(a.handshakeWith(b)).isTrue();
     b.full = true;
     a.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
     b.start();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
   }
 
   @Test
-  void membersAreThoseOfTheFolder() {
-    SmallFile file = new Kept(a.disk);
+  void storedMembersOverrideConfiguredMembers() {
+    SmallFile file = new MemoryFile(a.disk);
 
     Membership again = Membership.read(file, A, List.of(A), 1);
 
@@ -233,79 +234,80 @@ final class MembershipTest {
 
   /** A lagging peer may not know that the replica was added, which must not count as a removal. */
   @Test
-  void whoLostItsDiskIsNotTakenForRemovedByThoseWhoLag() {
+  void laggingPeerCannotRemoveReplicaThatLostItsDisk() {
     Configuration without = Configuration.ofVoters(List.of(A, C));
     assertThat(a.replica.committed(48, without)).isTrue();
     recover(b, 1_700_000_000);
     b.start();
-    assertThat(a.talksTo(b)).isFalse();
-    assertThat(b.replica.aside()).isNull();
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(b.replica.exclusionReason()).isNull();
 
     assertThat(a.replica.committed(51, Configuration.ofVoters(ALL))).isTrue();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(a.handshakeWith(b)).isTrue();
 
     assertThat(a.replica.committed(60, without)).isTrue();
-    assertThat(a.talksTo(b)).isFalse();
-    assertThat(b.replica.aside()).contains("removed from the group at slot 60");
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(b.replica.exclusionReason()).contains("removed from the group at slot 60");
   }
 
   @Test
-  void whoGoesOnAloneMeetsNobodyOfBeforeAndNobodyOfAnOlderRelease() {
-    assertThat(a.talksTo(b)).isTrue();
+  void forcedRecoveryRejectsFormerMembersAndOlderReleases() {
+    assertThat(a.handshakeWith(b)).isTrue();
     byte[] alone = Configuration.ofVoters(List.of(A)).encode();
-    a.replica.goOnAlone(
+    a.replica.forceSingleMember(
         Entry.control(EntryKind.CONFIGURATION, 7, 3, 1, 0, ChainHash.ROOT, alone), 4711);
 
     for (int i = 0; i < 2; i++) {
-      assertThat(a.replica.meet(B, b.replica.greeting(A)))
+      assertThat(a.replica.onOutboundHandshake(B, b.replica.greeting(A)))
           .contains("b has data from before quorate recover --force-members");
-      assertThat(b.replica.meet(A, a.replica.greeting(B)))
+      assertThat(b.replica.onOutboundHandshake(A, a.replica.greeting(B)))
           .contains("b has data from before quorate recover --force-members");
-      assertThat(a.replica.meet(C, Greeting.NOTHING)).contains("c has data from before");
+      assertThat(a.replica.onOutboundHandshake(C, Greeting.NOTHING))
+          .contains("c has data from before");
       a.start();
       b.start();
     }
-    assertThat(a.replica.aside()).isNull();
-    assertThat(b.replica.aside()).isNull();
+    assertThat(a.replica.exclusionReason()).isNull();
+    assertThat(b.replica.exclusionReason()).isNull();
   }
 
   @Test
-  void whoWasRemovedStopsAndWhoIsNotTakenInWaits() {
+  void removedReplicaStopsAndJoiningReplicaWaits() {
     NodeId d = NodeId.of("d");
     Configuration after = Configuration.ofVoters(List.of(A, C, d));
-    Membership joining = Membership.read(new Kept(null), d, List.of(), 7);
+    Membership joining = Membership.read(new MemoryFile(null), d, List.of(), 7);
     joining.begin(a::status);
-    assertThat(meet(joining, d, a)).contains("d is not a member yet");
+    assertThat(handshake(joining, d, a)).contains("d is not a member yet");
 
     a.replica.inForce(after); // in the log, not committed yet
-    assertThat(meet(joining, d, a)).isNull();
-    assertThat(a.talksTo(b)).isTrue();
+    assertThat(handshake(joining, d, a)).isNull();
+    assertThat(a.handshakeWith(b)).isTrue();
     assertThat(joining.isMember()).isFalse();
 
     assertThat(a.replica.committed(60, after)).isTrue();
     assertThat(joining.committed(2, Configuration.ofVoters(ALL))).isTrue();
     assertThat(joining.committed(60, after)).isTrue();
     assertThat(joining.isMember()).isTrue();
-    assertThat(a.talksTo(b)).isFalse();
-    assertThat(b.replica.aside()).contains("removed from the group at slot 60");
-    assertThat(a.replica.aside()).isNull();
+    assertThat(a.handshakeWith(b)).isFalse();
+    assertThat(b.replica.exclusionReason()).contains("removed from the group at slot 60");
+    assertThat(a.replica.exclusionReason()).isNull();
 
-    Machine behind = new Machine(C); // has not seen the membership change
-    assertThat(meet(joining, d, behind)).isNull();
+    TestNode behind = new TestNode(C); // has not seen the membership change
+    assertThat(handshake(joining, d, behind)).isNull();
   }
 
-  private static @Nullable String meet(Membership one, NodeId name, Machine other) {
+  private static @Nullable String handshake(Membership one, NodeId name, TestNode other) {
     Greeting here = one.greeting(other.self);
     Greeting there = other.replica.greeting(name);
-    String refused = one.meet(other.self, there);
-    String refusedThere = other.replica.meet(name, here);
+    String refused = one.onOutboundHandshake(other.self, there);
+    String refusedThere = other.replica.onOutboundHandshake(name, here);
     return refused == null ? refusedThere : refused;
   }
 
-  private static final class Kept implements SmallFile {
+  private static final class MemoryFile implements SmallFile {
     private byte @Nullable [] bytes;
 
-    Kept(byte @Nullable [] bytes) {
+    MemoryFile(byte @Nullable [] bytes) {
       this.bytes = bytes;
     }
 
@@ -321,7 +323,7 @@ final class MembershipTest {
   }
 
   @Test
-  void aDamagedRecordIsNoFirstStart() {
+  void corruptMembersFileFailsStartup() {
     byte[] whole = a.disk == null ? new byte[0] : a.disk;
     String text = new String(whole, StandardCharsets.UTF_8);
     a.disk = text.replace("first=1", "first=2").getBytes(StandardCharsets.UTF_8);
@@ -329,6 +331,6 @@ final class MembershipTest {
     assertThatThrownBy(a::start)
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("the file is damaged")
-        .hasMessageContaining("recover --amnesia");
+        .hasMessageContaining("recover --lost-disk");
   }
 }

@@ -70,7 +70,7 @@ final class ApplyWatchdogTest {
   }
 
   @Test
-  void aPauseOfTheProcessIsNoStall() {
+  void processPauseIsNotAStall() {
     apply(1, 2, 3600 * SECOND);
 
     assertThat(reasons).containsExactly("null");

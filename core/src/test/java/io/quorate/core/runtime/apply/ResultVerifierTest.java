@@ -13,12 +13,12 @@ import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.HaltSwitch;
 import io.quorate.core.verify.Digest;
+import io.quorate.core.verify.HashSample;
 import io.quorate.core.verify.ResultRecord;
-import io.quorate.core.verify.Sample;
 import io.quorate.core.verify.TestRun;
 import io.quorate.core.verify.VerifyMessage;
 import java.time.Duration;
@@ -56,7 +56,7 @@ final class ResultVerifierTest {
         1,
         applier.history(),
         () -> LEADER,
-        new HaltSwitch(new Observer() {}, (role, why) -> {}),
+        new HaltSwitch(new ReplicaObserver() {}, (role, why) -> {}),
         () -> wakeUps++);
   }
 
@@ -109,10 +109,10 @@ final class ResultVerifierTest {
     verifier.turn(new Now(0, 0));
     verifier.turn(new Now(SECOND, 0));
     var request = (VerifyMessage.Request) sent.getLast();
-    List<Sample> different = List.of(new Sample(0, 0), new Sample(1, 42));
+    List<HashSample> different = List.of(new HashSample(0, 0), new HashSample(1, 42));
     verifier.receive(peer, new VerifyMessage.Response(request, different, 1, Digest.NONE));
     verifier.turn(new Now(SECOND, 0));
-    assertThat(verifier.doubt()).contains("differs");
+    assertThat(verifier.divergenceWarning()).contains("differs");
 
     verifier.disconnected(peer);
 
@@ -135,10 +135,10 @@ final class ResultVerifierTest {
     assertThat(verifier.allows(3)).isFalse();
     verifier.turn(new Now(0, 0));
     var request = (VerifyMessage.Request) sent.getLast();
-    List<Sample> equal = List.of(new Sample(2, 0), new Sample(3, 0));
+    List<HashSample> equal = List.of(new HashSample(2, 0), new HashSample(3, 0));
     verifier.receive(peer, new VerifyMessage.Response(request, equal, 1, Digest.NONE));
 
-    assertThat(flush(verifier).samples()).extracting(Sample::index).containsExactly(2L, 3L);
+    assertThat(flush(verifier).samples()).extracting(HashSample::index).containsExactly(2L, 3L);
   }
 
   private static @Nullable ResultRecord flush(ResultVerifier verifier) {

@@ -22,12 +22,12 @@ class RoleChangeQueueTest {
     CountDownLatch first = new CountDownLatch(1);
     CountDownLatch go = new CountDownLatch(1);
     CountDownLatch last = new CountDownLatch(1);
-    List<Long> told = new ArrayList<>();
+    List<Long> delivered = new ArrayList<>();
     RoleChangeQueue feed =
         new RoleChangeQueue(change -> {
           first.countDown();
           awaitUninterruptibly(go);
-          told.add(change.epoch());
+          delivered.add(change.epoch());
           if (change.epoch() == CHANGES) {
             last.countDown();
           }
@@ -39,7 +39,7 @@ class RoleChangeQueueTest {
     }
     go.countDown();
     last.await();
-    assertThat(told).isSorted().hasSizeLessThan(100).startsWith(1L).endsWith((long) CHANGES);
+    assertThat(delivered).isSorted().hasSizeLessThan(100).startsWith(1L).endsWith((long) CHANGES);
   }
 
   private static RoleChange change(long epoch) {

@@ -12,7 +12,7 @@ import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.Observer;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.apply.ResultFile;
 import io.quorate.core.runtime.apply.ResultVerifier;
@@ -51,14 +51,14 @@ final class SelfConnectionTest {
           1,
           applier.history(),
           () -> new RoleChange(Role.LEADER, 1, SELF, "elected"),
-          new HaltSwitch(new Observer() {}, (role, why) -> {}),
+          new HaltSwitch(new ReplicaObserver() {}, (role, why) -> {}),
           () -> {});
   private final LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
       new PeerListener(SELF, members, versions, verifier, queue, () -> {});
 
   @Test
-  void aReplicaIsNotItsOwnWitness() {
+  void replicaDoesNotVerifyAgainstItself() {
     assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
     applier.apply(new TestRun().apply(0), null);
     assertThat(verifier.allows(1)).isFalse();

@@ -27,29 +27,29 @@ final class SnapshotLeasesTest {
   }
 
   @Test
-  void whatIsReadIsPinnedAndForgottenInTime() {
-    leases.reading(N2, snapshot(7), 0, at(10));
+  void readPinsSnapshotUntilLeaseExpires() {
+    leases.pinForPeer(N2, snapshot(7), 0, at(10));
     assertThat(leases.pinned(at(10))).containsExactly(snapshot(7));
     assertThat(leases.pinned(at(9 + LEASE))).containsExactly(snapshot(7));
     assertThat(leases.pinned(at(10 + LEASE))).isEmpty();
   }
 
   @Test
-  void progressRenewsAndRepetitionDoesNot() {
-    leases.reading(N2, snapshot(7), 0, at(0));
-    leases.reading(N2, snapshot(7), 100, at(LEASE / 2));
+  void onlyProgressRenewsLease() {
+    leases.pinForPeer(N2, snapshot(7), 0, at(0));
+    leases.pinForPeer(N2, snapshot(7), 100, at(LEASE / 2));
     assertThat(leases.pinned(at(LEASE))).containsExactly(snapshot(7));
     for (int again = 1; again <= 10; again++) {
-      leases.reading(N2, snapshot(7), 100, at(LEASE / 2 + again));
+      leases.pinForPeer(N2, snapshot(7), 100, at(LEASE / 2 + again));
     }
     assertThat(leases.pinned(at(LEASE / 2 + LEASE))).isEmpty();
   }
 
   @Test
   void eachReceiverPinsOneAtMost() {
-    leases.reading(N2, snapshot(7), 0, at(0));
-    leases.reading(N3, snapshot(8), 0, at(0));
-    leases.reading(N2, snapshot(9), 0, at(1));
+    leases.pinForPeer(N2, snapshot(7), 0, at(0));
+    leases.pinForPeer(N3, snapshot(8), 0, at(0));
+    leases.pinForPeer(N2, snapshot(9), 0, at(1));
     assertThat(leases.pinned(at(2))).containsExactly(snapshot(9), snapshot(8));
   }
 }

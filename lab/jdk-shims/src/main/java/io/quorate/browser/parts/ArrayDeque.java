@@ -23,8 +23,8 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   }
 
   /** Creates an empty deque with the given initial capacity. */
-  public ArrayDeque(int room) {
-    ring = new @Nullable Object[Math.max(1, room)];
+  public ArrayDeque(int capacity) {
+    ring = new @Nullable Object[Math.max(1, capacity)];
   }
 
   /** Creates a deque that contains the given elements. */
@@ -33,21 +33,21 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
     addAll(elements);
   }
 
-  private int place(int index) {
+  private int physicalIndex(int index) {
     int at = first + index;
     return at < ring.length ? at : at - ring.length;
   }
 
   @SuppressWarnings("unchecked")
   private E at(int index) {
-    return (E) Objects.requireNonNull(ring[place(index)]);
+    return (E) Objects.requireNonNull(ring[physicalIndex(index)]);
   }
 
-  private void makeRoom() {
+  private void ensureCapacity() {
     if (size == ring.length) {
       @Nullable Object[] larger = new @Nullable Object[2 * size + 2];
       for (int i = 0; i < size; i++) {
-        larger[i] = ring[place(i)];
+        larger[i] = ring[physicalIndex(i)];
       }
       ring = larger;
       first = 0;
@@ -62,7 +62,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   @Override
   public void addFirst(E element) {
     Objects.requireNonNull(element);
-    makeRoom();
+    ensureCapacity();
     first = first == 0 ? ring.length - 1 : first - 1;
     ring[first] = element;
     size++;
@@ -71,16 +71,16 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   @Override
   public void addLast(E element) {
     Objects.requireNonNull(element);
-    makeRoom();
-    ring[place(size)] = element;
+    ensureCapacity();
+    ring[physicalIndex(size)] = element;
     size++;
   }
 
   private void removeAt(int index) {
     for (int i = index; i < size - 1; i++) {
-      ring[place(i)] = ring[place(i + 1)];
+      ring[physicalIndex(i)] = ring[physicalIndex(i + 1)];
     }
-    ring[place(--size)] = null;
+    ring[physicalIndex(--size)] = null;
   }
 
   @Override
@@ -90,7 +90,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
     }
     E element = at(0);
     ring[first] = null;
-    first = place(1);
+    first = physicalIndex(1);
     size--;
     return element;
   }
@@ -101,7 +101,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
       return null;
     }
     E element = at(size - 1);
-    ring[place(--size)] = null;
+    ring[physicalIndex(--size)] = null;
     return element;
   }
 
@@ -115,7 +115,7 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
     return size == 0 ? null : at(size - 1);
   }
 
-  private static <T> T there(@Nullable T element) {
+  private static <T> T requireElement(@Nullable T element) {
     if (element == null) {
       throw new NoSuchElementException();
     }
@@ -176,22 +176,22 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
 
   @Override
   public E removeFirst() {
-    return there(pollFirst());
+    return requireElement(pollFirst());
   }
 
   @Override
   public E removeLast() {
-    return there(pollLast());
+    return requireElement(pollLast());
   }
 
   @Override
   public E getFirst() {
-    return there(peekFirst());
+    return requireElement(peekFirst());
   }
 
   @Override
   public E getLast() {
-    return there(peekLast());
+    return requireElement(peekLast());
   }
 
   @Override
@@ -227,12 +227,12 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
     for (int i = 0; i < size; i++) {
       E element = at(i);
       if (!which.test(element)) {
-        ring[place(kept++)] = element;
+        ring[physicalIndex(kept++)] = element;
       }
     }
     boolean some = kept < size;
     while (size > kept) {
-      ring[place(--size)] = null;
+      ring[physicalIndex(--size)] = null;
     }
     return some;
   }
@@ -240,26 +240,26 @@ public final class ArrayDeque<E> extends AbstractCollection<E> implements Deque<
   @Override
   public void clear() {
     while (size > 0) {
-      ring[place(--size)] = null;
+      ring[physicalIndex(--size)] = null;
     }
   }
 
   @Override
   public Iterator<E> iterator() {
-    return new Walk(false);
+    return new DequeIterator(false);
   }
 
   @Override
   public Iterator<E> descendingIterator() {
-    return new Walk(true);
+    return new DequeIterator(true);
   }
 
-  private final class Walk implements Iterator<E> {
+  private final class DequeIterator implements Iterator<E> {
     private final boolean down;
     private int next;
     private int last = -1;
 
-    Walk(boolean down) {
+    DequeIterator(boolean down) {
       this.down = down;
       this.next = down ? size - 1 : 0;
     }

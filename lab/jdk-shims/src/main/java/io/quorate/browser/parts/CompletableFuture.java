@@ -16,33 +16,33 @@ import org.jspecify.annotations.Nullable;
  */
 public class CompletableFuture<T> implements Future<T> {
   /** A callback that runs when a stage completes, and may complete a dependent stage. */
-  private interface Reaction {
+  private interface Completion {
     /** Runs the callback and returns the stage that it completed, or null if none. */
     @Nullable CompletableFuture<?> run();
   }
 
-  private record Waiting(Reaction reaction, @Nullable Waiting below) {}
+  private record CompletionNode(Completion completion, @Nullable CompletionNode below) {}
 
   private boolean done;
   private @Nullable T value;
   private @Nullable Throwable failure;
-  private @Nullable Waiting top;
+  private @Nullable CompletionNode top;
 
   /** Creates an incomplete future. */
   public CompletableFuture() {}
 
   /** Returns a future that is already completed with the given value. */
   public static <U> CompletableFuture<U> completedFuture(@Nullable U value) {
-    CompletableFuture<U> made = new CompletableFuture<>();
-    made.settle(value, null);
-    return made;
+    CompletableFuture<U> future = new CompletableFuture<>();
+    future.settle(value, null);
+    return future;
   }
 
   /** Returns a future that has already failed with the given exception. */
   public static <U> CompletableFuture<U> failedFuture(Throwable failure) {
-    CompletableFuture<U> made = new CompletableFuture<>();
-    made.settle(null, failure);
-    return made;
+    CompletableFuture<U> future = new CompletableFuture<>();
+    future.settle(null, failure);
+    return future;
   }
 
   private boolean settle(@Nullable T result, @Nullable Throwable cause) {
@@ -58,14 +58,14 @@ public class CompletableFuture<T> implements Future<T> {
   /** Completes this future with a result, unless it is already complete. */
   public boolean complete(@Nullable T result) {
     boolean first = settle(result, null);
-    react();
+    runCompletions();
     return first;
   }
 
   /** Completes this future exceptionally, unless it is already complete. */
   public boolean completeExceptionally(Throwable cause) {
     boolean first = settle(null, cause);
-    react();
+    runCompletions();
     return first;
   }
 
@@ -74,23 +74,23 @@ public class CompletableFuture<T> implements Future<T> {
     return completeExceptionally(new CancellationException()) || isCancelled();
   }
 
-  private void push(Reaction reaction) {
-    top = new Waiting(reaction, top);
+  private void push(Completion completion) {
+    top = new CompletionNode(completion, top);
   }
 
-  private @Nullable Reaction pop() {
-    Waiting first = top;
+  private @Nullable Completion pop() {
+    CompletionNode first = top;
     if (first == null) {
       return null;
     }
     top = first.below();
-    return first.reaction();
+    return first.completion();
   }
 
-  private void react() {
+  private void runCompletions() {
     CompletableFuture<?> from = this;
     while (true) {
-      Reaction next = from.pop();
+      Completion next = from.pop();
       if (next == null) {
         if (from == this) {
           return;
@@ -105,33 +105,33 @@ public class CompletableFuture<T> implements Future<T> {
     }
   }
 
-  private void when(Reaction reaction) {
+  private void when(Completion completion) {
     if (done) {
-      CompletableFuture<?> completed = reaction.run();
+      CompletableFuture<?> completed = completion.run();
       if (completed != null) {
-        completed.react();
+        completed.runCompletions();
       }
     } else {
-      push(reaction);
+      push(completion);
     }
   }
 
   /** Wraps a failure in a {@link CompletionException}, unless it is one already. */
-  private static Throwable passedOn(Throwable cause) {
+  private static Throwable wrap(Throwable cause) {
     return cause instanceof CompletionException ? cause : new CompletionException(cause);
   }
 
   /** Runs an action on completion, and returns a stage with the same outcome. */
-  public CompletableFuture<T> whenComplete(BiConsumer<@Nullable T, @Nullable Throwable> told) {
+  public CompletableFuture<T> whenComplete(BiConsumer<@Nullable T, @Nullable Throwable> action) {
     CompletableFuture<T> next = new CompletableFuture<>();
     when(() -> {
       Throwable cause = failure;
       try {
-        told.accept(value, cause);
+        action.accept(value, cause);
       } catch (RuntimeException | Error bug) {
         cause = cause == null ? bug : cause;
       }
-      next.settle(cause == null ? value : null, cause == null ? null : passedOn(cause));
+      next.settle(cause == null ? value : null, cause == null ? null : wrap(cause));
       return next;
     });
     return next;
@@ -139,13 +139,13 @@ public class CompletableFuture<T> implements Future<T> {
 
   /** Returns a stage that applies a function to this stage's result or failure. */
   public <U> CompletableFuture<U> handle(
-      BiFunction<@Nullable T, @Nullable Throwable, ? extends @Nullable U> made) {
+      BiFunction<@Nullable T, @Nullable Throwable, ? extends @Nullable U> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
     when(() -> {
       try {
-        next.settle(made.apply(value, failure), null);
+        next.settle(function.apply(value, failure), null);
       } catch (RuntimeException | Error bug) {
-        next.settle(null, passedOn(bug));
+        next.settle(null, wrap(bug));
       }
       return next;
     });
@@ -153,23 +153,23 @@ public class CompletableFuture<T> implements Future<T> {
   }
 
   /** Returns a stage that maps a failure to a fallback value. */
-  public CompletableFuture<T> exceptionally(Function<Throwable, ? extends @Nullable T> made) {
-    return handle((result, cause) -> cause == null ? result : made.apply(cause));
+  public CompletableFuture<T> exceptionally(Function<Throwable, ? extends @Nullable T> function) {
+    return handle((result, cause) -> cause == null ? result : function.apply(cause));
   }
 
   /** Returns a stage that applies a function to this stage's result. */
-  public <U> CompletableFuture<U> thenApply(Function<@Nullable T, ? extends @Nullable U> made) {
+  public <U> CompletableFuture<U> thenApply(Function<@Nullable T, ? extends @Nullable U> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
     when(() -> {
       Throwable cause = failure;
       if (cause != null) {
-        next.settle(null, passedOn(cause));
+        next.settle(null, wrap(cause));
         return next;
       }
       try {
-        next.settle(made.apply(value), null);
+        next.settle(function.apply(value), null);
       } catch (RuntimeException | Error bug) {
-        next.settle(null, passedOn(bug));
+        next.settle(null, wrap(bug));
       }
       return next;
     });
@@ -190,25 +190,26 @@ public class CompletableFuture<T> implements Future<T> {
   }
 
   /** Returns a stage that completes with the future that the given function returns. */
-  public <U> CompletableFuture<U> thenCompose(Function<@Nullable T, CompletableFuture<U>> goesOn) {
+  public <U> CompletableFuture<U> thenCompose(
+      Function<@Nullable T, CompletableFuture<U>> function) {
     CompletableFuture<U> next = new CompletableFuture<>();
     when(() -> {
       Throwable cause = failure;
       if (cause != null) {
-        next.settle(null, passedOn(cause));
+        next.settle(null, wrap(cause));
         return next;
       }
       CompletableFuture<U> other;
       try {
-        other = goesOn.apply(value);
+        other = function.apply(value);
       } catch (RuntimeException | Error bug) {
-        next.settle(null, passedOn(bug));
+        next.settle(null, wrap(bug));
         return next;
       }
-      Reaction relay =
+      Completion relay =
           () -> {
             Throwable late = other.failure;
-            next.settle(other.value, late == null ? null : passedOn(late));
+            next.settle(other.value, late == null ? null : wrap(late));
             return next;
           };
       if (other.done) {

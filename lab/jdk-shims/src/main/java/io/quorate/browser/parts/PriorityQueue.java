@@ -26,8 +26,8 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   }
 
   /** Creates an empty queue with the given initial capacity. */
-  public PriorityQueue(int room) {
-    this(room, null);
+  public PriorityQueue(int capacity) {
+    this(capacity, null);
   }
 
   /** Creates an empty queue with the given comparator. */
@@ -36,8 +36,8 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
   }
 
   /** Creates an empty queue with the given initial capacity and comparator. */
-  public PriorityQueue(int room, @Nullable Comparator<? super E> order) {
-    this.heap = new @Nullable Object[Math.max(1, room)];
+  public PriorityQueue(int capacity, @Nullable Comparator<? super E> order) {
+    this.heap = new @Nullable Object[Math.max(1, capacity)];
     this.order = order;
   }
 
@@ -59,7 +59,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
         : ((Comparable<? super E>) one).compareTo(other);
   }
 
-  private void up(int from, E element) {
+  private void siftUp(int from, E element) {
     int at = from;
     while (at > 0) {
       int parent = (at - 1) >>> 1;
@@ -72,7 +72,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     heap[at] = element;
   }
 
-  private void down(int from, E element) {
+  private void siftDown(int from, E element) {
     int at = from;
     while (at < size >>> 1) {
       int child = 2 * at + 1;
@@ -92,9 +92,9 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     E moved = at(--size);
     heap[size] = null;
     if (index < size) {
-      down(index, moved);
+      siftDown(index, moved);
       if (heap[index] == moved) {
-        up(index, moved);
+        siftUp(index, moved);
       }
     }
   }
@@ -110,7 +110,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     if (size == heap.length) {
       heap = Arrays.copyOf(heap, 2 * size + 2);
     }
-    up(size++, element);
+    siftUp(size++, element);
     return true;
   }
 
@@ -155,7 +155,7 @@ public final class PriorityQueue<E> extends AbstractQueue<E> {
     Arrays.fill(heap, kept, size, null);
     size = kept;
     for (int i = (size >>> 1) - 1; i >= 0; i--) {
-      down(i, at(i));
+      siftDown(i, at(i));
     }
     return true;
   }

@@ -24,14 +24,17 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
   private final SortedEntries<K, V> entries;
   private final @Nullable Bound<K> low;
   private final @Nullable Bound<K> high;
-  private final boolean down;
+  private final boolean descending;
 
   SortedRange(
-      SortedEntries<K, V> entries, @Nullable Bound<K> low, @Nullable Bound<K> high, boolean down) {
+      SortedEntries<K, V> entries,
+      @Nullable Bound<K> low,
+      @Nullable Bound<K> high,
+      boolean descending) {
     this.entries = entries;
     this.low = low;
     this.high = high;
-    this.down = down;
+    this.descending = descending;
   }
 
   private int from() {
@@ -108,7 +111,7 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
   @Override
   public @Nullable Comparator<? super K> comparator() {
     Comparator<? super K> order = entries.order();
-    if (!down) {
+    if (!descending) {
       return order;
     }
     return (one, other) -> entries.compare(other, one);
@@ -131,7 +134,7 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
     return entry == null ? null : entry.getKey();
   }
 
-  private static <K> K there(Map.@Nullable Entry<K, ?> entry) {
+  private static <K> K requireKey(Map.@Nullable Entry<K, ?> entry) {
     if (entry == null) {
       throw new NoSuchElementException();
     }
@@ -140,12 +143,12 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
 
   @Override
   public Map.@Nullable Entry<K, V> firstEntry() {
-    return copy(down ? to() - 1 : from());
+    return copy(descending ? to() - 1 : from());
   }
 
   @Override
   public Map.@Nullable Entry<K, V> lastEntry() {
-    return copy(down ? from() : to() - 1);
+    return copy(descending ? from() : to() - 1);
   }
 
   @Override
@@ -168,32 +171,32 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
 
   @Override
   public K firstKey() {
-    return there(firstEntry());
+    return requireKey(firstEntry());
   }
 
   @Override
   public K lastKey() {
-    return there(lastEntry());
+    return requireKey(lastEntry());
   }
 
   @Override
   public Map.@Nullable Entry<K, V> lowerEntry(K key) {
-    return near(key, down, false);
+    return near(key, descending, false);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> floorEntry(K key) {
-    return near(key, down, true);
+    return near(key, descending, true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> ceilingEntry(K key) {
-    return near(key, !down, true);
+    return near(key, !descending, true);
   }
 
   @Override
   public Map.@Nullable Entry<K, V> higherEntry(K key) {
-    return near(key, !down, false);
+    return near(key, !descending, false);
   }
 
   @Override
@@ -233,14 +236,14 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
   }
 
   private NavigableMap<K, V> within(@Nullable Bound<K> first, @Nullable Bound<K> last) {
-    return down
+    return descending
         ? new SortedRange<>(entries, higher(last, low), lower(first, high), true)
         : new SortedRange<>(entries, higher(first, low), lower(last, high), false);
   }
 
   @Override
   public NavigableMap<K, V> subMap(K from, boolean withFrom, K to, boolean withTo) {
-    if (entries.compare(from, to) * (down ? -1 : 1) > 0) {
+    if (entries.compare(from, to) * (descending ? -1 : 1) > 0) {
       throw new IllegalArgumentException("fromKey > toKey");
     }
     return within(new Bound<>(from, withFrom), new Bound<>(to, withTo));
@@ -273,7 +276,7 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
 
   @Override
   public NavigableMap<K, V> descendingMap() {
-    return new SortedRange<>(entries, low, high, !down);
+    return new SortedRange<>(entries, low, high, !descending);
   }
 
   @Override
@@ -306,14 +309,14 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
 
       @Override
       public Iterator<Map.Entry<K, V>> iterator() {
-        return new Walk();
+        return new EntryIterator();
       }
     };
   }
 
-  private final class Walk implements Iterator<Map.Entry<K, V>> {
+  private final class EntryIterator implements Iterator<Map.Entry<K, V>> {
     private int left = size();
-    private int next = down ? to() - 1 : from();
+    private int next = descending ? to() - 1 : from();
     private int last = -1;
 
     @Override
@@ -328,7 +331,7 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
       }
       left--;
       last = next;
-      next += down ? -1 : 1;
+      next += descending ? -1 : 1;
       return entries.at(last);
     }
 
@@ -338,7 +341,7 @@ class SortedRange<K, V> extends AbstractMap<K, V> implements NavigableMap<K, V> 
         throw new IllegalStateException();
       }
       entries.remove(last, last + 1);
-      next -= down ? 0 : 1;
+      next -= descending ? 0 : 1;
       last = -1;
     }
   }

@@ -5,27 +5,27 @@ package io.quorate.browser.parts;
 /** Joins strings with a delimiter, like the JDK's {@code StringJoiner}. */
 public final class StringJoiner {
   private final StringBuilder text = new StringBuilder();
-  private final String between;
-  private final String before;
-  private final String after;
-  private boolean some;
+  private final String delimiter;
+  private final String prefix;
+  private final String suffix;
+  private boolean hasElements;
 
   /** Creates an empty joiner with the given delimiter. */
-  public StringJoiner(CharSequence between) {
-    this(between, "", "");
+  public StringJoiner(CharSequence delimiter) {
+    this(delimiter, "", "");
   }
 
   /** Creates an empty joiner with the given delimiter, prefix and suffix. */
-  public StringJoiner(CharSequence between, CharSequence before, CharSequence after) {
-    this.between = between.toString();
-    this.before = before.toString();
-    this.after = after.toString();
+  public StringJoiner(CharSequence delimiter, CharSequence prefix, CharSequence suffix) {
+    this.delimiter = delimiter.toString();
+    this.prefix = prefix.toString();
+    this.suffix = suffix.toString();
   }
 
   /** Appends an element. */
   public StringJoiner add(CharSequence next) {
-    text.append(some ? between : "").append(next);
-    some = true;
+    text.append(hasElements ? delimiter : "").append(next);
+    hasElements = true;
     return this;
   }
 
@@ -36,6 +36,6 @@ public final class StringJoiner {
 
   @Override
   public String toString() {
-    return before + text + after;
+    return prefix + text + suffix;
   }
 }

@@ -2,9 +2,9 @@
 
 /**
  * Internal: Single-threaded replacements for classes that TeaVM lacks or implements incorrectly.
- * {@link io.quorate.browser.parts.StandIns} lists them. Each keeps the original's simple name and
- * implements only the methods that the simulator uses, with identical results, including random
- * numbers.
+ * {@link io.quorate.browser.parts.ShimSubstitutionPolicy} lists them. Each keeps the original's
+ * simple name and implements only the methods that the simulator uses, with identical results,
+ * including random numbers.
  */
 @NullMarked
 package io.quorate.browser.parts;

@@ -10,10 +10,10 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.disk.DiskStorage;
-import io.quorate.disk.InspectionText;
+import io.quorate.disk.InspectionPrinter;
 import io.quorate.disk.LogInspector;
 import io.quorate.disk.LogOptions;
-import io.quorate.disk.StoredEntries;
+import io.quorate.disk.OfflineLogReader;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.PrintWriter;
@@ -57,9 +57,10 @@ public final class DiskStorageEngine implements StorageEngine {
   @Override
   public boolean inspect(Path directory, PrintWriter out) {
     try {
-      LogInspector.Verdict verdict = LogInspector.inspect(directory, new InspectionText(out));
+      LogInspector.InspectionResult verdict =
+          LogInspector.inspect(directory, new InspectionPrinter(out));
       out.println(verdict.text());
-      return verdict.sound();
+      return verdict.intact();
     } catch (StorageFault e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     } finally {
@@ -70,8 +71,8 @@ public final class DiskStorageEngine implements StorageEngine {
   @Override
   public List<String> readLog(Path directory, Consumer<Entry> entries) {
     try {
-      LogInspector.Verdict verdict = StoredEntries.read(directory, entries);
-      return verdict.sound() ? List.of() : List.of(verdict.text());
+      LogInspector.InspectionResult verdict = OfflineLogReader.read(directory, entries);
+      return verdict.intact() ? List.of() : List.of(verdict.text());
     } catch (StorageFault e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }

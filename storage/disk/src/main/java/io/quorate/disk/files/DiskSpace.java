@@ -16,7 +16,7 @@ import java.nio.file.Path;
  */
 public final class DiskSpace {
   /** Space that commands may not use. Small disks reserve less. */
-  private static final long KEPT_BYTES_MAX = 64L << 20;
+  private static final long RESERVED_BYTES_MAX = 64L << 20;
 
   /**
    * Headroom for writes still in flight when commands start to be rejected. Small disks use less.
@@ -24,33 +24,33 @@ public final class DiskSpace {
   private static final long MARGIN_BYTES_MAX = 16L << 20;
 
   /** The reserve and the margin are each limited to {@code 1 / PART} of the disk. */
-  private static final int PART = 12;
+  private static final int DISK_DIVISOR = 12;
 
-  private final File folder;
+  private final File directory;
 
   /** Measures the disk that contains the given directory. */
-  public DiskSpace(Path folder) {
-    this.folder = folder.toFile();
+  public DiskSpace(Path directory) {
+    this.directory = directory.toFile();
   }
 
   /** Returns the free bytes, or {@link Long#MAX_VALUE} if unknown. */
   public long free() {
-    return folder.getTotalSpace() <= 0 ? Long.MAX_VALUE : folder.getUsableSpace();
+    return directory.getTotalSpace() <= 0 ? Long.MAX_VALUE : directory.getUsableSpace();
   }
 
   /** Returns the free bytes outside the reserve, or 0 if there are none. */
   public long forCommands() {
-    return Math.max(0, free() - kept());
+    return Math.max(0, free() - reserved());
   }
 
   /** Returns the size of the reserve in bytes. */
-  public long kept() {
-    return Math.min(KEPT_BYTES_MAX, folder.getTotalSpace() / PART);
+  public long reserved() {
+    return Math.min(RESERVED_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }
 
   /** Returns the number of bytes that must be available to commands for new ones to be accepted. */
   public long margin() {
-    return Math.min(MARGIN_BYTES_MAX, folder.getTotalSpace() / PART);
+    return Math.min(MARGIN_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }
 
   /** Returns true if an operation failed because the disk is full or a quota is exceeded. */

@@ -30,18 +30,18 @@ public interface LogFiles extends AutoCloseable {
   }
 
   /** Assembles a write group. Returns false to skip the write. */
-  interface Filling {
-    boolean fill(LogChanges changes);
+  interface BatchBuilder {
+    boolean fill(LogWriteBatch changes);
   }
 
   /** Slots that cannot be read, and why. */
-  record Damage(long firstSlot, long lastSlot, String cause) {}
+  record DamagedRange(long firstSlot, long lastSlot, String cause) {}
 
   /** Returns the log directory. */
   Path path();
 
   /** Returns a metadata record, unverified, or null if it was never written. */
-  byte @Nullable [] record(LogRecord record);
+  byte @Nullable [] record(MetadataRecord record);
 
   /** Returns an entry's frame, unverified, or null if there is none. */
   byte @Nullable [] entry(long slot);
@@ -50,13 +50,13 @@ public interface LogFiles extends AutoCloseable {
   byte @Nullable [] header(long slot);
 
   /** Returns true if the slot has a repaired entry or header copy. */
-  boolean isMended(long slot);
+  boolean isRepaired(long slot);
 
   /** Returns a repaired entry's frame, unverified, or null if there is none. */
-  byte @Nullable [] mended(long slot);
+  byte @Nullable [] repaired(long slot);
 
   /** Returns a repaired header copy, unverified, or null if there is none. */
-  byte @Nullable [] mendedHeader(long slot);
+  byte @Nullable [] repairedHeader(long slot);
 
   /**
    * Visits all slots of a range, including missing ones, in a consistent view of the log. May stop
@@ -70,10 +70,10 @@ public interface LogFiles extends AutoCloseable {
    * Visits the entries in {@code [from, through]} in order until one is unreadable, skipping
    * missing slots. Returns the unreadable range, or null if there is none.
    */
-  @Nullable Damage visitUntilDamage(long from, long through, boolean ahead, Visitor visitor);
+  @Nullable DamagedRange visitUntilDamage(long from, long through, boolean ahead, Visitor visitor);
 
   /** Like {@link #visitUntilDamage}, but visits the header copies. */
-  @Nullable Damage visitHeaders(long from, long through, Visitor visitor);
+  @Nullable DamagedRange visitHeaders(long from, long through, Visitor visitor);
 
   /**
    * Atomically writes one write group, and syncs it if the options require that.
@@ -82,7 +82,7 @@ public interface LogFiles extends AutoCloseable {
    * @throws io.quorate.core.port.LogStore.NoSpace if the disk is full; nothing was written, and the
    *     write may be retried
    */
-  long write(Filling filling);
+  long write(BatchBuilder builder);
 
   /** Reclaims the files that contain no slot above {@code slot}, without reading them. */
   void dropThrough(long slot);
@@ -99,10 +99,10 @@ public interface LogFiles extends AutoCloseable {
   long syncedSequence();
 
   /** Returns the number of bytes that can be written without using the reserved space. */
-  long roomForCommands();
+  long freeBytesForCommands();
 
   /** Returns the number of bytes that can be written, including the reserved space. */
-  long room();
+  long freeBytes();
 
   /** Returns engine-specific statistics. */
   SortedMap<String, String> statistics();

@@ -5,7 +5,7 @@
  * detection) and the engines that store the log.
  *
  * <p>Starting points: {@link io.quorate.disk.files.LogFiles}, then {@link
- * io.quorate.disk.files.LogChanges}.
+ * io.quorate.disk.files.LogWriteBatch}.
  */
 @NullMarked
 package io.quorate.disk.files;

@@ -50,25 +50,25 @@ public final class DiskStoragePlugin implements StoragePlugin {
   }
 
   static LogOptions read(ConfigSection section) {
-    LogOptions byDefault = LogOptions.DEFAULT;
+    LogOptions defaults = LogOptions.DEFAULT;
     Durability durability = section.choice("durability", Durability.FSYNC);
     @Nullable LogKind log =
         switch (section.choice("log", Log.AUTO)) {
-          case AUTO -> byDefault.kind();
+          case AUTO -> defaults.kind();
           case SEGMENTS -> LogKind.SEGMENTS;
           case ROCKSDB -> LogKind.ROCKSDB;
         };
     DataSize memtable =
         section.size(
             "memtable",
-            new DataSize(byDefault.memtableBytes()),
+            new DataSize(defaults.memtableBytes()),
             DataSize.ofKibibytes(64),
             new DataSize(1L << 30));
-    int recycled = section.number("recycled-logs", byDefault.recycledLogFiles(), 0, 16);
+    int recycled = section.number("recycled-logs", defaults.recycledLogFiles(), 0, 16);
     DataSize segment =
         section.size(
             "segment-size",
-            new DataSize(byDefault.segmentBytes()),
+            new DataSize(defaults.segmentBytes()),
             DataSize.ofKibibytes(64),
             new DataSize(1L << 30));
     return new LogOptions(

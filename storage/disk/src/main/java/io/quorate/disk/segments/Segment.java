@@ -105,7 +105,7 @@ final class Segment implements AutoCloseable {
   void writeAgain(long from, long through) throws IOException {
     long at = from;
     while (at < through) {
-      long next = Math.min(through, GroupBlock.nextPage(at + 1));
+      long next = Math.min(through, WriteGroupHeader.nextPage(at + 1));
       byte[] page = new byte[(int) (next - at)];
       boolean readable;
       try {

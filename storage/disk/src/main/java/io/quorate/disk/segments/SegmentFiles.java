@@ -4,11 +4,11 @@ package io.quorate.disk.segments;
 
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.ErrorHints;
 import io.quorate.disk.files.LogFiles;
-import io.quorate.disk.files.LogRecord;
-import io.quorate.disk.files.Mend;
-import io.quorate.disk.segments.SegmentIndex.Place;
-import io.quorate.disk.segments.SegmentIndex.Places;
+import io.quorate.disk.files.MetadataRecord;
+import io.quorate.disk.segments.SegmentIndex.Location;
+import io.quorate.disk.segments.SegmentIndex.LocationRange;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
@@ -40,13 +40,13 @@ public final class SegmentFiles implements LogFiles {
   private static final String MISSING = "the entry is missing";
 
   /** An I/O operation. */
-  private interface Call<T extends @Nullable Object> {
+  private interface IoOperation<T extends @Nullable Object> {
     T run() throws IOException;
   }
 
   private final Path path;
   private final SegmentOptions options;
-  private final SegmentFolder folder;
+  private final SegmentAllocator directory;
   private final SegmentIndex index = new SegmentIndex();
   private final boolean readOnly;
   private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
@@ -61,52 +61,53 @@ public final class SegmentFiles implements LogFiles {
   private SegmentFiles(Path path, SegmentOptions options, boolean readOnly, Segment.Opener opener) {
     this.path = path;
     this.options = options;
-    this.folder = new SegmentFolder(path, options, opener);
+    this.directory = new SegmentAllocator(path, options, opener);
     this.readOnly = readOnly;
   }
 
   /** Returns true if the directory contains segments. */
   public static boolean exists(Path path) {
-    return SegmentFolder.exists(path);
+    return SegmentAllocator.exists(path);
   }
 
   /**
    * Opens and scans the segments in a directory, which may be empty. This method blocks.
    *
-   * @param claimed the last {@link #sequence()} known to be synced. A torn group after it is
+   * @param markerSequence the last {@link #sequence()} known to be synced. A torn group after it is
    *     treated as never acknowledged.
    * @throws StorageFault if the segments cannot be read or have unrecoverable data loss
    */
-  public static SegmentFiles open(Path path, SegmentOptions options, long claimed) {
-    return open(path, options, claimed, FileChannel::open);
+  public static SegmentFiles open(Path path, SegmentOptions options, long markerSequence) {
+    return open(path, options, markerSequence, FileChannel::open);
   }
 
-  static SegmentFiles open(Path path, SegmentOptions options, long claimed, Segment.Opener opener) {
+  static SegmentFiles open(
+      Path path, SegmentOptions options, long markerSequence, Segment.Opener opener) {
     SegmentFiles files = new SegmentFiles(path, options, false, opener);
-    files.open(claimed);
+    files.open(markerSequence);
     return files;
   }
 
   /** Opens existing segments without modifying them. */
-  public static SegmentFiles openReadOnly(Path path, long claimed) {
+  public static SegmentFiles openReadOnly(Path path, long markerSequence) {
     SegmentOptions none = new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0);
     SegmentFiles files = new SegmentFiles(path, none, true, FileChannel::open);
-    files.open(claimed);
+    files.open(markerSequence);
     return files;
   }
 
-  private void open(long claimed) {
+  private void open(long markerSequence) {
     List<Segment> segments = new ArrayList<>();
     boolean opened = false;
     try {
       if (!readOnly) {
-        folder.prepare();
+        directory.prepare();
       }
-      segments.addAll(folder.open(readOnly));
-      SegmentScan scan = SegmentScan.of(segments, index, claimed);
+      segments.addAll(directory.open(readOnly));
+      SegmentRecovery scan = SegmentRecovery.of(segments, index, markerSequence);
       if (!readOnly) {
-        scan.refuseLost(path);
-        scan.settleOnDisk(segments, options.sync());
+        scan.failIfGap(path);
+        scan.makeDurable(segments, options.sync());
       }
       number = scan.number();
       syncedNumber = scan.syncedNumber();
@@ -122,7 +123,7 @@ public final class SegmentFiles implements LogFiles {
     }
   }
 
-  private <T extends @Nullable Object> T guarded(String operation, Call<T> call) {
+  private <T extends @Nullable Object> T guarded(String operation, IoOperation<T> call) {
     guard.readLock().lock();
     try {
       if (closed) {
@@ -139,7 +140,7 @@ public final class SegmentFiles implements LogFiles {
   private StorageFault fault(String operation, IOException e) {
     String reason = e.getMessage() == null ? e.toString() : e.getMessage();
     return new StorageFault(
-        "failed to %s in %s: %s; %s".formatted(operation, path, reason, Mend.of(e)), e);
+        "failed to %s in %s: %s; %s".formatted(operation, path, reason, ErrorHints.of(e)), e);
   }
 
   @Override
@@ -148,56 +149,56 @@ public final class SegmentFiles implements LogFiles {
   }
 
   @Override
-  public byte @Nullable [] record(LogRecord record) {
+  public byte @Nullable [] record(MetadataRecord record) {
     return this.<byte @Nullable []>guarded("read a record", () -> index.record(record));
   }
 
   @Override
   public byte @Nullable [] entry(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read slot " + slot, () -> read(index.place(slot, /* copy= */ false)));
+        "read slot " + slot, () -> read(index.location(slot, /* copy= */ false)));
   }
 
   @Override
   public byte @Nullable [] header(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read a header copy", () -> readable(index.place(slot, /* copy= */ true)));
+        "read a header copy", () -> readable(index.location(slot, /* copy= */ true)));
   }
 
   @Override
-  public boolean isMended(long slot) {
-    return index.isMended(slot);
+  public boolean isRepaired(long slot) {
+    return index.isRepaired(slot);
   }
 
   @Override
-  public byte @Nullable [] mended(long slot) {
+  public byte @Nullable [] repaired(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read a repaired entry", () -> readable(index.mended(slot, /* header= */ false)));
+        "read a repaired entry", () -> readable(index.repaired(slot, /* header= */ false)));
   }
 
   @Override
-  public byte @Nullable [] mendedHeader(long slot) {
+  public byte @Nullable [] repairedHeader(long slot) {
     return this.<byte @Nullable []>guarded(
-        "read a repaired header copy", () -> readable(index.mended(slot, /* header= */ true)));
+        "read a repaired header copy", () -> readable(index.repaired(slot, /* header= */ true)));
   }
 
-  private byte @Nullable [] read(@Nullable Place place) throws IOException {
-    if (place == null) {
+  private byte @Nullable [] read(@Nullable Location location) throws IOException {
+    if (location == null) {
       return null;
     }
     try {
-      byte[] bytes = new byte[place.length()];
-      place.segment().read(place.offset(), bytes);
+      byte[] bytes = new byte[location.length()];
+      location.segment().read(location.offset(), bytes);
       return bytes;
     } finally {
-      index.release(place);
+      index.release(location);
     }
   }
 
   /** Reads a location, treating unreadable data as missing. */
-  private byte @Nullable [] readable(@Nullable Place place) throws IOException {
+  private byte @Nullable [] readable(@Nullable Location location) throws IOException {
     try {
-      return read(place);
+      return read(location);
     } catch (ClosedChannelException e) {
       throw e;
     } catch (IOException e) {
@@ -211,20 +212,21 @@ public final class SegmentFiles implements LogFiles {
         "read the log from slot " + from,
         () -> {
           long next = from;
-          long moment = -1;
+          long version = -1;
           while (next <= through) {
-            Places places = index.places(next, through, false, SLOTS_AT_ONCE, BYTES_AT_ONCE);
+            LocationRange locations =
+                index.locations(next, through, false, SLOTS_AT_ONCE, BYTES_AT_ONCE);
             try {
-              if (moment >= 0 && moment != places.moment()) {
+              if (version >= 0 && version != locations.version()) {
                 return false; // truncated concurrently: the rest may not match the visited prefix
               }
-              moment = places.moment();
-              if (!visit(places, visitor)) {
+              version = locations.version();
+              if (!visit(locations, visitor)) {
                 return false;
               }
-              next += places.places().size();
+              next += locations.locations().size();
             } finally {
-              index.release(places);
+              index.release(locations);
             }
           }
           return true;
@@ -232,40 +234,42 @@ public final class SegmentFiles implements LogFiles {
   }
 
   @Override
-  public @Nullable Damage visitUntilDamage(
+  public @Nullable DamagedRange visitUntilDamage(
       long from, long through, boolean ahead, Visitor visitor) {
     return visitPresent(from, through, /* copies= */ false, visitor);
   }
 
   @Override
-  public @Nullable Damage visitHeaders(long from, long through, Visitor visitor) {
+  public @Nullable DamagedRange visitHeaders(long from, long through, Visitor visitor) {
     return visitPresent(from, through, /* copies= */ true, visitor);
   }
 
-  private @Nullable Damage visitPresent(long from, long through, boolean copies, Visitor visitor) {
-    return this.<@Nullable Damage>guarded(
+  private @Nullable DamagedRange visitPresent(
+      long from, long through, boolean copies, Visitor visitor) {
+    return this.<@Nullable DamagedRange>guarded(
         "read the log from slot " + from,
         () -> {
-          @Nullable Damage[] damaged = {null};
+          @Nullable DamagedRange[] damaged = {null};
           long next = Math.max(from, index.first());
           long last = Math.min(through, index.last());
           boolean more = true;
           while (next <= last && more) {
-            Places places = index.places(next, last, copies, SLOTS_AT_ONCE, BYTES_AT_ONCE);
+            LocationRange locations =
+                index.locations(next, last, copies, SLOTS_AT_ONCE, BYTES_AT_ONCE);
             try {
               more =
                   visit(
-                      places,
+                      locations,
                       (slot, bytes, damage) -> {
                         if (bytes == null && !MISSING.equals(damage)) {
-                          damaged[0] = new Damage(slot, slot, String.valueOf(damage));
+                          damaged[0] = new DamagedRange(slot, slot, String.valueOf(damage));
                           return false;
                         }
                         return bytes == null || visitor.visit(slot, bytes);
                       });
-              next += places.places().size();
+              next += locations.locations().size();
             } finally {
-              index.release(places);
+              index.release(locations);
             }
           }
           return damaged[0];
@@ -273,15 +277,15 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /** Visits the given locations, coalescing nearby ones into a single read. */
-  private static boolean visit(Places places, SlotVisitor visitor) throws IOException {
-    List<@Nullable Place> all = places.places();
+  private static boolean visit(LocationRange locations, SlotVisitor visitor) throws IOException {
+    List<@Nullable Location> all = locations.locations();
     byte[] span = new byte[0];
     long spanAt = 0;
     @Nullable Segment spanOf = null;
     for (int i = 0; i < all.size(); i++) {
-      long slot = places.first() + i;
-      @Nullable Place place = all.get(i);
-      if (place == null) {
+      long slot = locations.first() + i;
+      @Nullable Location location = all.get(i);
+      if (location == null) {
         if (!visitor.visit(slot, null, MISSING)) {
           return false;
         }
@@ -291,25 +295,25 @@ public final class SegmentFiles implements LogFiles {
       String damage = "";
       try {
         long spanEnd = spanAt + span.length;
-        if (place.segment() != spanOf
-            || place.offset() < spanAt
-            || place.offset() + place.length() > spanEnd) {
+        if (location.segment() != spanOf
+            || location.offset() < spanAt
+            || location.offset() + location.length() > spanEnd) {
           int length = spanFrom(all, i);
           spanOf = null;
           span = new byte[length];
-          place.segment().read(place.offset(), span);
-          spanAt = place.offset();
-          spanOf = place.segment();
+          location.segment().read(location.offset(), span);
+          spanAt = location.offset();
+          spanOf = location.segment();
         }
-        int at = (int) (place.offset() - spanAt);
-        bytes = Arrays.copyOfRange(span, at, at + place.length());
+        int at = (int) (location.offset() - spanAt);
+        bytes = Arrays.copyOfRange(span, at, at + location.length());
       } catch (ClosedChannelException e) {
         throw e;
       } catch (IOException e) {
         spanOf = null;
         try {
-          bytes = new byte[place.length()];
-          place.segment().read(place.offset(), bytes);
+          bytes = new byte[location.length()];
+          location.segment().read(location.offset(), bytes);
         } catch (IOException again) {
           bytes = null;
           damage = "read failed: " + again.getMessage();
@@ -325,24 +329,24 @@ public final class SegmentFiles implements LogFiles {
   /**
    * Returns the length of one read that covers the location at {@code begin} and nearby later ones.
    */
-  private static int spanFrom(List<@Nullable Place> all, int begin) {
-    Place first = Objects.requireNonNull(all.get(begin));
+  private static int spanFrom(List<@Nullable Location> all, int begin) {
+    Location first = Objects.requireNonNull(all.get(begin));
     long end = first.offset() + first.length();
     for (int i = begin + 1; i < all.size(); i++) {
-      @Nullable Place place = all.get(i);
-      if (place == null
-          || place.segment() != first.segment()
-          || place.offset() < end
-          || place.offset() + place.length() - first.offset() > SPAN_BYTES) {
+      @Nullable Location location = all.get(i);
+      if (location == null
+          || location.segment() != first.segment()
+          || location.offset() < end
+          || location.offset() + location.length() - first.offset() > SPAN_BYTES) {
         break;
       }
-      end = place.offset() + place.length();
+      end = location.offset() + location.length();
     }
     return (int) (end - first.offset());
   }
 
   @Override
-  public long write(Filling filling) {
+  public long write(BatchBuilder builder) {
     return guarded(
         "write",
         () -> {
@@ -351,8 +355,8 @@ public final class SegmentFiles implements LogFiles {
                 "the log in %s rejects writes: it is read-only or an earlier write failed"
                     .formatted(path));
           }
-          SegmentGroup group = new SegmentGroup(index.last());
-          if (!filling.fill(group)) {
+          SegmentWriteBatch group = new SegmentWriteBatch(index.last());
+          if (!builder.fill(group)) {
             return -1L;
           }
           broken = true;
@@ -367,18 +371,19 @@ public final class SegmentFiles implements LogFiles {
         });
   }
 
-  private long write(SegmentGroup group) throws IOException {
+  private long write(SegmentWriteBatch group) throws IOException {
     Segment segment = active;
     int groupBytes = group.groupBytes(recordsOf(group));
-    position = GroupBlock.begin(position, groupBytes);
+    position = WriteGroupHeader.begin(position, groupBytes);
     if (segment == null || position + groupBytes > segment.size()) {
       segment = roll(group);
     }
     if (position == 0) {
-      group.forgetThrough(index.beginsBehind());
+      group.forgetThrough(index.baseSlot());
     }
-    GroupBlock block =
-        new GroupBlock(segment.incarnation(), number + 1, (int) position, group, recordsOf(group));
+    WriteGroupHeader block =
+        new WriteGroupHeader(
+            segment.incarnation(), number + 1, (int) position, group, recordsOf(group));
     segment.write(encoded(block, group), position);
     if (options.sync()) {
       segment.force();
@@ -386,31 +391,31 @@ public final class SegmentFiles implements LogFiles {
     index.apply(block, segment);
     number = block.number;
     position = block.end();
-    folder.keepPace(position, segment.size());
+    directory.preallocate(position, segment.size());
     return block.groupBytes;
   }
 
   /** The first group of a segment has all records. */
-  private Map<LogRecord, byte[]> recordsOf(SegmentGroup group) {
+  private Map<MetadataRecord, byte[]> recordsOf(SegmentWriteBatch group) {
     return position == 0 ? allRecords(group) : group.records();
   }
 
-  private Map<LogRecord, byte[]> allRecords(SegmentGroup group) {
-    EnumMap<LogRecord, byte[]> all = new EnumMap<>(LogRecord.class);
+  private Map<MetadataRecord, byte[]> allRecords(SegmentWriteBatch group) {
+    EnumMap<MetadataRecord, byte[]> all = new EnumMap<>(MetadataRecord.class);
     all.putAll(index.records());
     all.putAll(group.records());
     return all;
   }
 
-  private Segment roll(SegmentGroup group) throws IOException {
-    Segment next = folder.next(group.groupBytes(allRecords(group)));
+  private Segment roll(SegmentWriteBatch group) throws IOException {
+    Segment next = directory.next(group.groupBytes(allRecords(group)));
     index.add(next);
     active = next;
     position = 0;
     return next;
   }
 
-  private ByteBuffer encoded(GroupBlock block, SegmentGroup group) {
+  private ByteBuffer encoded(WriteGroupHeader block, SegmentWriteBatch group) {
     ByteBuffer into = buffer;
     if (into.capacity() < block.groupBytes) {
       into =
@@ -425,7 +430,7 @@ public final class SegmentFiles implements LogFiles {
     bytes.put(block.encode(/* before= */ true));
     pad(bytes, block.bodiesAt() - block.offset);
     group.forEachBody(bytes::put);
-    pad(bytes, block.behindAt() - block.offset);
+    pad(bytes, block.trailerAt() - block.offset);
     bytes.put(block.encode(/* before= */ false));
     pad(bytes, block.groupBytes);
     return bytes.flip();
@@ -442,23 +447,24 @@ public final class SegmentFiles implements LogFiles {
     guarded(
         "recycle the segments of the truncated log",
         () -> {
-          folder.recycle(index.retire(slot, active));
+          directory.recycle(index.retire(slot, active));
           return true;
         });
   }
 
   @Override
-  public long roomForCommands() {
-    return guarded("check the free space", () -> rest(folder.roomForCommands()));
+  public long freeBytesForCommands() {
+    return guarded(
+        "check the free space", () -> plusActiveSegment(directory.freeBytesForCommands()));
   }
 
   @Override
-  public long room() {
-    return guarded("check the free space", () -> rest(folder.room()));
+  public long freeBytes() {
+    return guarded("check the free space", () -> plusActiveSegment(directory.freeBytes()));
   }
 
   /** Adds the space left in the active segment to {@code beyond}. */
-  private long rest(long beyond) {
+  private long plusActiveSegment(long beyond) {
     @Nullable Segment segment = active;
     long left = segment == null ? 0 : segment.size() - position;
     return beyond > Long.MAX_VALUE - left ? beyond : beyond + left;
@@ -480,9 +486,9 @@ public final class SegmentFiles implements LogFiles {
     List<Segment> segments = index.segments();
     counts.put("segments", Integer.toString(segments.size()));
     counts.put("segments.bytes", Long.toString(segments.stream().mapToLong(Segment::size).sum()));
-    counts.put("segments.allocated", Long.toString(folder.allocated()));
-    counts.put("segments.recycled", Long.toString(folder.recycled()));
-    counts.put("segments.spare", Integer.toString(folder.spares()));
+    counts.put("segments.allocated", Long.toString(directory.allocated()));
+    counts.put("segments.recycled", Long.toString(directory.recycled()));
+    counts.put("segments.spare", Integer.toString(directory.spares()));
     return counts;
   }
 
@@ -490,14 +496,14 @@ public final class SegmentFiles implements LogFiles {
    * Returns the location of an entry's frame (the repaired one, if any) or header copy. Used by
    * tests that inject corruption.
    */
-  Place where(long slot, boolean copy) {
-    @Nullable Place place = copy ? null : index.mended(slot, /* header= */ false);
-    place = place == null ? index.place(slot, copy) : place;
-    if (place == null) {
+  Location locate(long slot, boolean copy) {
+    @Nullable Location location = copy ? null : index.repaired(slot, /* header= */ false);
+    location = location == null ? index.location(slot, copy) : location;
+    if (location == null) {
       throw new IllegalArgumentException("slot " + slot + " is not in the log");
     }
-    index.release(place);
-    return place;
+    index.release(location);
+    return location;
   }
 
   @Override
@@ -506,7 +512,7 @@ public final class SegmentFiles implements LogFiles {
     try {
       if (!closed) {
         closed = true;
-        folder.close();
+        directory.close();
         closeAll(index.segments());
       }
     } finally {

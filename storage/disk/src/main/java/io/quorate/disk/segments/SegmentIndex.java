@@ -2,7 +2,7 @@
 
 package io.quorate.disk.segments;
 
-import io.quorate.disk.files.LogRecord;
+import io.quorate.disk.files.MetadataRecord;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.EnumMap;
@@ -20,22 +20,22 @@ final class SegmentIndex {
   private static final int CAPACITY_MIN = 64;
 
   /** A byte range in a segment. */
-  record Place(Segment segment, long offset, int length) {}
+  record Location(Segment segment, long offset, int length) {}
 
   /**
    * A consistent view of the locations of a slot range, with null for missing slots.
    *
-   * @param moment a version that changes when the tail of the log is truncated
+   * @param version a version that changes when the tail of the log is truncated
    */
-  record Places(long first, List<@Nullable Place> places, long moment) {}
+  record LocationRange(long first, List<@Nullable Location> locations, long version) {}
 
-  private static final class Mended {
-    private @Nullable Place frame;
-    private @Nullable Place header;
+  private static final class RepairLocations {
+    private @Nullable Location frame;
+    private @Nullable Location header;
   }
 
-  private final EnumMap<LogRecord, byte[]> records = new EnumMap<>(LogRecord.class);
-  private final TreeMap<Long, Mended> mended = new TreeMap<>();
+  private final EnumMap<MetadataRecord, byte[]> records = new EnumMap<>(MetadataRecord.class);
+  private final TreeMap<Long, RepairLocations> repaired = new TreeMap<>();
   private final List<Segment> segments = new ArrayList<>();
   private @Nullable Segment[] segmentOf = new @Nullable Segment[CAPACITY_MIN];
   private int[] offsetOf = new int[CAPACITY_MIN];
@@ -44,7 +44,7 @@ final class SegmentIndex {
   private int copyBytes;
   private long first = 1;
   private long last;
-  private long beginsBehind;
+  private long baseSlot;
   private long truncations;
 
   synchronized void add(Segment segment) {
@@ -54,8 +54,8 @@ final class SegmentIndex {
   /** Resets the index after a gap in the write groups, but keeps the list of segments. */
   synchronized void clear() {
     records.clear();
-    mended.clear();
-    beginsBehind = 0;
+    repaired.clear();
+    baseSlot = 0;
     clearEntries(1);
     for (Segment segment : segments) {
       segment.highestSlot = 0;
@@ -69,12 +69,12 @@ final class SegmentIndex {
   }
 
   /** Applies a stored write group to the index. */
-  synchronized void apply(GroupBlock group, Segment segment) {
+  synchronized void apply(WriteGroupHeader group, Segment segment) {
     if (group.truncateFrom > 0) {
       truncate(group.truncateFrom);
     }
-    if (group.beginsBehind > 0) {
-      beginBehind(group.beginsBehind);
+    if (group.baseSlot > 0) {
+      advanceBase(group.baseSlot);
     }
     records.putAll(group.records);
     long at = group.bodiesAt();
@@ -87,13 +87,13 @@ final class SegmentIndex {
       at += group.frameBytes[i];
       copyAt += group.copyBytes;
     }
-    for (GroupBlock.Mended each : group.mended) {
-      Mended of = mended.computeIfAbsent(each.slot(), slot -> new Mended());
-      Place place = new Place(segment, at, each.bytes());
+    for (WriteGroupHeader.RepairRecord each : group.repaired) {
+      RepairLocations of = repaired.computeIfAbsent(each.slot(), slot -> new RepairLocations());
+      Location location = new Location(segment, at, each.bytes());
       if (each.header()) {
-        of.header = place;
+        of.header = location;
       } else {
-        of.frame = place;
+        of.frame = location;
       }
       segment.highestSlot = Math.max(segment.highestSlot, each.slot());
       at += each.bytes();
@@ -102,7 +102,7 @@ final class SegmentIndex {
 
   private void truncate(long from) {
     truncations++;
-    mended.tailMap(from, true).clear();
+    repaired.tailMap(from, true).clear();
     while (last >= from && last >= first) {
       segmentOf[at(last)] = null;
       last--;
@@ -112,9 +112,9 @@ final class SegmentIndex {
     }
   }
 
-  private void beginBehind(long slot) {
-    beginsBehind = Math.max(beginsBehind, slot);
-    mended.headMap(slot, true).clear();
+  private void advanceBase(long slot) {
+    baseSlot = Math.max(baseSlot, slot);
+    repaired.headMap(slot, true).clear();
     while (first <= slot && first <= last) {
       segmentOf[at(first)] = null;
       first++;
@@ -170,8 +170,8 @@ final class SegmentIndex {
   }
 
   /** Returns the slot after which the log starts. */
-  synchronized long beginsBehind() {
-    return beginsBehind;
+  synchronized long baseSlot() {
+    return baseSlot;
   }
 
   synchronized long first() {
@@ -182,43 +182,44 @@ final class SegmentIndex {
     return last;
   }
 
-  synchronized byte @Nullable [] record(LogRecord record) {
+  synchronized byte @Nullable [] record(MetadataRecord record) {
     return records.get(record);
   }
 
   /** Returns a copy of the current records. */
-  synchronized Map<LogRecord, byte[]> records() {
+  synchronized Map<MetadataRecord, byte[]> records() {
     return new EnumMap<>(records);
   }
 
-  synchronized boolean isMended(long slot) {
-    return mended.containsKey(slot);
+  synchronized boolean isRepaired(long slot) {
+    return repaired.containsKey(slot);
   }
 
   /** Returns the location of a repaired frame or header copy, or null if there is none. */
-  synchronized @Nullable Place mended(long slot, boolean header) {
-    @Nullable Mended of = mended.get(slot);
-    return of == null ? null : held(header ? of.header : of.frame);
+  synchronized @Nullable Location repaired(long slot, boolean header) {
+    @Nullable RepairLocations of = repaired.get(slot);
+    return of == null ? null : pin(header ? of.header : of.frame);
   }
 
   /** Returns the location of an entry or its header copy, or null if there is none. */
-  synchronized @Nullable Place place(long slot, boolean copy) {
-    return held(placeOf(slot, copy));
+  synchronized @Nullable Location location(long slot, boolean copy) {
+    return pin(locationOf(slot, copy));
   }
 
   /** Returns the locations for a prefix of the range, covering at least one slot. */
-  synchronized Places places(long from, long through, boolean copies, int slots, long bytesMax) {
-    List<@Nullable Place> found = new ArrayList<>();
+  synchronized LocationRange locations(
+      long from, long through, boolean copies, int slots, long bytesMax) {
+    List<@Nullable Location> found = new ArrayList<>();
     long bytes = 0;
     for (long slot = from; slot <= through && found.size() < slots && bytes < bytesMax; slot++) {
-      @Nullable Place place = held(placeOf(slot, copies));
-      found.add(place);
-      bytes += place == null ? 0 : place.length;
+      @Nullable Location location = pin(locationOf(slot, copies));
+      found.add(location);
+      bytes += location == null ? 0 : location.length;
     }
-    return new Places(from, found, truncations);
+    return new LocationRange(from, found, truncations);
   }
 
-  private @Nullable Place placeOf(long slot, boolean copy) {
+  private @Nullable Location locationOf(long slot, boolean copy) {
     if (slot < first || slot > last) {
       return null;
     }
@@ -228,27 +229,27 @@ final class SegmentIndex {
       return null;
     }
     return copy
-        ? new Place(segment, copyOf[at], copyBytes)
-        : new Place(segment, offsetOf[at], lengthOf[at]);
+        ? new Location(segment, copyOf[at], copyBytes)
+        : new Location(segment, offsetOf[at], lengthOf[at]);
   }
 
-  private static @Nullable Place held(@Nullable Place place) {
-    if (place != null) {
-      place.segment.readers++;
+  private static @Nullable Location pin(@Nullable Location location) {
+    if (location != null) {
+      location.segment.readers++;
     }
-    return place;
+    return location;
   }
 
   /** Unpins a location's segment after it has been read. */
-  synchronized void release(@Nullable Place place) {
-    if (place != null) {
-      place.segment.readers--;
+  synchronized void release(@Nullable Location location) {
+    if (location != null) {
+      location.segment.readers--;
     }
   }
 
   /** Unpins the segments of all given locations. */
-  synchronized void release(Places places) {
-    places.places.forEach(this::release);
+  synchronized void release(LocationRange locations) {
+    locations.locations.forEach(this::release);
   }
 
   /**

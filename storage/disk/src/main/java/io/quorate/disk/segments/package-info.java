@@ -3,10 +3,11 @@
 /**
  * Internal: A log stored in preallocated, recycled segment files, in which data is written only
  * once. Each write group is a contiguous range of one file (see {@link
- * io.quorate.disk.segments.GroupBlock} for the format). An in-memory index maps slots to locations.
+ * io.quorate.disk.segments.WriteGroupHeader} for the format). An in-memory index maps slots to
+ * locations.
  *
  * <p>Starting points: {@link io.quorate.disk.segments.SegmentFiles}, then {@link
- * io.quorate.disk.segments.SegmentScan} for crash recovery. The rationale is in {@code
+ * io.quorate.disk.segments.SegmentRecovery} for crash recovery. The rationale is in {@code
  * docs/adr/0010-segment-files.md}.
  */
 @NullMarked

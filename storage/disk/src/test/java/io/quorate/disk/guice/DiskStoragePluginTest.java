@@ -30,7 +30,7 @@ final class DiskStoragePluginTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final NodeId NODE = NodeId.of("n1");
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private static ConfigSection section(ConfigDocument document) {
     return document.section("quorate").section("disk").formerly("quorate.rocksdb");
@@ -73,7 +73,7 @@ final class DiskStoragePluginTest {
   }
 
   @Test
-  void filesOfEarlierReleasesHaveTheKeysInAnotherSection() {
+  void acceptsLegacySectionName() {
     ConfigDocument document =
         ConfigDocument.parse("quorate { rocksdb { log = segments }, disk.segment-size = 1 MiB }");
     assertThat(DiskStoragePlugin.read(section(document)))
@@ -97,7 +97,7 @@ final class DiskStoragePluginTest {
   }
 
   @Test
-  void wrongValuesAreNamedByTheirKeys() {
+  void invalidValuesAreReportedWithTheirKeys() {
     ConfigDocument document =
         ConfigDocument.parse(
             """
@@ -117,37 +117,37 @@ final class DiskStoragePluginTest {
   }
 
   @Test
-  void whatWasWrittenIsThereAfterARestart() {
+  void writesSurviveRestart() {
     byte[] hardState = {1, 2, 3};
-    try (StorageEngine.Opened opened = engine().open(temporary, GROUP, NODE, "raft")) {
+    try (StorageEngine.Opened opened = engine().open(tempDir, GROUP, NODE, "raft")) {
       assertThat(opened.snapshots().list()).isEmpty();
       opened.log().recover(null, 1);
       opened.log().write(List.of(new DurableWrite(1, hardState, 0, null, List.of())));
     }
-    try (StorageEngine.Opened opened = engine().open(temporary, GROUP, NODE, "raft")) {
+    try (StorageEngine.Opened opened = engine().open(tempDir, GROUP, NODE, "raft")) {
       assertThat(opened.log().recover(null, 1).hardState()).isEqualTo(hardState);
     }
     StringWriter text = new StringWriter();
-    assertThat(engine().inspect(temporary, new PrintWriter(text))).isTrue();
+    assertThat(engine().inspect(tempDir, new PrintWriter(text))).isTrue();
     assertThat(text.toString()).contains("hard state: 3 bytes, 010203").contains("sound");
   }
 
   @Test
-  void whatStopsAStartIsAStartException() throws IOException {
+  void openFailuresThrowStartException() throws IOException {
     StorageEngine engine = engine();
-    try (StorageEngine.Opened opened = engine.open(temporary, GROUP, NODE, "raft")) {
+    try (StorageEngine.Opened opened = engine.open(tempDir, GROUP, NODE, "raft")) {
       assertThat(opened.log()).isNotNull();
-      assertThatThrownBy(() -> engine.open(temporary, GROUP, NODE, "raft"))
+      assertThatThrownBy(() -> engine.open(tempDir, GROUP, NODE, "raft"))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("in use");
-      assertThatThrownBy(() -> engine.inspect(temporary, new PrintWriter(new StringWriter())))
+      assertThatThrownBy(() -> engine.inspect(tempDir, new PrintWriter(new StringWriter())))
           .isInstanceOf(StartException.class)
           .hasMessageContaining("in use");
     }
-    assertThatThrownBy(() -> engine.open(temporary, GROUP, NodeId.of("n2"), "raft"))
+    assertThatThrownBy(() -> engine.open(tempDir, GROUP, NodeId.of("n2"), "raft"))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("belongs to node n1");
-    Path file = Files.createFile(temporary.resolve("file"));
+    Path file = Files.createFile(tempDir.resolve("file"));
     assertThatThrownBy(() -> engine.open(file, GROUP, NODE, "raft"))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("is a file");

@@ -19,18 +19,18 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that all recovered entries are durable, even if a failed fsync left them only in the page
- * cache. See {@link ForgetfulDisk}.
+ * cache. See {@link FailingSyncDisk}.
  */
 final class FailedSyncTest {
 
   @Test
-  void whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts() throws IOException {
-    try (Scene log = new Scene()) {
+  void recoveryRewritesDataAfterFailedSync() throws IOException {
+    try (TestLog log = new TestLog()) {
       log.open(true);
       log.write(300);
-      log.writeInVain(300);
+      log.writeWithFailedSync(300);
       log.open(true);
-      assertThat(log.promised).as("the entry is still in the page cache").isEqualTo(2);
+      assertThat(log.acknowledged).as("the entry is still in the page cache").isEqualTo(2);
       log.losePower();
       log.open(true);
     }
@@ -38,21 +38,19 @@ final class FailedSyncTest {
 
   /** Verifies that the previous test fails if recovery trusts the page cache. */
   @Test
-  void aLogThatOnlySyncsAgainIsNoticed() throws ReflectiveOperationException {
+  void detectsMutantThatSyncsWithoutRewriting() throws ReflectiveOperationException {
     SourceMutant mutant =
         SourceMutant.named("sync recovered data without rewriting it")
-            .replace(SegmentScan.class, "segment.writeAgain(lastBegin, end);", "");
-    assertThat(
-            mutant.tell(
-                FailedSyncTest.class, "whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts"))
+            .replace(SegmentRecovery.class, "segment.writeAgain(lastBegin, end);", "");
+    assertThat(mutant.tell(FailedSyncTest.class, "recoveryRewritesDataAfterFailedSync"))
         .contains("acknowledged entries must survive");
   }
 
   @Test
-  void aSyncThatFailsWhileTheLogIsOpenedProvesNothingToTheNextProcess() throws IOException {
-    try (Scene log = new Scene()) {
+  void survivesFailedSyncDuringRecovery() throws IOException {
+    try (TestLog log = new TestLog()) {
       log.open(true);
-      log.writeInVain(9_000);
+      log.writeWithFailedSync(9_000);
       for (int i = 0; i < 2; i++) {
         log.disk.failSyncs(1);
         assertThatThrownBy(() -> log.open(true))
@@ -63,7 +61,7 @@ final class FailedSyncTest {
       log.write(100);
       log.losePower();
       log.open(true);
-      assertThat(log.promised).isEqualTo(2);
+      assertThat(log.acknowledged).isEqualTo(2);
     }
   }
 
@@ -72,8 +70,8 @@ final class FailedSyncTest {
    * be synced.
    */
   @Test
-  void whatWasWrittenWithoutSyncsIsSyncedWhenTheyAreSwitchedOn() throws IOException {
-    try (Scene log = new Scene()) {
+  void enablingSyncFlushesEarlierWrites() throws IOException {
+    try (TestLog log = new TestLog()) {
       log.open(false);
       for (int i = 0; i < 20; i++) {
         log.write(9_000);
@@ -82,21 +80,21 @@ final class FailedSyncTest {
       log.open(true);
       log.losePower();
       log.open(true);
-      assertThat(log.promised).isEqualTo(20);
+      assertThat(log.acknowledged).isEqualTo(20);
     }
   }
 
   @Test
-  void noOrderOfFailuresTakesWhatWasPromised() throws IOException {
+  void acknowledgedEntriesSurviveRandomFailures() throws IOException {
     for (int seed = 1; seed <= 10; seed++) {
       Random random = new Random(seed);
-      try (Scene log = new Scene()) {
+      try (TestLog log = new TestLog()) {
         log.open(true);
         for (int step = 0; step < 25; step++) {
           int bytes = 1 + random.nextInt(random.nextBoolean() ? 200 : 12_000);
           switch (random.nextInt(6)) {
             case 0 -> {
-              log.writeInVain(bytes);
+              log.writeWithFailedSync(bytes);
               log.open(true);
             }
             case 1 -> {
@@ -117,17 +115,17 @@ final class FailedSyncTest {
   }
 
   /** A log under test, with a record of its acknowledged entries. */
-  private static final class Scene implements AutoCloseable {
-    final ForgetfulDisk disk = new ForgetfulDisk();
-    final Path folder = Files.createTempDirectory("quorate-sync-");
+  private static final class TestLog implements AutoCloseable {
+    final FailingSyncDisk disk = new FailingSyncDisk();
+    final Path directory = Files.createTempDirectory("quorate-sync-");
 
     /** The frames of all attempted writes, including failed ones, starting at slot 1. */
     final List<byte[]> written = new ArrayList<>();
 
-    SegmentFiles files = SegmentFiles.open(folder, options(true), 0, disk);
-    int promised;
+    SegmentFiles files = SegmentFiles.open(directory, options(true), 0, disk);
+    int acknowledged;
 
-    Scene() throws IOException {
+    TestLog() throws IOException {
       files.close();
     }
 
@@ -137,19 +135,21 @@ final class FailedSyncTest {
 
     /** Reopens the log as after a restart, and treats all recovered entries as acknowledged. */
     void open(boolean sync) {
-      files = SegmentFiles.open(folder, options(sync), 0, disk);
+      files = SegmentFiles.open(directory, options(sync), 0, disk);
       int found = 0;
       while (files.entry(found + 1) != null) {
         assertThat(files.entry(found + 1)).isEqualTo(written.get(found));
         found++;
       }
-      assertThat(found).as("acknowledged entries must survive").isGreaterThanOrEqualTo(promised);
+      assertThat(found)
+          .as("acknowledged entries must survive")
+          .isGreaterThanOrEqualTo(acknowledged);
       written.subList(found, written.size()).clear();
-      promised = found;
+      acknowledged = found;
     }
 
     void write(int bytes) {
-      long slot = promised + 1;
+      long slot = acknowledged + 1;
       byte[] frame = new byte[bytes];
       Arrays.fill(frame, (byte) (31 * slot + bytes));
       written.add(frame);
@@ -158,10 +158,10 @@ final class FailedSyncTest {
         changes.putHeader(slot, new byte[] {1, 2, 3, 4});
         return true;
       });
-      promised++;
+      acknowledged++;
     }
 
-    void writeInVain(int bytes) {
+    void writeWithFailedSync(int bytes) {
       disk.failSyncs(1);
       assertThatThrownBy(() -> write(bytes))
           .isInstanceOf(StorageFault.class)
@@ -177,7 +177,7 @@ final class FailedSyncTest {
     @Override
     public void close() throws IOException {
       files.close();
-      DurableFiles.delete(folder);
+      DurableFiles.delete(directory);
     }
   }
 }

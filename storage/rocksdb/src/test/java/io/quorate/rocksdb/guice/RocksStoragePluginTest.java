@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class RocksStoragePluginTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   @SuppressWarnings("deprecation") // tests the deprecated plugin
-  void programsThatNameItGoOnAsTheyWere() {
+  void deprecatedPluginStillWorks() {
     StoragePlugin plugin = new RocksStoragePlugin();
     ConfigDocument document = ConfigDocument.parse("quorate.rocksdb.log = rocksdb");
     StorageEngine engine =
         Guice.createInjector(plugin.configure(document.section("quorate." + plugin.name())))
             .getInstance(StorageEngine.class);
 
-    engine.open(folder, GroupId.of("orders"), NodeId.of("n1"), "raft").close();
+    engine.open(directory, GroupId.of("orders"), NodeId.of("n1"), "raft").close();
 
     document.refuseUnknownKeys("quorate");
     assertThat(document.problems()).isEmpty();
-    assertThat(folder.resolve("log/CURRENT")).as("a log in RocksDB").exists();
+    assertThat(directory.resolve("log/CURRENT")).as("a log in RocksDB").exists();
   }
 }

@@ -76,7 +76,7 @@ public final class Await {
   /** Sends one request to a store and returns its result. */
   public static ObjectResult call(ObjectStore store, ObjectRequest request) {
     CompletableFuture<ObjectResult> result = new CompletableFuture<>();
-    store.submit(request, ObjectCalls.TIMEOUT_NANOS, result::complete);
+    store.submit(request, ObjectStoreTestClient.TIMEOUT_NANOS, result::complete);
     return result.join();
   }
 }

@@ -25,28 +25,29 @@ public interface BackendContract extends DivergenceContract {
   }
 
   @Test
-  default void aLeaderThatWasStoppedInsideATurnServesNoOldBoundedRead() {
-    TimeStories.stoppedLeader(this::withDefaults, ReadConsistency.bounded(Duration.ofMillis(200)));
+  default void leaderPausedMidTurnServesNoStaleBoundedRead() {
+    ClockScenarios.pausedLeader(
+        this::withDefaults, ReadConsistency.bounded(Duration.ofMillis(200)));
   }
 
   @Test
-  default void aLeaderThatWasStoppedInsideATurnServesNoOldLeaseRead() {
-    TimeStories.stoppedLeader(this::withLeases, ReadConsistency.LEASE);
+  default void leaderPausedMidTurnServesNoStaleLeaseRead() {
+    ClockScenarios.pausedLeader(this::withLeases, ReadConsistency.LEASE);
   }
 
   @Test
-  default void aGroupOfOneThatWasStoppedForgetsNobodyWhoLives() {
-    TimeStories.stoppedAlone(this::withDefaults);
+  default void pausedSingleReplicaExpiresNoLiveSession() {
+    ClockScenarios.pausedSingleReplica(this::withDefaults);
   }
 
   @Test
-  default void clocksThatAreSetAheadAndBackEndNoLivingSession() {
-    TimeStories.clocksThatAreSet(this::withDefaults, Duration.ofDays(730));
+  default void forwardClockStepExpiresNoLiveSession() {
+    ClockScenarios.steppedClocks(this::withDefaults, Duration.ofDays(730));
   }
 
   @Test
-  default void clocksThatAreSetBackAndAheadEndNoLivingSession() {
-    TimeStories.clocksThatAreSet(this::withDefaults, Duration.ofHours(-2));
+  default void backwardClockStepExpiresNoLiveSession() {
+    ClockScenarios.steppedClocks(this::withDefaults, Duration.ofHours(-2));
   }
 
   @Test

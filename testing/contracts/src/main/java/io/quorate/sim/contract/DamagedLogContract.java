@@ -43,7 +43,7 @@ public abstract class DamagedLogContract {
   }
 
   @Test
-  public void damagedEntriesAreFaultyAndNeverHandedOut() throws IOException {
+  public void damagedEntriesAreFaultyAndNeverReturned() throws IOException {
     int body = Entry.HEADER_BYTES + 40;
     for (int offset : new int[] {8, 16, 24, 50, 70, 90, 96, 100, body}) {
       LogFixture log = LogFixture.empty();
@@ -54,8 +54,8 @@ public abstract class DamagedLogContract {
           DurableState state = store.recover(null, 1 << 20);
           assertFaulty(state, log, 5);
           LogStoreContract.assertSame(state.tail(), log.entries(6, 9));
-          assertCutShort(store, 1, 9, log.entries(1, 4), faulty(log, 5));
-          assertCutShort(store, 5, 5, List.of(), faulty(log, 5));
+          assertReadStopsAtDamage(store, 1, 9, log.entries(1, 4), faulty(log, 5));
+          assertReadStopsAtDamage(store, 5, 5, List.of(), faulty(log, 5));
           LogStoreContract.assertSame(store.read(6, 9, 1 << 20), log.entries(6, 9));
           // A read that reaches its byte limit before the damaged entry succeeds.
           LogStoreContract.assertSame(store.read(1, 9, 1), log.entries(1, 1));
@@ -100,14 +100,14 @@ public abstract class DamagedLogContract {
       DurableState state = store.recover(null, 1 << 20);
       assertFaulty(state, log, 1, 4, 5, 6, 10);
       LogStoreContract.assertSame(state.tail(), log.entries(11, 12));
-      assertCutShort(store, 1, 12, List.of(), faulty(log, 1));
-      assertCutShort(store, 2, 12, log.entries(2, 3), faulty(log, 4, 5, 6));
-      assertCutShort(store, 7, 12, log.entries(7, 9), faulty(log, 10));
+      assertReadStopsAtDamage(store, 1, 12, List.of(), faulty(log, 1));
+      assertReadStopsAtDamage(store, 2, 12, log.entries(2, 3), faulty(log, 4, 5, 6));
+      assertReadStopsAtDamage(store, 7, 12, log.entries(7, 9), faulty(log, 10));
     }
   }
 
   @Test
-  public void whatNothingIsKnownOfStopsRecovery() throws IOException {
+  public void damagedEntryAndHeaderCopyFailRecovery() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
     assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
@@ -120,7 +120,7 @@ public abstract class DamagedLogContract {
   }
 
   @Test
-  public void aDamagedCopyOfAHeaderIsWrittenAnew() throws IOException {
+  public void damagedHeaderCopyIsRewritten() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
     LogStoreContract.assertSame(recovered(disk).tail(), log.entries());
@@ -129,17 +129,17 @@ public abstract class DamagedLogContract {
   }
 
   @Test
-  public void theEntryOfAnotherSlotIsDamage() throws IOException {
+  public void misdirectedWriteIsDetected() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.misdirect(4, 7), "the adapter cannot misdirect a write");
     try (LogStore store = disk.open()) {
       assertFaulty(store.recover(null, 1 << 20), log, 4);
-      assertCutShort(store, 2, 9, log.entries(2, 3), faulty(log, 4));
+      assertReadStopsAtDamage(store, 2, 9, log.entries(2, 3), faulty(log, 4));
     }
   }
 
   @Test
-  public void aRepairedEntryIsWholeAgain() throws IOException {
+  public void repairedEntryIsReadable() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
     assumeTrue(disk.corrupt(9, 60), "the adapter cannot damage an entry");
@@ -147,7 +147,7 @@ public abstract class DamagedLogContract {
       assertFaulty(store.recover(null, 1 << 20), log, 5, 9);
       store.write(List.of(DurableWrite.repairing(1, log.entries(5, 5))));
       LogStoreContract.assertSame(store.read(1, 8, 1 << 20), log.entries(1, 8));
-      assertCutShort(store, 5, 9, log.entries(5, 8), faulty(log, 9));
+      assertReadStopsAtDamage(store, 5, 9, log.entries(5, 8), faulty(log, 9));
       Optional<LogDisk> crashed = disk.crashCopy();
       if (crashed.isPresent()) {
         try (LogDisk copy = crashed.get()) {
@@ -212,7 +212,7 @@ public abstract class DamagedLogContract {
   }
 
   @Test
-  public void onlyTheVeryEntryMendsASlot() throws IOException {
+  public void repairWithDifferentEntryIsRejected() throws IOException {
     LogFixture other = LogFixture.empty();
     other.random(2, 5, 30);
     write(disk, log, log.random(1, 9, 200));
@@ -264,7 +264,7 @@ public abstract class DamagedLogContract {
    * Covers lost writes that also compacted the log up to a snapshot, where the snapshot survives.
    */
   @Test
-  public void aLostTruncationMakesTheHeadUncertainBesideANewerSnapshot() throws IOException {
+  public void lostTruncationMakesHeadUncertainWithNewerSnapshot() throws IOException {
     for (long snapshotSlot : new long[] {7, 12}) {
       LogFixture old = LogFixture.empty();
       try (LogDisk disk = disk()) {
@@ -330,7 +330,7 @@ public abstract class DamagedLogContract {
     }
   }
 
-  private static void assertCutShort(
+  private static void assertReadStopsAtDamage(
       LogStore store, long from, long through, List<Entry> before, List<FaultySlot> slots) {
     DamagedEntries damage =
         catchThrowableOfType(

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Log corruption scenarios for a group of three replicas. */
 public final class DamagedLogStories {
-  private static final Duration SOON = Duration.ofSeconds(5);
-  private static final long ROTTEN = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final long CORRUPT_SLOT = 5;
 
   private DamagedLogStories() {}
 
@@ -41,16 +41,16 @@ public final class DamagedLogStories {
       followers.forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
     }
     s.until(
-        () -> followers.stream().allMatch(node -> node.disk().base().slot() > ROTTEN),
-        SOON,
+        () -> followers.stream().allMatch(node -> node.disk().base().slot() > CORRUPT_SLOT),
+        TIMEOUT,
         "the followers have compacted the entry");
-    assertThat(old.disk().rotEntry(ROTTEN, 900)).isTrue();
+    assertThat(old.disk().rotEntry(CORRUPT_SLOT, 900)).isTrue();
 
     s.happens("add-learner n4");
 
-    SimNode newcomer = s.cluster().node(NodeId.of("n4"));
+    SimNode learner = s.cluster().node(NodeId.of("n4"));
     long committed = old.commitSlot();
-    s.until(() -> newcomer.commitSlot() >= committed, SOON, "the new member has caught up");
+    s.until(() -> learner.commitSlot() >= committed, TIMEOUT, "the new member has caught up");
     assertThat(s.leader()).isNotSameAs(old);
     s.check();
   }
@@ -78,7 +78,7 @@ public final class DamagedLogStories {
   }
 
   /** Damages entries on the disk of a replica. */
-  public static void rot(SimNode node, long... slots) {
+  public static void corrupt(SimNode node, long... slots) {
     for (long slot : slots) {
       assertThat(node.disk().rotEntry(slot, 900)).isTrue();
     }
@@ -88,7 +88,7 @@ public final class DamagedLogStories {
   public static void checkRepaired(Scenario s) {
     s.until(
         () -> s.cluster().nodes().stream().allMatch(node -> node.disk().damaged().isEmpty()),
-        SOON,
+        TIMEOUT,
         "all disks are repaired");
     s.check();
     assertThat(s.count("node.halted by storage")).isZero();
@@ -127,7 +127,7 @@ public final class DamagedLogStories {
     ChainHash neverCommitted = old.disk().hashAt(slot);
     assertThat(neverCommitted).as("the old leader has an uncommitted entry").isNotNull();
     s.crash(old);
-    s.untilAnotherLeads(SOON, old);
+    s.untilAnotherLeads(TIMEOUT, old);
     s.puts(2, committed, 10);
     s.check();
     s.run(Duration.ofMillis(200)); // until the commit marker is written
@@ -151,7 +151,8 @@ public final class DamagedLogStories {
       assertThat(roleOf(node)).isEqualTo(Role.RECOVERING);
     }
     s.heal();
-    s.until(() -> roleOf(node) == Role.FOLLOWER, SOON, "the replica has recovered from its peers");
+    s.until(
+        () -> roleOf(node) == Role.FOLLOWER, TIMEOUT, "the replica has recovered from its peers");
     s.puts(2, 1, 10);
     s.check();
 

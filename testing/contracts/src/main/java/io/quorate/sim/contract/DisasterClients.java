@@ -46,7 +46,7 @@ final class DisasterClients {
   /** Acknowledged words that the current group must have, by index. */
   private NavigableMap<Long, String> expected = new TreeMap<>();
 
-  private final TreeSet<Long> cuts = new TreeSet<>();
+  private final TreeSet<Long> recoveryFloors = new TreeSet<>();
   private long lostIndex;
   private long lostEpoch;
   private Watch watch;
@@ -58,7 +58,7 @@ final class DisasterClients {
     for (String name : WRITERS) {
       Writer writer = new Writer(name, SimCluster.clientOf(group, name, KvClient.PATIENT));
       writers.add(writer);
-      writer.later();
+      writer.scheduleNextCall();
     }
     reader = SimCluster.clientOf(group, "watcher", KvClient.PATIENT);
     watch = reader.watch(watchPosition);
@@ -82,7 +82,7 @@ final class DisasterClients {
       lostEpoch = Math.max(lostEpoch, lost.oracle().leaders().lastKey());
     }
     expected = new TreeMap<>(kept);
-    cuts.add(floor);
+    recoveryFloors.add(floor);
   }
 
   /** Makes each writer open a new session before its next write. */
@@ -92,8 +92,9 @@ final class DisasterClients {
 
   /** Returns true once all writers have written, and the watcher reads, in the current group. */
   boolean allServed() {
-    return writers.stream().allMatch(writer -> writer.servedAfterCuts == cuts.size())
-        && (cuts.isEmpty() || watchPosition > cuts.last());
+    return writers.stream()
+            .allMatch(writer -> writer.servedAfterRecoveries == recoveryFloors.size())
+        && (recoveryFloors.isEmpty() || watchPosition > recoveryFloors.last());
   }
 
   /** Reads the state, and fails the run unless it has each acknowledged word exactly once. */
@@ -117,7 +118,7 @@ final class DisasterClients {
       for (Event event = watch.next(Duration.ZERO);
           event != null;
           event = watch.next(Duration.ZERO)) {
-        Long cut = cuts.ceiling(watchPosition);
+        Long cut = recoveryFloors.ceiling(watchPosition);
         if (cut != null && event.index() > cut) {
           world.fail("a watch continues across the recovery at index " + cut + " without an error");
         }
@@ -152,46 +153,46 @@ final class DisasterClients {
     private @Nullable Session session;
     private boolean renew;
     private int serial;
-    private int servedAfterCuts = -1;
+    private int servedAfterRecoveries = -1;
 
     Writer(String name, ReplicatedLog log) {
       this.name = name;
       this.log = log;
     }
 
-    void later() {
+    void scheduleNextCall() {
       world.after(random.exponential(PAUSE_MEAN_NANOS), this::call);
     }
 
     private void call() {
-      int cutsBefore = cuts.size();
+      int recoveriesBefore = recoveryFloors.size();
       String word = name + "-" + ++serial;
       Session open = renew ? null : session;
       renew = false;
       CompletableFuture<?> call =
           open == null
-              ? log.openSession().thenAccept(opened -> opened(opened, word, cutsBefore))
+              ? log.openSession().thenAccept(opened -> opened(opened, word, recoveriesBefore))
               : open.submit(TallyMachine.bytes("tell " + word))
-                  .thenAccept(receipt -> written(receipt, word, cutsBefore));
+                  .thenAccept(receipt -> written(receipt, word, recoveriesBefore));
       var unused =
           call.whenComplete((result, failure) -> {
             renew |= failure != null;
-            later();
+            scheduleNextCall();
           });
     }
 
-    private void opened(Session opened, String word, int cutsBefore) {
+    private void opened(Session opened, String word, int recoveriesBefore) {
       session = opened;
-      checkIndex(opened.id(), "the session " + word, cutsBefore == cuts.size());
+      checkIndex(opened.id(), "the session " + word, recoveriesBefore == recoveryFloors.size());
     }
 
-    private void written(Receipt receipt, String word, int cutsBefore) {
-      boolean begunInThisGroup = cutsBefore == cuts.size();
+    private void written(Receipt receipt, String word, int recoveriesBefore) {
+      boolean begunInThisGroup = recoveriesBefore == recoveryFloors.size();
       checkIndex(receipt.index(), word, begunInThisGroup);
       expected.put(receipt.index(), word);
       if (begunInThisGroup) {
-        servedAfterCuts = cutsBefore;
-        if (!cuts.isEmpty() && receipt.epoch() <= lostEpoch) {
+        servedAfterRecoveries = recoveriesBefore;
+        if (!recoveryFloors.isEmpty() && receipt.epoch() <= lostEpoch) {
           world.fail("the epoch goes back from " + lostEpoch + " to " + receipt.epoch());
         }
       }

@@ -17,7 +17,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.verify.Digest;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.SumMachine.Code;
+import io.quorate.sim.contract.SumMachine.Variant;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,13 +35,13 @@ public interface DivergenceContract {
   default void aFollowerThatThrowsHaltsAloneAndRecoversAfterARestart() {
     SumGroup group = new SumGroup(backend());
     SimNode broken = group.follower(0);
-    group.breakReplica(broken, Code.THROWS);
+    group.breakReplica(broken, Variant.THROWS);
     long index = group.add(TRIGGER);
     group.add(1);
     assertThat(group.awaitHalt(broken)).contains("diverged: the result of command " + index + " ");
     group.add(1);
     assertThat(group.read()).isEqualTo(10);
-    group.deploy(broken, Code.VERSION_1);
+    group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(10);
   }
 
@@ -50,20 +50,20 @@ public interface DivergenceContract {
     SumGroup group = new SumGroup(backend());
     SimNode broken = group.follower(0);
     List<SimNode> correct = List.of(group.follower(1), group.leader());
-    group.breakReplica(broken, Code.THROWS);
+    group.breakReplica(broken, Variant.THROWS);
     group.add(TRIGGER);
     group.awaitHalt(broken);
     for (SimNode node : correct) {
       node.order(new AdminCommand.TakeSnapshot());
       group.run(Duration.ofSeconds(6));
-      group.deploy(node, Code.VERSION_1);
+      group.deploy(node, Variant.VERSION_1);
     }
     broken.expectHaltWithoutRestart();
-    group.deploy(broken, Code.THROWS);
+    group.deploy(broken, Variant.THROWS);
     group.until(
         "the replica halts or installs a correct snapshot",
         () -> broken.haltReason() != null || SumGroup.machineOf(broken).sum() == 8);
-    group.deploy(broken, Code.VERSION_1);
+    group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(8);
   }
 
@@ -72,13 +72,13 @@ public interface DivergenceContract {
     SumGroup group = new SumGroup(backend());
     SimNode broken = group.leader();
     long index = reportOf(broken).appliedIndex() + 1;
-    group.breakReplica(broken, Code.THROWS);
+    group.breakReplica(broken, Variant.THROWS);
     assertThat(group.await(group.submit(new byte[] {TRIGGER}))).isCompletedExceptionally();
     assertThat(group.awaitHalt(broken)).contains("diverged: the result of command " + index + " ");
     group.add(1);
     assertThat(group.leader()).isNotSameAs(broken);
     assertThat(group.read()).isEqualTo(9);
-    group.deploy(broken, Code.VERSION_1);
+    group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(9);
   }
 
@@ -86,13 +86,13 @@ public interface DivergenceContract {
   default void aDivergedReplicaWritesNoSnapshot() {
     SumGroup group = new SumGroup(backend());
     SimNode broken = group.leader();
-    group.breakReplica(broken, Code.CHANGED_RULE);
+    group.breakReplica(broken, Variant.CHANGED_RULE);
     group.add(TRIGGER);
     broken.order(new AdminCommand.TakeSnapshot());
     group.awaitHalt(broken);
     group.run(Duration.ofSeconds(6));
     assertThat(broken.disk().snapshotSlots()).as("snapshots of the wrong state").isEmpty();
-    group.deploy(broken, Code.VERSION_1);
+    group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(8);
   }
 
@@ -101,7 +101,7 @@ public interface DivergenceContract {
     SumGroup group = new SumGroup(backend());
     SimNode leader = group.leader();
     SimNode broken = group.follower(0);
-    group.breakReplica(broken, Code.CHANGED_RULE);
+    group.breakReplica(broken, Variant.CHANGED_RULE);
     group.add(TRIGGER);
     leader.order(new AdminCommand.TransferLeadership(broken.id()));
     group.until(
@@ -115,7 +115,7 @@ public interface DivergenceContract {
   default void aDigestRevealsADifferenceThatResultsHide() {
     SumGroup group = new SumGroup(backend());
     SimNode broken = group.follower(0);
-    group.breakReplica(broken, Code.HIDDEN_STATE);
+    group.breakReplica(broken, Variant.HIDDEN_STATE);
     group.add(TRIGGER);
     while (group.leader().commitSlot() <= Digest.EVERY_SLOTS) {
       group.add(0);
@@ -131,18 +131,18 @@ public interface DivergenceContract {
     group.run(Duration.ofSeconds(2));
     SimNode first = group.follower(0);
     first.expectHaltWithoutRestart();
-    group.deploy(first, Code.CHANGED_RULE);
+    group.deploy(first, Variant.CHANGED_RULE);
     assertThat(group.awaitHalt(first))
         .contains("already answered", "command " + index, "context.version()");
     group.add(1);
-    group.deploy(first, Code.VERSION_1);
+    group.deploy(first, Variant.VERSION_1);
     group.awaitHealthy(9);
   }
 
   @Test
   default void theLeaderRejectsACommandThatItCannotDecode() {
     assertRejectsGarbage(new SumGroup(backend()));
-    assertRejectsGarbage(new SumGroup(backend(), Code.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
+    assertRejectsGarbage(new SumGroup(backend(), Variant.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
   }
 
   private static void assertRejectsGarbage(SumGroup group) {
@@ -161,11 +161,11 @@ public interface DivergenceContract {
   default void aReplicaStopsAtALoggedCommandThatItCannotDecode() {
     SumGroup group = new SumGroup(backend());
     SimNode old = group.follower(0);
-    group.breakReplica(old, Code.CANNOT_DECODE);
+    group.breakReplica(old, Variant.CANNOT_DECODE);
     long index = group.add(TRIGGER);
     assertThat(group.awaitHalt(old)).contains("cannot decode command " + index + " ");
     assertThat(reportOf(old).appliedIndex()).isLessThan(index);
-    group.deploy(old, Code.VERSION_1);
+    group.deploy(old, Variant.VERSION_1);
     group.awaitHealthy(8);
   }
 
@@ -176,7 +176,7 @@ public interface DivergenceContract {
     SimNode broken = group.follower(0);
     SimNode absent = group.follower(1);
     group.stop(absent);
-    group.breakReplica(broken, Code.THROWS);
+    group.breakReplica(broken, Variant.THROWS);
     group.add(TRIGGER);
     group.until("both are suspended", () -> isSuspended(correct) && isSuspended(broken));
     CompletableFuture<byte[]> read = group.startRead();
@@ -194,7 +194,7 @@ public interface DivergenceContract {
 
   @Test
   default void aCommandThatCrashesAllReplicasCanBeSkipped() {
-    SumGroup group = new SumGroup(backend(), Code.CRASHES, ApplyOptions.DEFAULT);
+    SumGroup group = new SumGroup(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);
     SimNode leader = group.leader();
     byte[] command = {TRIGGER};
     CommandId id = CommandId.of(reportOf(leader).appliedIndex() + 1, command);
@@ -219,15 +219,15 @@ public interface DivergenceContract {
   default void aVersionIsActivatedOnceAllVotersSupportIt() {
     SumGroup group = new SumGroup(backend());
     SimNode first = group.follower(0);
-    group.deploy(first, Code.VERSION_2);
+    group.deploy(first, Variant.VERSION_2);
     group.leader().order(new AdminCommand.TransferLeadership(first.id()));
     group.until("the upgraded replica is the leader", first::isLeader);
     group.run(Duration.ofSeconds(2));
     group.add(1);
     SimNode last = group.follower(1);
-    group.deploy(group.follower(0), Code.VERSION_2);
+    group.deploy(group.follower(0), Variant.VERSION_2);
     group.add(2);
-    group.deploy(last, Code.VERSION_2);
+    group.deploy(last, Variant.VERSION_2);
     group.until("version 2 is active", () -> activeVersion(last) == 2);
     group.add(1);
     group.awaitHealthy(14);
@@ -236,16 +236,16 @@ public interface DivergenceContract {
   @Test
   default void aManualUpgradeKeepsARollbackPossible() {
     ApplyOptions manual = new ApplyOptions(false, true, Duration.ofSeconds(30), List.of());
-    SumGroup group = new SumGroup(backend(), Code.VERSION_1, manual);
-    group.nodes().forEach(node -> group.deploy(node, Code.NEW_FORMAT));
+    SumGroup group = new SumGroup(backend(), Variant.VERSION_1, manual);
+    group.nodes().forEach(node -> group.deploy(node, Variant.NEW_FORMAT));
     group.add(1);
     group.nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
     group.awaitHealthy(2);
     SimNode rolledBack = group.follower(0);
-    group.deploy(rolledBack, Code.VERSION_1);
+    group.deploy(rolledBack, Variant.VERSION_1);
     group.awaitHealthy(2);
     assertThat(group.upgrade()).contains(rolledBack.id() + " supports only version 1");
-    group.deploy(rolledBack, Code.VERSION_2);
+    group.deploy(rolledBack, Variant.VERSION_2);
     group.awaitHealthy(2);
     assertThat(group.upgrade()).isEqualTo("done");
     group.add(1);
@@ -254,14 +254,14 @@ public interface DivergenceContract {
 
   @Test
   default void aReplicaThatIsTooOldStopsBeforeTheActivation() {
-    SumGroup group = new SumGroup(backend(), Code.VERSION_2, ApplyOptions.DEFAULT);
+    SumGroup group = new SumGroup(backend(), Variant.VERSION_2, ApplyOptions.DEFAULT);
     SimNode old = group.follower(0);
     old.expectHaltWithoutRestart();
-    group.deploy(old, Code.VERSION_1);
+    group.deploy(old, Variant.VERSION_1);
     assertThat(group.awaitHalt(old)).contains("Start this replica with version 2");
     assertThat(activeVersion(old)).isEqualTo(1);
     group.add(1);
-    group.deploy(old, Code.VERSION_2);
+    group.deploy(old, Variant.VERSION_2);
     group.awaitHealthy(20);
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 /** The swarm tests for a backend whose commit quorum need not be a majority. */
 public interface FlexibleQuorumContract extends SwarmContract {
   @Test
-  default void seedsDrawQuorumsBelowAndAboveAMajority() {
+  default void seedsChooseQuorumsBelowAndAboveMajority() {
     Simulation five = swarm().nodes(5);
     assertThat(LongStream.rangeClosed(1, 100).mapToObj(seed -> five.seed(seed).plan().quorum()))
         .containsOnly(0, 2, 4);

@@ -13,7 +13,7 @@ import java.util.List;
 
 /** Disk-full scenarios. Each takes a group of three replicas that has just elected a leader. */
 public final class FullDiskStories {
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration LONG = Duration.ofSeconds(30);
 
   private FullDiskStories() {}
@@ -24,7 +24,7 @@ public final class FullDiskStories {
     SimNode old = s.leader();
     s.happens("fill-disk " + old.id() + " for 60s");
     Pending write = s.client(1).put(1, 11);
-    s.untilAnotherLeads(SOON, old);
+    s.untilAnotherLeads(TIMEOUT, old);
     s.await(write);
     s.puts(2, 20, 2_000);
     s.run(LONG);
@@ -83,12 +83,12 @@ public final class FullDiskStories {
     Pending late = s.client(3).put(1, 12);
     s.run(Duration.ofSeconds(2));
     assertThat(late.succeeded()).isFalse();
-    reads(s);
+    assertReadsSucceed(s);
     assertThat(healthOf(s.leader())).contains("disk is full");
     List.copyOf(s.cluster().nodes()).forEach(s::crash);
     List.copyOf(s.cluster().nodes()).forEach(s::restart);
-    s.until(() -> s.cluster().leader() != null, SOON, "a leader is elected");
-    reads(s);
+    s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
+    assertReadsSucceed(s);
     assertThat(s.cluster().nodes()).allMatch(SimNode::isLive);
     s.heal();
     s.until(() -> writes.stream().allMatch(Pending::isDone), LONG, "writes resume");
@@ -106,17 +106,17 @@ public final class FullDiskStories {
     s.client(1).putLarge(2, 20, 2_000);
     s.until(
         () -> healthOf(leader).contains("no quorum has free disk space"),
-        SOON,
+        TIMEOUT,
         "the leader reports the full disks");
     Pending write = s.client(2).put(1, 11);
-    reads(s);
+    assertReadsSucceed(s);
     assertThat(write.succeeded()).isFalse();
     s.heal();
     s.await(write);
     s.check();
   }
 
-  private static void reads(Scenario s) {
+  private static void assertReadsSucceed(Scenario s) {
     for (int i = 0; i < 5; i++) {
       s.await(s.client(5).get(1));
       s.run(Duration.ofMillis(500));

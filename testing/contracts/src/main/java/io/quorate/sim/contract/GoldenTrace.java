@@ -36,78 +36,78 @@ public interface GoldenTrace {
   SimBackend backend();
 
   @Test
-  default void aLeaderDiesAndComesBack() throws IOException {
-    Teller teller = new Teller();
+  default void leaderCrashesAndRestarts() throws IOException {
+    TraceRecorder recorder = new TraceRecorder();
     Scenario s = Scenario.of(backend()).start();
     s.untilEqual();
-    teller.tell("Three replicas start", s);
+    recorder.endSection("Three replicas start", s);
     SimNode leader = s.leader();
     s.await(s.client(1).put(1, 1));
     s.untilEqual();
-    teller.tell("A client writes", s);
+    recorder.endSection("A client writes", s);
     s.crash(leader);
     s.untilAnotherLeads(SOON, leader);
     s.await(s.client(1).put(1, 2));
-    teller.tell("The leader loses its power, and the client writes again", s);
+    recorder.endSection("The leader crashes, and the client writes again", s);
     s.restart(leader);
     s.untilEqual();
-    teller.tell("It comes back", s);
+    recorder.endSection("The old leader restarts", s);
     s.check();
-    compare("golden-trace.txt", teller);
+    compare("golden-trace.txt", recorder);
   }
 
   @Test
-  default void aLeaderIsCutOffWithACommandOfItsOwn() throws IOException {
-    Teller teller = new Teller();
+  default void leaderIsPartitionedWithUncommittedCommand() throws IOException {
+    TraceRecorder recorder = new TraceRecorder();
     Scenario s = Scenario.of(backend()).start();
     s.await(s.client(1).put(1, 1));
     s.untilEqual();
-    teller.skip(s);
+    recorder.skip(s);
     SimNode old = s.leader();
     s.isolate(old);
     Pending write = s.client(1).put(1, 2);
     s.run(Duration.ofMillis(50));
-    teller.tell("The leader is cut off from the others, and a client writes", s);
+    recorder.endSection("The leader is partitioned, and a client writes", s);
     s.untilAnotherLeads(SOON, old);
     s.await(write);
-    teller.tell("Another replica leads", s);
+    recorder.endSection("Another replica becomes leader", s);
     s.heal();
     s.untilEqual();
-    teller.tell("The old leader is reached again", s);
+    recorder.endSection("The partition heals", s);
     s.check();
-    compare("golden-trace-partition.txt", teller);
+    compare("golden-trace-partition.txt", recorder);
   }
 
   @Test
-  default void whatIsLostIsMadeGood() throws IOException {
-    Teller teller = new Teller();
+  default void lostDataIsRecovered() throws IOException {
+    TraceRecorder recorder = new TraceRecorder();
     Scenario s = Scenario.of(backend()).start();
     s.puts(1, 3, 0);
     s.untilEqual();
-    teller.skip(s);
-    lose(s, teller);
+    recorder.skip(s);
+    injectDataLoss(s, recorder);
     s.check();
-    compare("golden-trace-loss.txt", teller);
+    compare("golden-trace-loss.txt", recorder);
   }
 
   /**
    * Injects data loss that the protocol must tolerate. By default, a follower loses the tail of its
    * log. Backends without a log on disk override this method.
    */
-  default void lose(Scenario s, Teller teller) {
+  default void injectDataLoss(Scenario s, TraceRecorder recorder) {
     s.happens("lose-tail " + s.follower(1).id() + " by 2 for 1ms");
     s.run(Duration.ofMillis(5));
     s.untilEqual();
-    teller.tell("A follower restarts, and its disk has lost the last two entries", s);
+    recorder.endSection("A follower restarts, and its disk has lost the last two entries", s);
   }
 
-  private void compare(String file, Teller teller) throws IOException {
-    String told = teller.text.toString();
+  private void compare(String file, TraceRecorder recorder) throws IOException {
+    String actual = recorder.text.toString();
     if (System.getProperty("quorate.golden", "").equals("write")) {
-      Files.writeString(source(file), told);
+      Files.writeString(source(file), actual);
       return;
     }
-    assertThat(told)
+    assertThat(actual)
         .as("the trace must match %s. If the change is intended, pass -Dquorate.golden=write", file)
         .isEqualTo(golden(file));
   }
@@ -128,18 +128,18 @@ public interface GoldenTrace {
   }
 
   /** Records the trace of a scenario in titled sections. */
-  final class Teller {
-    private static final Pattern CHANGING =
+  final class TraceRecorder {
+    private static final Pattern VARIABLE_VALUES =
         Pattern.compile("(?<=Nanos=)\\d+|[0-9a-f]{16,}|-?\\d{9,}");
 
     private final StringBuilder text = new StringBuilder();
     private long lastRecorded;
 
-    private Teller() {}
+    private TraceRecorder() {}
 
     /** Skips all trace lines so far. */
-    private void skip(Scenario story) {
-      lastRecorded = story.world().trace().lines().getLast().number();
+    private void skip(Scenario scenario) {
+      lastRecorded = scenario.world().trace().lines().getLast().number();
     }
 
     /**
@@ -147,8 +147,8 @@ public interface GoldenTrace {
      * as heartbeats. Also omits times, hashes and message deliveries, which unrelated changes
      * affect.
      */
-    public void tell(String part, Scenario story) {
-      List<TraceLine> lines = story.world().trace().lines();
+    public void endSection(String part, Scenario scenario) {
+      List<TraceLine> lines = scenario.world().trace().lines();
       if (lines.getFirst().number() > lastRecorded + 1) {
         throw new AssertionError("the trace buffer no longer holds the start of section: " + part);
       }
@@ -156,7 +156,7 @@ public interface GoldenTrace {
       Set<String> known = new HashSet<>();
       for (TraceLine line : lines) {
         String full = line.what().toString().replaceFirst("^#\\d+ ", "");
-        String what = CHANGING.matcher(full).replaceAll("…").strip();
+        String what = VARIABLE_VALUES.matcher(full).replaceAll("…").strip();
         String where = line.peer() == null ? line.at() : line.at() + " -> " + line.peer();
         if (line.number() > lastRecorded
             && line.kind() != TraceKind.DELIVER

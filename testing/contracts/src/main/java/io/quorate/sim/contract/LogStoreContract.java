@@ -56,7 +56,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void whatWasWrittenIsReadBack() throws IOException {
+  public void writtenEntriesCanBeRead() throws IOException {
     log.takeover(1);
     log.commands(1, new byte[0], new byte[] {1, 2, 3});
     log.random(2, 5, 300);
@@ -69,7 +69,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void whatWasWrittenIsRecovered() throws IOException {
+  public void writtenEntriesAreRecovered() throws IOException {
     log.takeover(3);
     log.random(3, 4, 100);
     log.random(7, 3, 100);
@@ -80,7 +80,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void whatWasWrittenSurvivesAPowerFailure() throws IOException {
+  public void writtenEntriesSurvivePowerFailure() throws IOException {
     try (LogStore store = opened(disk)) {
       for (int round = 1; round <= 5; round++) {
         List<Entry> added = log.random(round, 3, 200);
@@ -94,7 +94,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void aStoreGoesOnWhereItEnded() throws IOException {
+  public void appendsContinueAfterReopen() throws IOException {
     for (int round = 1; round <= 4; round++) {
       write(disk, log, log.random(round, 10, 50));
       assertRecovers(disk, null, log);
@@ -102,7 +102,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void writesOfAGroupTakeEffectInOrder() throws IOException {
+  public void batchedWritesApplyInOrder() throws IOException {
     try (LogStore store = opened(disk)) {
       List<DurableWrite> group = new ArrayList<>();
       group.add(log.write(hardState(1), 0, null, log.random(1, 5, 20)));
@@ -173,7 +173,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void truncatingBehindTheEndForgetsNothing() throws IOException {
+  public void truncatingPastEndRemovesNothing() throws IOException {
     try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(log.random(1, 3, 20))));
       store.write(List.of(log.write(null, 4, null, log.random(2, 1, 20))));
@@ -209,7 +209,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void droppingEverythingLeavesAnEmptyLogBehindItsBase() throws IOException {
+  public void droppingAllEntriesKeepsBase() throws IOException {
     try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(log.random(2, 5, 20))));
       LogBase base = log.baseAt(5);
@@ -226,7 +226,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   /** An installed snapshot replaces a log that ends before it, or that differs from it. */
   @Test
-  public void aLogIsResetBehindASnapshot() throws IOException {
+  public void logIsResetToSnapshot() throws IOException {
     LogFixture elsewhere = LogFixture.empty();
     elsewhere.random(1, 2, 20);
     elsewhere.random(5, 50, 20);
@@ -252,7 +252,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void aReadStopsAtItsBytesButGivesOneEntry() throws IOException {
+  public void readRespectsByteLimitButReturnsAtLeastOneEntry() throws IOException {
     try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(log.random(1, 10, 1000))));
       int size = log.entry(1).sizeBytes();
@@ -279,7 +279,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void theTailIsTheEndOfTheLogWithinItsBytes() throws IOException {
+  public void recoveredTailRespectsByteLimit() throws IOException {
     write(disk, log, log.random(1, 30, 500));
     int size = log.entry(1).sizeBytes();
     assertSame(tail(disk, 7L * size), log.entries(24, 30));
@@ -360,7 +360,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   @Test
-  public void theSizeFollowsWhatIsStored() throws IOException {
+  public void sizeReflectsStoredBytes() throws IOException {
     try (LogStore store = opened(disk)) {
       assertThat(store.sizeBytes()).isNotNegative();
       store.write(List.of(log.append(log.random(1, 64, 1 << 16))));
@@ -370,7 +370,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   /** Checks that concurrent readers always see consecutive, correctly chained entries. */
   @Test
-  public void readersBesideTheWriterSeeASoundLog() throws IOException {
+  public void concurrentReadersSeeConsistentLog() throws IOException {
     AtomicBoolean done = new AtomicBoolean();
     try (LogStore store = opened(disk)) {
       List<CompletableFuture<Long>> readers = new ArrayList<>();
@@ -410,9 +410,9 @@ public abstract class LogStoreContract extends DamagedLogContract {
   @Test
   public void randomWritesBehaveAsTheModel() throws IOException {
     LogDisk first = disk();
-    LogStoreWalk.of(first, 1);
+    LogStoreFuzzer.run(first, 1);
     for (long seed = 2; seed <= first.walks(); seed++) {
-      LogStoreWalk.of(disk(), seed);
+      LogStoreFuzzer.run(disk(), seed);
     }
   }
 
@@ -420,7 +420,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   @Tag("slow")
   public void manyRandomWritesBehaveAsTheModel() throws IOException {
     for (long seed = 2; seed <= 50; seed++) {
-      LogStoreWalk.of(disk(), seed);
+      LogStoreFuzzer.run(disk(), seed);
     }
   }
 

@@ -24,22 +24,22 @@ import org.jspecify.annotations.Nullable;
  * prove it. Each scenario takes a group of three replicas that has just elected a leader.
  */
 public final class LostConnectionStories {
-  private static final Duration A_WHILE = Duration.ofSeconds(5);
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(5);
 
   private LostConnectionStories() {}
 
   /**
    * Checks that followers replace a crashed leader without waiting for the election timeout.
    *
-   * @param soon the maximum failover time, well below the election timeout
+   * @param timeout the maximum failover time, well below the election timeout
    */
-  public static void aDeadLeaderIsMissedAtOnce(Scenario s, Duration soon) {
+  public static void aDeadLeaderIsMissedAtOnce(Scenario s, Duration timeout) {
     s.await(s.client(1).put(1, 10));
-    s.run(A_WHILE);
+    s.run(SETTLE_TIME);
     SimNode old = s.leader();
     s.crash(old);
-    loseAll(s, old);
-    s.untilAnotherLeads(soon, old);
+    disconnectFromAll(s, old);
+    s.untilAnotherLeads(timeout, old);
     s.restart(old);
     s.await(s.client(1).put(1, 11));
     s.check();
@@ -51,35 +51,41 @@ public final class LostConnectionStories {
    *
    * @return true if the redirect was sent before the election ended
    */
-  public static boolean commandsWaitForTheNextLeader(Scenario s, Duration soon) {
+  public static boolean commandsWaitForTheNextLeader(Scenario s, Duration timeout) {
     s.await(s.client(1).put(1, 10));
-    s.run(A_WHILE);
+    s.run(SETTLE_TIME);
     SimNode old = s.leader();
     List<SimNode> followers = List.of(s.follower(1), s.follower(2));
     s.crash(old);
-    loseAll(s, old);
+    disconnectFromAll(s, old);
     s.until(
-        () -> followers.stream().allMatch(LostConnectionStories::missesLeader),
-        soon,
+        () -> followers.stream().allMatch(LostConnectionStories::hasNoLeader),
+        timeout,
         "both followers detect the loss of the leader");
-    Map<SimNode, Told> told = new LinkedHashMap<>();
+    Map<SimNode, RecordingReplySink> replies = new LinkedHashMap<>();
     for (SimNode node : followers) {
-      Told answer = new Told();
-      told.put(node, answer);
+      RecordingReplySink answer = new RecordingReplySink();
+      replies.put(node, answer);
       byte[] command = KeepAlive.encode(new long[] {1}, 1);
       assertThat(
-              node.ask(door -> {
-                door.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, command, 0, command.length, answer, 0);
-                door.flush();
+              node.ask(handler -> {
+                handler.submit(
+                    CommandKind.KEEP_ALIVE, 0, 0, 0, command, 0, command.length, answer, 0);
+                handler.flush();
               }))
           .isTrue();
     }
-    s.until(() -> told.values().stream().anyMatch(Told::known), soon, "one command has a response");
-    boolean early = followers.stream().allMatch(LostConnectionStories::missesLeader);
     s.until(
-        () -> told.values().stream().allMatch(Told::known), soon, "both commands have a response");
-    SimNode leader = s.untilAnotherLeads(soon, old);
-    told.forEach((node, answer) -> {
+        () -> replies.values().stream().anyMatch(RecordingReplySink::hasReply),
+        timeout,
+        "one command has a response");
+    boolean early = followers.stream().allMatch(LostConnectionStories::hasNoLeader);
+    s.until(
+        () -> replies.values().stream().allMatch(RecordingReplySink::hasReply),
+        timeout,
+        "both commands have a response");
+    SimNode leader = s.untilAnotherLeads(timeout, old);
+    replies.forEach((node, answer) -> {
       if (node == leader) {
         assertThat(answer.refusal).as("error from the new leader").isNull();
       } else {
@@ -93,17 +99,17 @@ public final class LostConnectionStories {
     return early;
   }
 
-  private static boolean missesLeader(SimNode node) {
+  private static boolean hasNoLeader(SimNode node) {
     ReplicaStatus status = node.status();
     return status != null && status.role() != Role.LEADER && status.leader() == null;
   }
 
   /** Records the response to one command. */
-  private static final class Told implements ReplySink {
+  private static final class RecordingReplySink implements ReplySink {
     private boolean done;
     private @Nullable Refusal refusal;
 
-    boolean known() {
+    boolean hasReply() {
       return done || refusal != null;
     }
 
@@ -123,7 +129,7 @@ public final class LostConnectionStories {
 
   /** Checks that no election occurs when one follower loses its connection to a healthy leader. */
   public static void whoIsHeardStays(Scenario s) {
-    s.run(A_WHILE);
+    s.run(SETTLE_TIME);
     SimNode leader = s.leader();
     long elections = s.count("leader.elected");
     SimNode follower = s.follower(1);
@@ -138,11 +144,11 @@ public final class LostConnectionStories {
 
   /** Checks that writes succeed although the leader keeps losing all of its connections. */
   public static void breakingConnectionsLeaveALeader(Scenario s) {
-    s.run(A_WHILE);
+    s.run(SETTLE_TIME);
     for (int i = 0; i < 100; i++) {
       SimNode leader = s.cluster().leader();
       if (leader != null) {
-        loseAll(s, leader);
+        disconnectFromAll(s, leader);
       }
       s.run(Duration.ofMillis(100));
       if (i % 20 == 0) {
@@ -152,7 +158,7 @@ public final class LostConnectionStories {
     s.check();
   }
 
-  private static void loseAll(Scenario s, SimNode lost) {
+  private static void disconnectFromAll(Scenario s, SimNode lost) {
     s.cluster().nodes().stream()
         .filter(node -> node != lost)
         .forEach(node -> node.loseConnection(lost.id()));

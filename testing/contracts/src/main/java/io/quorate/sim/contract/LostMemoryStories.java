@@ -14,7 +14,7 @@ import java.time.Duration;
  * replicas that has just elected a leader.
  */
 public final class LostMemoryStories {
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private LostMemoryStories() {}
 
@@ -30,19 +30,19 @@ public final class LostMemoryStories {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
     SimNode leader = s.leader();
-    SimNode forgetful = s.follower(1);
-    SimNode late = s.follower(2);
-    s.isolate(late);
+    SimNode damaged = s.follower(1);
+    SimNode lagging = s.follower(2);
+    s.isolate(lagging);
     for (int i = 2; i <= 20; i++) {
       s.await(s.client(1).put(1, i));
     }
     s.run(Duration.ofMillis(100));
-    long end = forgetful.disk().lastSlot();
-    s.happens(fault + " " + forgetful.id() + " by 8 for 1ms");
-    s.until(() -> forgetful.disk().lastSlot() > end - 8, SOON, "some lost entries are recovered");
-    assertThat(forgetful.disk().lastSlot()).as("last slot after partial recovery").isLessThan(end);
+    long end = damaged.disk().lastSlot();
+    s.happens(fault + " " + damaged.id() + " by 8 for 1ms");
+    s.until(() -> damaged.disk().lastSlot() > end - 8, TIMEOUT, "some lost entries are recovered");
+    assertThat(damaged.disk().lastSlot()).as("last slot after partial recovery").isLessThan(end);
     s.crash(leader);
-    s.crash(forgetful);
+    s.crash(damaged);
     s.heal();
     s.crash(leader); // before it can send any message
     s.run(Duration.ofSeconds(5));

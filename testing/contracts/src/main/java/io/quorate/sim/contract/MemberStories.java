@@ -57,8 +57,8 @@ public interface MemberStories {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
-    SimNode gone = s.follower(1);
-    s.happens("replace " + gone.id() + " n4");
+    SimNode removed = s.follower(1);
+    s.happens("replace " + removed.id() + " n4");
     s.isolate(node(s, "n4"));
     s.until(() -> isMember(s, "n4"), SOON, "n4 is joining");
     s.untilCommitted(leader);
@@ -70,7 +70,7 @@ public interface MemberStories {
     s.untilAnotherLeads(SOON, leader);
     s.await(s.client(2).put(1, 12));
     s.heal();
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "the membership change is complete");
+    s.until(() -> !isMember(s, removed.id().value()), SOON, "the membership change is complete");
     s.check();
   }
 
@@ -83,15 +83,15 @@ public interface MemberStories {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
-    SimNode gone = s.follower(1);
-    s.happens("replace " + gone.id() + " n4");
+    SimNode removed = s.follower(1);
+    s.happens("replace " + removed.id() + " n4");
     s.until(() -> isMember(s, "n4"), SOON, "n4 is joining");
     untilAnotherChange(s, "the promotion of n4 is proposed");
-    s.partition(leader, gone);
+    s.partition(leader, removed);
     s.run(AT_ONCE);
     assertThat(isVoter(s, "n4")).as("n4 is promoted without a quorum of the new voters").isFalse();
     s.heal();
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "the membership change is complete");
+    s.until(() -> !isMember(s, removed.id().value()), SOON, "the membership change is complete");
     s.check();
   }
 
@@ -103,20 +103,20 @@ public interface MemberStories {
   default void aRestartBringsNoOldVotersBack() {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
-    SimNode gone = s.follower(1);
+    SimNode removed = s.follower(1);
     SimNode stays = s.follower(2);
-    s.isolate(gone);
-    s.happens("replace " + gone.id() + " n4");
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has replaced the follower");
+    s.isolate(removed);
+    s.happens("replace " + removed.id() + " n4");
+    s.until(() -> !isMember(s, removed.id().value()), SOON, "n4 has replaced the follower");
     s.await(s.client(1).put(1, 11));
     SimNode leader = s.leader();
     s.untilCommitted(leader);
     s.crash(stays);
     s.cluster().network().heal();
-    s.partition(gone, stays);
+    s.partition(removed, stays);
     s.restart(stays);
     s.run(Duration.ofSeconds(3));
-    assertThat(stays.isLeader() || gone.isLeader())
+    assertThat(stays.isLeader() || removed.isLeader())
         .as("a majority of the old configuration elected a leader")
         .isFalse();
     assertThat(s.leader()).isSameAs(leader);
@@ -133,14 +133,14 @@ public interface MemberStories {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
-    SimNode gone = s.follower(1);
-    s.isolate(gone);
-    s.happens("remove " + gone.id());
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "the follower is removed");
+    SimNode removed = s.follower(1);
+    s.isolate(removed);
+    s.happens("remove " + removed.id());
+    s.until(() -> !isMember(s, removed.id().value()), SOON, "the follower is removed");
     s.run(Duration.ofSeconds(3));
     long elections = s.count("leader.elected");
     s.heal();
-    s.until(gone::isGone, SOON, "the removed replica stops");
+    s.until(removed::isGone, SOON, "the removed replica stops");
     s.run(Duration.ofSeconds(1));
     assertThat(s.leader()).isSameAs(leader);
     assertThat(s.count("leader.elected")).isEqualTo(elections);
@@ -156,12 +156,12 @@ public interface MemberStories {
     Scenario s = group();
     s.await(s.client(1).put(1, 10));
     SimNode leader = s.leader();
-    SimNode gone = s.follower(1);
-    s.happens("replace " + gone.id() + " n4");
-    s.until(() -> !isMember(s, gone.id().value()), SOON, "n4 has replaced the follower");
+    SimNode removed = s.follower(1);
+    s.happens("replace " + removed.id() + " n4");
+    s.until(() -> !isMember(s, removed.id().value()), SOON, "n4 has replaced the follower");
 
     s.crash(leader);
-    s.crash(gone);
+    s.crash(removed);
 
     s.untilAnotherLeads(SOON, leader);
     s.await(s.client(2).put(1, 11));

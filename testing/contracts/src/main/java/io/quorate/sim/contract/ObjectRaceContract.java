@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class ObjectRaceContract {
   final List<ObjectStore> opened = new ArrayList<>();
   ObjectBucket bucket;
-  ObjectCalls calls;
+  ObjectStoreTestClient calls;
 
   /** The number of concurrent writes to one key. */
   private static final int WRITERS = 16;
@@ -38,8 +38,9 @@ public abstract class ObjectRaceContract {
   protected abstract ObjectBucket bucket() throws IOException;
 
   /** Sends the requests concurrently, round-robin across the stores, and returns their results. */
-  private static List<ObjectResult> race(List<ObjectCalls> stores, List<ObjectRequest> requests) {
-    List<ObjectCalls.Call> calls = new ArrayList<>();
+  private static List<ObjectResult> race(
+      List<ObjectStoreTestClient> stores, List<ObjectRequest> requests) {
+    List<ObjectStoreTestClient.PendingRequest> calls = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {
       calls.add(stores.get(i % stores.size()).begin(requests.get(i)));
     }
@@ -48,14 +49,17 @@ public abstract class ObjectRaceContract {
 
   /** Asserts that at most one write succeeded, and that the object contains its bytes. */
   private static void assertOneWinner(
-      ObjectCalls reader, List<ObjectRequest> requests, List<ObjectResult> results, int round) {
+      ObjectStoreTestClient reader,
+      List<ObjectRequest> requests,
+      List<ObjectResult> results,
+      int round) {
     List<Integer> winners = new ArrayList<>();
     List<Integer> perhaps = new ArrayList<>();
     for (int i = 0; i < results.size(); i++) {
       ObjectResult result = results.get(i);
       if (result instanceof Stored) {
         winners.add(i);
-      } else if (!ObjectCalls.isClear(result)) {
+      } else if (!ObjectStoreTestClient.isDefinite(result)) {
         perhaps.add(i);
       } else {
         assertThat(result)
@@ -105,14 +109,14 @@ public abstract class ObjectRaceContract {
   }
 
   /** Opens another store on the bucket. */
-  final ObjectCalls open() throws IOException {
+  final ObjectStoreTestClient open() throws IOException {
     opened.add(bucket.open());
-    return new ObjectCalls(bucket, opened.getLast());
+    return new ObjectStoreTestClient(bucket, opened.getLast());
   }
 
   @Test
-  public void ofManyCreatesOneWins() throws IOException {
-    List<ObjectCalls> stores = List.of(calls, open());
+  public void onlyOneConcurrentCreateSucceeds() throws IOException {
+    List<ObjectStoreTestClient> stores = List.of(calls, open());
     for (int round = 0; round < bucket.rounds(); round++) {
       String key = bucket.prefix() + "slot-" + round;
       List<ObjectRequest> requests = new ArrayList<>();
@@ -125,8 +129,8 @@ public abstract class ObjectRaceContract {
   }
 
   @Test
-  public void ofManyReplacementsOneWins() throws IOException {
-    List<ObjectCalls> stores = List.of(calls, open());
+  public void onlyOneConcurrentReplaceSucceeds() throws IOException {
+    List<ObjectStoreTestClient> stores = List.of(calls, open());
     String key = bucket.prefix() + "root";
     String etag = stores.get(0).create(key, bytes("before"));
     for (int round = 0; round < bucket.rounds(); round++) {
@@ -142,7 +146,7 @@ public abstract class ObjectRaceContract {
 
   @Test
   public void aSealAndDataRaceForOneSlot() throws IOException {
-    List<ObjectCalls> stores = List.of(calls, open());
+    List<ObjectStoreTestClient> stores = List.of(calls, open());
     for (int round = 0; round < 2 * bucket.rounds(); round++) {
       String key = bucket.prefix() + "slot-" + round;
       ObjectRequest data = new Create(key, new byte[20_000]);
@@ -159,8 +163,8 @@ public abstract class ObjectRaceContract {
 
   /** Checks that a compare-and-swap counter loses no acknowledged increment. */
   @Test
-  public void aCounterLosesNothing() throws IOException {
-    List<ObjectCalls> stores = List.of(calls, open());
+  public void compareAndSwapCounterLosesNoUpdates() throws IOException {
+    List<ObjectStoreTestClient> stores = List.of(calls, open());
     String key = bucket.prefix() + "root";
     stores.get(0).create(key, bytes("0 initial"));
     int acknowledged = 0;
@@ -186,17 +190,18 @@ public abstract class ObjectRaceContract {
    * Checks that a read during a replace returns a complete, current object with the matching ETag.
    */
   @Test
-  public void readsBesideReplacementsAreWholeAndNeverOlder() throws IOException {
-    ObjectCalls writer = calls;
-    ObjectCalls reader = open();
+  public void readsDuringReplaceAreAtomicAndNeverStale() throws IOException {
+    ObjectStoreTestClient writer = calls;
+    ObjectStoreTestClient reader = open();
     String key = bucket.prefix() + "root";
     TreeMap<String, Long> versions = new TreeMap<>();
     String etag = writer.create(key, versioned(0));
     versions.put(etag, 0L);
     for (long version = 1; version <= 2L * bucket.rounds(); version++) {
-      List<ObjectCalls.Call> calls = new ArrayList<>();
-      ObjectCalls.Call before = reader.begin(new Get(key, null));
-      ObjectCalls.Call write = writer.begin(new Replace(key, versioned(version), etag));
+      List<ObjectStoreTestClient.PendingRequest> calls = new ArrayList<>();
+      ObjectStoreTestClient.PendingRequest before = reader.begin(new Get(key, null));
+      ObjectStoreTestClient.PendingRequest write =
+          writer.begin(new Replace(key, versioned(version), etag));
       for (int i = 0; i < 4; i++) {
         calls.add((i % 2 == 0 ? reader : writer).begin(new Get(key, null)));
       }
@@ -206,7 +211,7 @@ public abstract class ObjectRaceContract {
       etag = ((Stored) written).etag();
       versions.put(etag, version);
       for (ObjectResult result : reader.await(calls)) {
-        if (!ObjectCalls.isClear(result)) {
+        if (!ObjectStoreTestClient.isDefinite(result)) {
           continue;
         }
         assertThat(result).isInstanceOf(Found.class);
@@ -224,7 +229,7 @@ public abstract class ObjectRaceContract {
    */
   @Test
   public void createsAndDeletesOfOneKeyDoNotMix() throws IOException {
-    List<ObjectCalls> stores = List.of(calls, open());
+    List<ObjectStoreTestClient> stores = List.of(calls, open());
     String key = bucket.prefix() + "slot";
     for (int round = 0; round < bucket.rounds(); round++) {
       List<ObjectRequest> requests = new ArrayList<>();
@@ -240,8 +245,9 @@ public abstract class ObjectRaceContract {
           assertThat(result).isNotInstanceOf(ObjectResult.Refused.class);
         }
       }
-      stores.get(0).clear(new Delete(key));
-      assertThat(stores.get(1).clear(new Get(key, null))).isEqualTo(new ObjectResult.Absent());
+      stores.get(0).callWithRetries(new Delete(key));
+      assertThat(stores.get(1).callWithRetries(new Get(key, null)))
+          .isEqualTo(new ObjectResult.Absent());
     }
   }
 

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 public abstract class ObjectStoreContract extends ObjectRaceContract {
 
   @Test
-  public void whatIsCreatedIsRead() {
+  public void createdObjectCanBeRead() {
     String key = bucket.prefix() + "root";
     byte[] bytes = bytes("one");
     String etag = calls.create(key, bytes);
@@ -44,27 +44,28 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void nothingIsReadWhereNothingIs() {
+  public void missingObjectIsAbsent() {
     String key = bucket.prefix() + "nothing";
-    assertThat(calls.clear(new Get(key, null))).isEqualTo(new Absent());
-    assertThat(calls.clear(new Get(key, "\"0123\""))).isEqualTo(new Absent());
+    assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
+    assertThat(calls.callWithRetries(new Get(key, "\"0123\""))).isEqualTo(new Absent());
     assertThat(calls.list(key)).isEmpty();
   }
 
   @Test
-  public void whatIsThereIsNotCreatedAgain() {
+  public void createFailsIfObjectExists() {
     String key = bucket.prefix() + "slot";
     calls.create(key, bytes("one"));
 
     // The create must fail even with identical bytes, so that a client can detect a duplicate.
     for (String other : List.of("two", "one", "")) {
-      assertThat(calls.clear(new Create(key, bytes(other)))).isEqualTo(new PreconditionFailed());
+      assertThat(calls.callWithRetries(new Create(key, bytes(other))))
+          .isEqualTo(new PreconditionFailed());
     }
     assertThat(calls.read(key).bytes()).isEqualTo(bytes("one"));
   }
 
   @Test
-  public void whatHasTheEtagIsReplaced() {
+  public void replaceSucceedsWithMatchingEtag() {
     String key = bucket.prefix() + "root";
     String first = calls.create(key, bytes("one"));
     String second = calls.stored(new Replace(key, bytes("two"), first));
@@ -77,13 +78,13 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void whatHasAnotherEtagIsNotReplaced() {
+  public void replaceFailsWithStaleEtag() {
     String key = bucket.prefix() + "root";
     String first = calls.create(key, bytes("one"));
     String second = calls.stored(new Replace(key, bytes("two"), first));
 
     for (String stale : List.of(first, "\"00000000000000000000000000000000\"")) {
-      assertThat(calls.clear(new Replace(key, bytes("three"), stale)))
+      assertThat(calls.callWithRetries(new Replace(key, bytes("three"), stale)))
           .isEqualTo(new PreconditionFailed());
     }
     Found found = calls.read(key);
@@ -92,29 +93,29 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void nothingIsReplacedWhereNothingIs() {
+  public void replaceFailsIfObjectIsMissing() {
     String key = bucket.prefix() + "root";
     String etag = calls.create(key, bytes("one"));
-    assertThat(calls.clear(new Delete(key))).isEqualTo(new Deleted());
+    assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
 
     // Servers differ in which error they return. Both mean that nothing was written.
-    assertThat(calls.clear(new Replace(key, bytes("two"), etag)))
+    assertThat(calls.callWithRetries(new Replace(key, bytes("two"), etag)))
         .isIn(new Absent(), new PreconditionFailed());
-    assertThat(calls.clear(new Get(key, null))).isEqualTo(new Absent());
+    assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
   }
 
   @Test
-  public void aReadTellsWhetherTheObjectChanged() {
+  public void conditionalReadDetectsChange() {
     String key = bucket.prefix() + "root";
     String first = calls.create(key, bytes("one"));
-    assertThat(calls.clear(new Get(key, first))).isEqualTo(new Unchanged());
+    assertThat(calls.callWithRetries(new Get(key, first))).isEqualTo(new Unchanged());
 
     String second = calls.stored(new Replace(key, bytes("two"), first));
-    ObjectResult changed = calls.clear(new Get(key, first));
+    ObjectResult changed = calls.callWithRetries(new Get(key, first));
     assertThat(changed).isInstanceOf(Found.class);
     assertThat(((Found) changed).bytes()).isEqualTo(bytes("two"));
     assertThat(((Found) changed).etag()).isEqualTo(second);
-    assertThat(calls.clear(new Get(key, second))).isEqualTo(new Unchanged());
+    assertThat(calls.callWithRetries(new Get(key, second))).isEqualTo(new Unchanged());
   }
 
   @Test
@@ -129,28 +130,28 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void whatIsDeletedIsGone() {
+  public void deletedObjectIsAbsent() {
     String key = bucket.prefix() + "slot";
     calls.create(key, bytes("one"));
-    assertThat(calls.clear(new Delete(key))).isEqualTo(new Deleted());
+    assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
 
-    assertThat(calls.clear(new Get(key, null))).isEqualTo(new Absent());
+    assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());
     assertThat(calls.list(bucket.prefix())).isEmpty();
-    assertThat(calls.clear(new Delete(key))).isEqualTo(new Deleted());
+    assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
   }
 
   /** Checks that a delayed create succeeds after a delete, which the protocol must tolerate. */
   @Test
-  public void whatIsDeletedMayBeCreatedAgain() {
+  public void deletedObjectCanBeRecreated() {
     String key = bucket.prefix() + "slot";
     calls.create(key, bytes("one"));
-    calls.clear(new Delete(key));
+    calls.callWithRetries(new Delete(key));
     calls.create(key, bytes("two"));
     assertThat(calls.read(key).bytes()).isEqualTo(bytes("two"));
   }
 
   @Test
-  public void objectsOfAllSizesComeBackWhole() {
+  public void objectsOfAllSizesRoundTrip() {
     Random random = new Random(7);
     for (int size : new int[] {0, 1, 72, 1023, 8192, 65_537, 1 << 20, 9 << 20}) {
       byte[] bytes = new byte[size];
@@ -163,7 +164,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void keysAreTakenAsTheyAre() {
+  public void keysWithSpecialCharactersArePreserved() {
     List<String> names =
         List.of(
             "a",
@@ -220,7 +221,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   @Test
   public void aLongListHasEachKeyOnce() {
     List<String> keys = new ArrayList<>();
-    List<ObjectCalls.Call> inFlight = new ArrayList<>();
+    List<ObjectStoreTestClient.PendingRequest> inFlight = new ArrayList<>();
     for (int i = 0; i < 1200; i++) {
       String key = bucket.prefix() + "log/" + i % 7 + "/" + i;
       keys.add(key);
@@ -235,7 +236,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void whatWasReadStaysAsItWas() {
+  public void readResultIsUnaffectedByLaterWrite() {
     String key = bucket.prefix() + "root";
     String etag = calls.create(key, bytes("one"));
     Found before = calls.read(key);
@@ -269,8 +270,8 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void closingAnswersWhatIsUnderWay() {
-    List<ObjectCalls.Call> inFlight = new ArrayList<>();
+  public void closeCompletesInFlightRequests() {
+    List<ObjectStoreTestClient.PendingRequest> inFlight = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       inFlight.add(calls.begin(new Create(bucket.prefix() + i, bytes("one"))));
     }
@@ -284,7 +285,7 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
   }
 
   @Test
-  public void whatWasStoredOutlivesTheStore() throws IOException {
+  public void objectsSurviveReopen() throws IOException {
     String key = bucket.prefix() + "root";
     String etag = calls.create(key, bytes("one"));
     opened.removeFirst().close();
@@ -295,14 +296,14 @@ public abstract class ObjectStoreContract extends ObjectRaceContract {
 
   @Test
   public void storesOfOneBucketSeeEachOther() throws IOException {
-    ObjectCalls left = calls;
-    ObjectCalls right = open();
+    ObjectStoreTestClient left = calls;
+    ObjectStoreTestClient right = open();
     String key = bucket.prefix() + "root";
     String etag = left.create(key, bytes("0"));
     for (int i = 1; i <= 20; i++) {
-      ObjectCalls writer = i % 2 == 0 ? left : right;
-      ObjectCalls reader = i % 2 == 0 ? right : left;
-      assertThat(reader.clear(new Get(key, etag))).isEqualTo(new Unchanged());
+      ObjectStoreTestClient writer = i % 2 == 0 ? left : right;
+      ObjectStoreTestClient reader = i % 2 == 0 ? right : left;
+      assertThat(reader.callWithRetries(new Get(key, etag))).isEqualTo(new Unchanged());
       etag = writer.stored(new Replace(key, bytes("" + i), etag));
       assertThat(reader.read(key).bytes()).isEqualTo(bytes("" + i));
     }

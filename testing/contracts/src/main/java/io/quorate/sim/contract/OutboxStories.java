@@ -12,9 +12,10 @@ import java.time.Duration;
 
 /** Scenarios for timers and effects that every backend must pass. */
 public final class OutboxStories {
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(100);
-  private static final EffectOptions STEADY = EffectOptions.DEFAULT.withAttempts(100, PAUSE, PAUSE);
+  private static final EffectOptions FIXED_BACKOFF =
+      EffectOptions.DEFAULT.withAttempts(100, PAUSE, PAUSE);
 
   private OutboxStories() {}
 
@@ -23,10 +24,10 @@ public final class OutboxStories {
    * leadership, so it leaves the effect to the next leader.
    */
   public static void aLeaderThatCannotProveItAttemptsNothing(SimBackend backend) {
-    Scenario s = Scenario.of(backend).effects(STEADY).start();
+    Scenario s = Scenario.of(backend).effects(FIXED_BACKOFF).start();
     s.receiver().refuse();
     s.await(s.client(1).emit(1));
-    s.until(() -> s.count("effect.failed") == 1, SOON, "an attempt fails");
+    s.until(() -> s.count("effect.failed") == 1, TIMEOUT, "an attempt fails");
     s.run(Duration.ofMillis(20));
     SimNode old = s.leader();
     s.isolate(old);
@@ -38,15 +39,15 @@ public final class OutboxStories {
     assertThat(old.isLeader()).isTrue();
     assertThat(s.count("effect.attempted")).isEqualTo(attempts);
     s.receiver().heal();
-    s.untilAnotherLeads(SOON, old);
-    s.until(() -> s.count("effect.done") == 1, SOON, "the new leader completes the effect");
+    s.untilAnotherLeads(TIMEOUT, old);
+    s.until(() -> s.count("effect.done") == 1, TIMEOUT, "the new leader completes the effect");
     s.check();
     assertThat(s.count("effect.repeated")).isZero();
   }
 
   /** Checks that a timer fires on time in an idle group, although all wall clocks are stepped. */
   public static void aTimerFiresInAnIdleGroupWhereverClocksAreSet(SimBackend backend) {
-    Scenario s = Scenario.of(backend).effects(STEADY).start();
+    Scenario s = Scenario.of(backend).effects(FIXED_BACKOFF).start();
     s.await(s.client(1).schedule(1, Duration.ofSeconds(10)));
     s.run(Duration.ofSeconds(1));
     s.cluster().nodes().forEach(node -> node.clock().step(Duration.ofHours(1).toNanos()));

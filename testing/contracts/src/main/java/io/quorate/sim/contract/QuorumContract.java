@@ -9,7 +9,7 @@ import io.quorate.sim.scenario.Scenario;
 import org.junit.jupiter.api.Test;
 
 /** The scenarios for a backend that keeps its log on the disks of a quorum. */
-public interface QuorumContract extends BackendContract, MemberStories, DisasterStories {
+public interface QuorumContract extends BackendContract, MemberStories, DisasterScenarios {
   /** Returns a backend that sends entries one by one, so that a restart can fall between two. */
   SimBackend withSingleEntries();
 
@@ -24,8 +24,8 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
   }
 
   @Test
-  default void whatAFollowerHearsAfterAStopIsAPromiseFromThen() {
-    TimeStories.stoppedFollower(this::withLeases);
+  default void resumedFollowerGrantsLeaseFromCurrentTime() {
+    ClockScenarios.pausedFollower(this::withLeases);
   }
 
   @Test

@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 /** Records the outputs of a protocol core in order, for tests to inspect. Not thread-safe. */
 public final class RecordingEffects implements Effects {
   /** A request to read entries from the log store. */
-  public record Load(long loadId, long from, long through, int bytesMax) {}
+  public record LoadRequest(long loadId, long from, long through, int bytesMax) {}
 
   /** A request to the object store. */
-  public record Asked(long id, ObjectRequest request, long timeoutNanos) {}
+  public record StoreRequest(long id, ObjectRequest request, long timeoutNanos) {}
 
   /** A request to read a snapshot chunk for a peer. */
   public record ChunkRead(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {}
@@ -47,10 +47,10 @@ public final class RecordingEffects implements Effects {
   public final List<DurableWrite> writes = new ArrayList<>();
 
   /** The requested log reads. */
-  public final List<Load> loads = new ArrayList<>();
+  public final List<LoadRequest> loads = new ArrayList<>();
 
   /** The requests to the object store. */
-  public final List<Asked> asked = new ArrayList<>();
+  public final List<StoreRequest> storeRequests = new ArrayList<>();
 
   /** The reported commit slots. */
   public final List<Long> commits = new ArrayList<>();
@@ -135,8 +135,8 @@ public final class RecordingEffects implements Effects {
 
   @Override
   public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {
-    owed(!logInStore, "load");
-    loads.add(new Load(loadId, fromSlot, throughSlot, bytesMax));
+    checkAllowed(!logInStore, "load");
+    loads.add(new LoadRequest(loadId, fromSlot, throughSlot, bytesMax));
   }
 
   @Override
@@ -151,14 +151,14 @@ public final class RecordingEffects implements Effects {
 
   @Override
   public void notCommitted(long fromSlot, Refusal why) {
-    owed(logInStore, "notCommitted");
+    checkAllowed(logInStore, "notCommitted");
     notCommitted.add(new NotCommitted(fromSlot, why));
   }
 
   @Override
   public void object(long requestId, ObjectRequest request, long timeoutNanos) {
-    owed(logInStore, "object");
-    asked.add(new Asked(requestId, request, timeoutNanos));
+    checkAllowed(logInStore, "object");
+    storeRequests.add(new StoreRequest(requestId, request, timeoutNanos));
   }
 
   @Override
@@ -211,8 +211,8 @@ public final class RecordingEffects implements Effects {
     traces.add(trace);
   }
 
-  private static void owed(boolean itsOwn, String effect) {
-    if (!itsOwn) {
+  private static void checkAllowed(boolean allowed, String effect) {
+    if (!allowed) {
       throw new AssertionError("unexpected output for this kind of protocol: " + effect);
     }
   }

@@ -86,18 +86,18 @@ public abstract class ReplicatedLogContract {
   @Test
   public void anOrderedSessionKeepsTheOrderOfItsCalls() {
     Session session = group.get(group.client().openSession());
-    List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+    List<CompletableFuture<Receipt>> futures = new ArrayList<>();
     StringBuilder expected = new StringBuilder();
     for (int i = 0; i < 200; i++) {
-      answers.add(session.submit(bytes("note w" + i)));
+      futures.add(session.submit(bytes("note w" + i)));
       expected.append(i == 0 ? "" : " ").append("w").append(i);
       if (i == 100) {
         group.disturb();
       }
     }
     long before = 0;
-    for (CompletableFuture<Receipt> answer : answers) {
-      Receipt receipt = group.get(answer);
+    for (CompletableFuture<Receipt> future : futures) {
+      Receipt receipt = group.get(future);
       assertThat(receipt.index()).isGreaterThan(before);
       before = receipt.index();
     }
@@ -106,7 +106,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void commandsTakeEffectOnceWhateverHappens() {
+  public void commandsApplyExactlyOnceUnderFaults() {
     SessionOptions unordered = new SessionOptions(Order.NONE, Duration.ofHours(1));
     List<Session> sessions = new ArrayList<>();
     for (int client = 0; client < 4; client++) {
@@ -115,17 +115,17 @@ public abstract class ReplicatedLogContract {
     }
     int acknowledged = 0;
     for (int round = 0; round < 12; round++) {
-      List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+      List<CompletableFuture<Receipt>> futures = new ArrayList<>();
       for (Session session : sessions) {
         for (int i = 0; i < 10; i++) {
-          answers.add(session.submit(bytes("add x 1")));
+          futures.add(session.submit(bytes("add x 1")));
         }
       }
       if (round % 4 == 1) {
         group.disturb();
       }
-      for (CompletableFuture<Receipt> answer : answers) {
-        group.get(answer);
+      for (CompletableFuture<Receipt> future : futures) {
+        group.get(future);
         acknowledged++;
       }
     }
@@ -134,29 +134,29 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void aBatchIsAppliedInItsOrderHoweverLarge() {
+  public void largeBatchIsAppliedInOrder() {
     Session session = group.get(group.client().openSession());
     List<byte[]> commands = new ArrayList<>();
     for (int i = 0; i < 3000; i++) {
       commands.add(bytes("add x 1"));
     }
-    List<CompletableFuture<Receipt>> answers = session.submitAll(commands);
+    List<CompletableFuture<Receipt>> futures = session.submitAll(commands);
     group.disturb();
     for (int i = 0; i < 3000; i++) {
-      assertThat(text(group.get(answers.get(i)).result())).isEqualTo("" + (i + 1));
+      assertThat(text(group.get(futures.get(i)).result())).isEqualTo("" + (i + 1));
     }
   }
 
   @Test
-  public void aCommandWithATicketIsAppliedOnceThoughItsClientEnds() {
+  public void commandWithTicketAppliesOnceAfterClientCloses() {
     int expected = 0;
     for (int round = 0; round < 3; round++) {
       ReplicatedLog log = group.client();
       Session session = group.get(log.openSession());
       List<byte[]> tickets = new ArrayList<>();
-      List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+      List<CompletableFuture<Receipt>> futures = new ArrayList<>();
       for (int i = 0; i < 8; i++) {
-        answers.add(session.submitRepeatable(bytes("add x 1"), tickets::add));
+        futures.add(session.submitRepeatable(bytes("add x 1"), tickets::add));
       }
       if (round == 1) {
         group.disturb();
@@ -166,7 +166,7 @@ public abstract class ReplicatedLogContract {
       ReplicatedLog later = group.client();
       for (int i = 0; i < 8; i++) {
         expected++;
-        if (failureOrNull(group, answers.get(i)) != null) {
+        if (failureOrNull(group, futures.get(i)) != null) {
           Receipt receipt = group.get(later.repeat(tickets.get(i)));
           assertThat(text(receipt.result())).isEqualTo("" + expected);
           if (i == 7) {
@@ -193,7 +193,7 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void sessionsHaveIdsOfTheirOwn() {
+  public void sessionIdsAreUnique() {
     ReplicatedLog log = group.client();
     List<Long> ids = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
@@ -220,7 +220,7 @@ public abstract class ReplicatedLogContract {
    * applied.
    */
   @Test
-  public void aCommandForOneEpochIsAppliedUnderThatOneOnly() {
+  public void submitAsAppliesOnlyInGivenEpoch() {
     ReplicatedLog log = group.client();
     // Use another counter, because a command without a session may be applied twice.
     long epoch = group.get(log.submitIdempotent(bytes("add y 1"))).epoch();
@@ -233,10 +233,10 @@ public abstract class ReplicatedLogContract {
       if (i == 10) {
         group.disturb();
       }
-      CompletableFuture<Receipt> answer = log.submitAs(epoch, bytes("add x 1"));
-      ConsensusException failure = failureOrNull(group, answer);
+      CompletableFuture<Receipt> future = log.submitAs(epoch, bytes("add x 1"));
+      ConsensusException failure = failureOrNull(group, future);
       if (failure == null) {
-        assertThat(answer.join().epoch()).isEqualTo(epoch);
+        assertThat(future.join().epoch()).isEqualTo(epoch);
         applied++;
       } else if (failure.outcome() == Outcome.INDETERMINATE) {
         unknown++;
@@ -272,18 +272,18 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void whatIsInFlightEndsWithTheClient() {
+  public void closeCompletesInFlightCommands() {
     ReplicatedLog log = group.client();
     Session session = group.get(log.openSession());
-    List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+    List<CompletableFuture<Receipt>> futures = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
-      answers.add(session.submit(bytes("add x 1")));
+      futures.add(session.submit(bytes("add x 1")));
     }
     log.close();
     int known = 0;
     int open = 0;
-    for (CompletableFuture<Receipt> answer : answers) {
-      ConsensusException failure = failureOrNull(group, answer);
+    for (CompletableFuture<Receipt> future : futures) {
+      ConsensusException failure = failureOrNull(group, future);
       known += failure == null ? 1 : 0;
       open += failure != null && failure.outcome() == Outcome.INDETERMINATE ? 1 : 0;
     }
@@ -293,34 +293,34 @@ public abstract class ReplicatedLogContract {
   }
 
   @Test
-  public void eventsComeOnceAndInOrderWhateverHappens() {
+  public void eventsArriveOnceAndInOrderUnderFaults() {
     ReplicatedLog log = group.client();
     Session session = group.get(log.openSession());
-    List<String> told = new ArrayList<>();
-    List<String> heard = new ArrayList<>();
+    List<String> published = new ArrayList<>();
+    List<String> received = new ArrayList<>();
     try (Watch watch = group.client().watch(1)) {
       for (int round = 0; round < 12; round++) {
         if (round % 4 == 1) {
           group.disturb();
         }
-        List<CompletableFuture<Receipt>> answers = new ArrayList<>();
+        List<CompletableFuture<Receipt>> futures = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
           String word = "w" + round + "-" + i;
-          answers.add(session.submit(bytes("tell " + word + "," + word + "!")));
-          told.add(word);
-          told.add(word + "!");
+          futures.add(session.submit(bytes("tell " + word + "," + word + "!")));
+          published.add(word);
+          published.add(word + "!");
         }
-        answers.forEach(group::get);
-        while (round % 3 == 2 && heard.size() < told.size()) {
-          heard.add(text(group.next(watch).payload()));
+        futures.forEach(group::get);
+        while (round % 3 == 2 && received.size() < published.size()) {
+          received.add(text(group.next(watch).payload()));
         }
       }
     }
-    assertThat(heard).isEqualTo(told);
+    assertThat(received).isEqualTo(published);
   }
 
   @Test
-  public void aWatchGoesOnWhereAnotherOneEnded() {
+  public void watchResumesFromPosition() {
     ReplicatedLog log = group.client();
     Session session = group.get(log.openSession());
     long first = group.get(session.submit(bytes("tell a,b"))).index();
@@ -349,16 +349,16 @@ public abstract class ReplicatedLogContract {
       sessions.add(group.get(logs.get(client).openSession()));
     }
     for (int round = 0; round < 40; round++) {
-      List<CompletableFuture<?>> answers = new ArrayList<>();
+      List<CompletableFuture<?>> futures = new ArrayList<>();
       for (int client = 0; client < 4; client++) {
         String key = "k" + (round + client) % 2;
-        answers.add(write(history, client, sessions.get(client), key));
-        answers.add(read(history, client + 4, logs.get((client + 1) % 4), key));
+        futures.add(write(history, client, sessions.get(client), key));
+        futures.add(read(history, client + 4, logs.get((client + 1) % 4), key));
       }
       if (round % 13 == 5) {
         group.disturb();
       }
-      answers.forEach(group::get);
+      futures.forEach(group::get);
     }
     Verdict verdict = Linearizability.check(history, Models.counter());
 
@@ -406,15 +406,15 @@ public abstract class ReplicatedLogContract {
     return text(group.get(log.read(bytes(query), consistency)));
   }
 
-  private static ConsensusException failureOf(LogGroup group, CompletableFuture<?> answer) {
-    ConsensusException failure = failureOrNull(group, answer);
+  private static ConsensusException failureOf(LogGroup group, CompletableFuture<?> future) {
+    ConsensusException failure = failureOrNull(group, future);
     assertThat(failure).as("expected exception").isNotNull();
     return Objects.requireNonNull(failure);
   }
 
   private static @Nullable ConsensusException failureOrNull(
-      LogGroup group, CompletableFuture<?> answer) {
-    Throwable thrown = catchThrowable(() -> group.get(answer));
+      LogGroup group, CompletableFuture<?> future) {
+    Throwable thrown = catchThrowable(() -> group.get(future));
     return thrown == null ? null : failureIn(thrown);
   }
 

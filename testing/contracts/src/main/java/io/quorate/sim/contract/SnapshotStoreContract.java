@@ -57,7 +57,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void whatWasSavedIsReadBack() throws IOException {
+  public void savedSnapshotCanBeRead() throws IOException {
     byte[] content = content(100_000);
     SnapshotRef draft = draft(7);
     SnapshotRef saved = store.save(draft, out -> out.write(content));
@@ -166,7 +166,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void aChunkOfASnapshotThatIsGoneIsEmpty() throws IOException {
+  public void chunkOfPrunedSnapshotIsEmpty() throws IOException {
     SnapshotRef saved = store.save(draft(7), out -> out.write(content(1000)));
     store.save(draft(8), out -> out.write(content(1000)));
     store.prune(1);
@@ -211,7 +211,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void aChunkThatIsNotNextIsIgnored() throws IOException {
+  public void outOfOrderChunkIsIgnored() throws IOException {
     assertThat(store.receive(remote, 500, chunk(content, 500, 100))).isZero();
     assertThat(store.receive(remote, 0, chunk(content, 0, 400))).isEqualTo(400);
     assertThat(store.receive(remote, 700, chunk(content, 700, 300))).isEqualTo(400);
@@ -223,7 +223,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void offsetZeroBeginsAnew() throws IOException {
+  public void offsetZeroRestartsTransfer() throws IOException {
     assertThat(store.receive(remote, 0, content(600))).isEqualTo(600);
     assertThat(store.receive(remote, 0, chunk(content, 0, 400))).isEqualTo(400);
     assertThat(store.receive(remote, 400, chunk(content, 400, 600))).isEqualTo(1000);
@@ -236,7 +236,7 @@ public abstract class SnapshotStoreContract {
    * from.
    */
   @Test
-  public void receivingGoesOnAfterARestart() throws IOException {
+  public void transferResumesAfterRestart() throws IOException {
     store.receive(remote, 0, chunk(content, 0, 400));
     reopen();
     assertThat(store.list()).isEmpty();
@@ -266,7 +266,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void moreBytesThanAnnouncedAreNotASnapshot() throws IOException {
+  public void oversizedSnapshotIsRejected() throws IOException {
     store.receive(remote, 0, chunk(content, 0, 600));
     assertThat(store.receive(remote, 600, content(401))).isNotEqualTo(remote.sizeBytes());
     assertThat(store.list()).isEmpty();
@@ -310,7 +310,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void whatIsPinnedOutlivesNewerOnes() throws IOException {
+  public void pruningKeepsPinnedSnapshots() throws IOException {
     byte[] content = content(100_000);
     SnapshotRef first = store.save(draft(10), out -> out.write(content));
     SnapshotRef second = store.save(draft(20), out -> out.write(content(200)));
@@ -329,7 +329,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void pruningForgetsAbandonedPieces() throws IOException {
+  public void pruningDiscardsPartialSnapshots() throws IOException {
     store.receive(remote, 0, chunk(content, 0, 400));
     store.prune(2);
     assertThat(store.receive(remote, 400, chunk(content, 400, 100))).isZero();
@@ -337,7 +337,7 @@ public abstract class SnapshotStoreContract {
   }
 
   @Test
-  public void damagedBytesAreNeverHandedOut() throws IOException {
+  public void damagedBytesAreNeverReturned() throws IOException {
     byte[] content = content(200_000);
     for (long offset : new long[] {0, 70_000, 199_999}) {
       try (SnapshotDisk disk = snapshotDisk()) {
@@ -352,7 +352,7 @@ public abstract class SnapshotStoreContract {
           assertThat(store.list()).contains(older);
           assertThatThrownBy(() -> readAll(store, damaged))
               .isInstanceOfAny(IOException.class, StorageFault.class);
-          assertChunksAreSound(store, damaged, content);
+          assertChunksAreIntact(store, damaged, content);
           assertThat(readAll(store, older)).isEqualTo(content(100));
         }
       }
@@ -414,7 +414,7 @@ public abstract class SnapshotStoreContract {
   }
 
   /** Asserts that reading a damaged snapshot either fails or returns only an intact prefix. */
-  private static void assertChunksAreSound(
+  private static void assertChunksAreIntact(
       SnapshotStore store, SnapshotRef damaged, byte[] content) {
     try {
       byte[] found = readChunks(store, damaged);

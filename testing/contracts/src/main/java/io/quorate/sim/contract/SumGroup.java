@@ -18,7 +18,7 @@ import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.SumMachine.Code;
+import io.quorate.sim.contract.SumMachine.Variant;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.KvClient;
 import io.quorate.sim.world.World;
@@ -35,17 +35,17 @@ final class SumGroup {
   private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
   private final World world = new World(1, 5_000_000, new TraceLog(false));
-  private final Map<NodeId, Code> installed = new TreeMap<>();
+  private final Map<NodeId, Variant> installed = new TreeMap<>();
   private final SimCluster cluster;
   private final LogClient client;
   private final Session session;
 
   SumGroup(SimBackend backend) {
-    this(backend, Code.VERSION_1, ApplyOptions.DEFAULT);
+    this(backend, Variant.VERSION_1, ApplyOptions.DEFAULT);
   }
 
   /** Starts all replicas with the same code, and commits the command 1. */
-  SumGroup(SimBackend backend, Code code, ApplyOptions options) {
+  SumGroup(SimBackend backend, Variant code, ApplyOptions options) {
     cluster =
         new SimCluster(
             world,
@@ -76,7 +76,7 @@ final class SumGroup {
   }
 
   /** Restarts a replica with a different state machine variant. */
-  void deploy(SimNode node, Code code) {
+  void deploy(SimNode node, Variant code) {
     stop(node);
     installed.put(node.id(), code);
     node.start();
@@ -89,7 +89,7 @@ final class SumGroup {
   }
 
   /** Changes the behavior of a running replica, as a change in its environment would. */
-  void breakReplica(SimNode node, Code code) {
+  void breakReplica(SimNode node, Variant code) {
     node.expectHaltWithoutRestart();
     machineOf(node).become(code);
   }

@@ -15,11 +15,11 @@ import java.nio.ByteBuffer;
  * A state machine that sums one-byte commands. Once version 2 is active, it multiplies each by ten.
  */
 final class SumMachine implements StateMachine {
-  /** The command on which faulty {@link Code} misbehaves. */
+  /** The command on which faulty {@link Variant} misbehaves. */
   static final byte TRIGGER = 7;
 
   /** A release of the state machine. The faulty ones have version 1. */
-  enum Code {
+  enum Variant {
     /** Correct code of version 1. */
     VERSION_1,
     /** Correct code of version 2. */
@@ -40,15 +40,15 @@ final class SumMachine implements StateMachine {
     CANNOT_DECODE
   }
 
-  private Code code;
+  private Variant code;
   private long sum;
   private long hidden;
 
-  SumMachine(Code code) {
+  SumMachine(Variant code) {
     this.code = code;
   }
 
-  void become(Code other) {
+  void become(Variant other) {
     code = other;
   }
 
@@ -58,17 +58,17 @@ final class SumMachine implements StateMachine {
 
   @Override
   public int version() {
-    return code == Code.VERSION_2 || code == Code.NEW_FORMAT ? 2 : 1;
+    return code == Variant.VERSION_2 || code == Variant.NEW_FORMAT ? 2 : 1;
   }
 
   @Override
   public int snapshotVersion() {
-    return code == Code.NEW_FORMAT ? 2 : 1;
+    return code == Variant.NEW_FORMAT ? 2 : 1;
   }
 
   @Override
   public boolean validatesConcurrently() {
-    return code != Code.NOT_THREAD_SAFE;
+    return code != Variant.NOT_THREAD_SAFE;
   }
 
   @Override
@@ -78,7 +78,7 @@ final class SumMachine implements StateMachine {
   }
 
   private byte decode(byte[] command) {
-    if (command.length != 1 || (code == Code.CANNOT_DECODE && command[0] == TRIGGER)) {
+    if (command.length != 1 || (code == Variant.CANNOT_DECODE && command[0] == TRIGGER)) {
       throw new IllegalArgumentException("unknown command");
     }
     return command[0];

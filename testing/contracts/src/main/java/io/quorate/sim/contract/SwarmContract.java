@@ -45,14 +45,14 @@ public interface SwarmContract {
 
   @Test
   default void aSwarmMeetsTheRareEventsAndStaysRight() {
-    Map<String, Long> met = new TreeMap<>();
-    for (int worlds = 0;
-        worlds < WORLDS_MIN || (worlds < WORLDS_MAX && !met.keySet().containsAll(rare()));
-        worlds += 10) {
-      staysRight(swarm(), FIRST + worlds, 10)
-          .forEach((name, count) -> met.merge(name, count, Long::sum));
+    Map<String, Long> coverage = new TreeMap<>();
+    for (int seeds = 0;
+        seeds < WORLDS_MIN || (seeds < WORLDS_MAX && !coverage.keySet().containsAll(rare()));
+        seeds += 10) {
+      staysRight(swarm(), FIRST + seeds, 10)
+          .forEach((name, count) -> coverage.merge(name, count, Long::sum));
     }
-    assertThat(met).containsKeys(rare().toArray(String[]::new));
+    assertThat(coverage).containsKeys(rare().toArray(String[]::new));
   }
 
   /** Runs the seeds of the regular build and 1,000 more. */
@@ -96,7 +96,7 @@ public interface SwarmContract {
    * @return the coverage counters, summed over all seeds
    */
   static Map<String, Long> staysRight(Simulation simulation, long firstSeed, int seeds) {
-    Map<String, Long> met = new TreeMap<>();
+    Map<String, Long> coverage = new TreeMap<>();
     List<SimResult> results =
         LongStream.range(firstSeed, firstSeed + seeds)
             .parallel()
@@ -104,10 +104,10 @@ public interface SwarmContract {
             .toList();
     for (SimResult result : results) {
       assertThat(result.failure()).as(result.report()).isNull();
-      result.coverage().forEach((name, count) -> met.merge(name, count, Long::sum));
+      result.coverage().forEach((name, count) -> coverage.merge(name, count, Long::sum));
     }
-    assertThat(met).doesNotContainKey("search.undecided");
-    return met;
+    assertThat(coverage).doesNotContainKey("search.undecided");
+    return coverage;
   }
 
   /** Runs sixteen election storms, checks the result, and returns the coverage counters. */

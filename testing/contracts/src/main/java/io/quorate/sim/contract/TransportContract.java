@@ -32,34 +32,34 @@ public abstract class TransportContract {
   protected static final NodeId C = NodeId.of("c");
 
   private TransportNetwork network;
-  private End a;
-  private End b;
+  private Endpoint a;
+  private Endpoint b;
 
   /** Returns a new network, which the test closes. */
   protected abstract TransportNetwork network() throws IOException;
 
   /** The transport of one replica and the messages that it has received. Thread-safe. */
-  private static final class End implements Transport.Listener, AutoCloseable {
+  private static final class Endpoint implements Transport.Listener, AutoCloseable {
     private static final int PROBE = -1;
 
     private final TransportNetwork network;
     private final Transport transport;
     private final NodeId self;
-    private final List<Parcel> received = new ArrayList<>();
+    private final List<TestMessage> received = new ArrayList<>();
     private final List<NodeId> senders = new ArrayList<>();
     private final List<NodeId> heard = new ArrayList<>();
     private long probes;
 
-    private End(TransportNetwork network, NodeId self) throws IOException {
+    private Endpoint(TransportNetwork network, NodeId self) throws IOException {
       this.network = network;
       this.self = self;
-      transport = network.open(self, new Parcel.Codec());
+      transport = network.open(self, new TestMessage.Codec());
       transport.start(this);
     }
 
     @Override
     public synchronized void onMessage(NodeId from, ProtocolMessage message) {
-      Parcel parcel = (Parcel) message;
+      TestMessage parcel = (TestMessage) message;
       if (parcel.lane() == PROBE) {
         heard.add(from);
       } else {
@@ -72,7 +72,7 @@ public abstract class TransportContract {
       return heard.contains(peer);
     }
 
-    private synchronized void forget() {
+    private synchronized void clearProbes() {
       heard.clear();
     }
 
@@ -80,7 +80,7 @@ public abstract class TransportContract {
       return received.size();
     }
 
-    private synchronized List<Parcel> received() {
+    private synchronized List<TestMessage> received() {
       return List.copyOf(received);
     }
 
@@ -88,18 +88,18 @@ public abstract class TransportContract {
       return List.copyOf(senders);
     }
 
-    private void send(End to, Parcel... parcels) {
-      transport.send(to.self, List.of(parcels));
+    private void send(Endpoint to, TestMessage... messages) {
+      transport.send(to.self, List.of(messages));
     }
 
     /**
      * Sends probes until one arrives, because messages may be lost before the connection is
      * established.
      */
-    private void reach(End peer) {
+    private void awaitConnection(Endpoint peer) {
       boolean reached =
           network.await(() -> {
-            transport.send(peer.self, List.of(Parcel.of(PROBE, ++probes)));
+            transport.send(peer.self, List.of(TestMessage.of(PROBE, ++probes)));
             return peer.hasHeard(self);
           });
       assertThat(reached).as("%s reaches %s", self, peer.self).isTrue();
@@ -111,7 +111,7 @@ public abstract class TransportContract {
           .isTrue();
     }
 
-    private void awaitParcel(Parcel wanted) {
+    private void awaitMessage(TestMessage wanted) {
       assertThat(network.await(() -> received().contains(wanted)))
           .as("%s arrives at %s", wanted, self)
           .isTrue();
@@ -124,14 +124,14 @@ public abstract class TransportContract {
   }
 
   @BeforeEach
-  final void openEnds() throws IOException {
+  final void openEndpoints() throws IOException {
     network = network();
-    a = new End(network, A);
-    b = new End(network, B);
+    a = new Endpoint(network, A);
+    b = new Endpoint(network, B);
   }
 
   @AfterEach
-  final void closeEnds() throws IOException {
+  final void closeEndpoints() throws IOException {
     b.close();
     a.close();
     network.close();
@@ -139,25 +139,25 @@ public abstract class TransportContract {
 
   @Test
   public void messagesArriveInBothDirections() throws IOException {
-    a.reach(b);
-    b.reach(a);
-    a.send(b, Parcel.of(1, 7));
-    b.send(a, Parcel.of(2, 8));
+    a.awaitConnection(b);
+    b.awaitConnection(a);
+    a.send(b, TestMessage.of(1, 7));
+    b.send(a, TestMessage.of(2, 8));
     a.awaitCount(1);
     b.awaitCount(1);
 
-    assertThat(b.received()).containsExactly(Parcel.of(1, 7));
-    assertThat(a.received()).containsExactly(Parcel.of(2, 8));
+    assertThat(b.received()).containsExactly(TestMessage.of(1, 7));
+    assertThat(a.received()).containsExactly(TestMessage.of(2, 8));
   }
 
   @Test
-  public void everybodyKnowsTheSender() throws IOException {
-    try (End c = new End(network, C)) {
-      a.reach(c);
-      b.reach(c);
-      a.send(c, Parcel.of(1, 1));
+  public void receiverKnowsSender() throws IOException {
+    try (Endpoint c = new Endpoint(network, C)) {
+      a.awaitConnection(c);
+      b.awaitConnection(c);
+      a.send(c, TestMessage.of(1, 1));
       c.awaitCount(1);
-      b.send(c, Parcel.of(2, 1));
+      b.send(c, TestMessage.of(2, 1));
       c.awaitCount(2);
 
       assertThat(c.senders()).containsExactly(A, B);
@@ -168,13 +168,13 @@ public abstract class TransportContract {
 
   @Test
   public void messagesOfASenderArriveInOrder() throws IOException {
-    a.reach(b);
-    List<Parcel> sent = new ArrayList<>();
+    a.awaitConnection(b);
+    List<TestMessage> sent = new ArrayList<>();
     Random random = new Random(3);
     while (sent.size() < 2000) {
-      Parcel[] together = new Parcel[1 + random.nextInt(20)];
+      TestMessage[] together = new TestMessage[1 + random.nextInt(20)];
       for (int i = 0; i < together.length; i++) {
-        together[i] = Parcel.of(1, sent.size());
+        together[i] = TestMessage.of(1, sent.size());
         sent.add(together[i]);
       }
       a.send(b, together);
@@ -189,7 +189,7 @@ public abstract class TransportContract {
 
   @Test
   public void attachmentsArriveUnchanged() throws IOException {
-    a.reach(b);
+    a.awaitConnection(b);
     List<List<byte[]>> sent = new ArrayList<>();
     for (int[] sizes : new int[][] {{0}, {1, 0, 5}, {1 << 16}, {3 << 20}, {1 << 20, 7, 1 << 20}}) {
       List<byte[]> attachments = new ArrayList<>();
@@ -199,7 +199,7 @@ public abstract class TransportContract {
         attachments.add(bytes);
       }
       sent.add(attachments);
-      a.send(b, new Parcel(1, sent.size(), attachments));
+      a.send(b, new TestMessage(1, sent.size(), attachments));
       b.awaitCount(sent.size());
     }
 
@@ -217,40 +217,41 @@ public abstract class TransportContract {
    * timeout.
    */
   @Test
-  public void sendingToNobodyDropsTheMessages() throws IOException {
+  public void messagesToClosedPeerAreDropped() throws IOException {
     byte[] large = new byte[100_000];
     b.close();
     for (int i = 0; i < 5000; i++) {
-      a.send(b, new Parcel(1, i, List.of(large)));
+      a.send(b, new TestMessage(1, i, List.of(large)));
     }
     assertThat(b.count()).isZero();
   }
 
   @Test
-  public void aPeerIsFoundAgainAfterItsRestart() throws IOException {
+  public void reconnectsAfterPeerRestart() throws IOException {
     b.close();
-    for (int life = 1; life <= 3; life++) {
-      try (End b = new End(network, B)) {
-        a.reach(b);
-        b.reach(a);
-        a.send(b, Parcel.of(1, life));
-        b.awaitParcel(Parcel.of(1, life));
-        b.send(a, Parcel.of(2, life));
-        a.awaitParcel(Parcel.of(2, life));
-        a.forget();
+    for (int run = 1; run <= 3; run++) {
+      try (Endpoint b = new Endpoint(network, B)) {
+        a.awaitConnection(b);
+        b.awaitConnection(a);
+        a.send(b, TestMessage.of(1, run));
+        b.awaitMessage(TestMessage.of(1, run));
+        b.send(a, TestMessage.of(2, run));
+        a.awaitMessage(TestMessage.of(2, run));
+        a.clearProbes();
       }
       // This message is either lost or delivered after the peer restarts.
-      a.transport.send(B, List.of(Parcel.of(3, life)));
+      a.transport.send(B, List.of(TestMessage.of(3, run)));
     }
-    assertThat(a.received()).containsExactly(Parcel.of(2, 1), Parcel.of(2, 2), Parcel.of(2, 3));
+    assertThat(a.received())
+        .containsExactly(TestMessage.of(2, 1), TestMessage.of(2, 2), TestMessage.of(2, 3));
   }
 
   @Test
   public void onePeerThatIsDownDoesNotDisturbTheOthers() throws IOException {
-    a.reach(b);
+    a.awaitConnection(b);
     for (int i = 0; i < 500; i++) {
-      a.transport.send(C, List.of(Parcel.of(9, i)));
-      a.send(b, Parcel.of(1, i));
+      a.transport.send(C, List.of(TestMessage.of(9, i)));
+      a.send(b, TestMessage.of(1, i));
       if (i % 50 == 49) {
         b.awaitCount(i + 1);
       }
@@ -260,31 +261,31 @@ public abstract class TransportContract {
 
   @Test
   public void afterCloseNothingIsSentOrReceived() throws IOException {
-    try (End c = new End(network, C)) {
-      a.reach(b);
-      c.reach(b);
-      b.reach(c);
+    try (Endpoint c = new Endpoint(network, C)) {
+      a.awaitConnection(b);
+      c.awaitConnection(b);
+      b.awaitConnection(c);
       a.close();
-      a.send(b, Parcel.of(1, 1));
+      a.send(b, TestMessage.of(1, 1));
       a.close();
-      c.send(b, Parcel.of(2, 1));
+      c.send(b, TestMessage.of(2, 1));
       b.awaitCount(1);
 
-      assertThat(b.received()).containsExactly(Parcel.of(2, 1));
+      assertThat(b.received()).containsExactly(TestMessage.of(2, 1));
     }
   }
 
   @Test
   public void severalThreadsMaySend() throws IOException {
     assumeTrue(network.threaded(), "the adapter is single-threaded");
-    a.reach(b);
+    a.awaitConnection(b);
     List<CompletableFuture<Void>> threads = new ArrayList<>();
     for (int lane = 0; lane < 4; lane++) {
       int own = lane;
       threads.add(
           CompletableFuture.runAsync(() -> {
             for (int i = 0; i < 200; i++) {
-              a.send(b, Parcel.of(own, i));
+              a.send(b, TestMessage.of(own, i));
             }
           }));
     }
@@ -293,9 +294,9 @@ public abstract class TransportContract {
 
     for (int lane = 0; lane < 4; lane++) {
       int own = lane;
-      List<Parcel> inLane = b.received().stream().filter(p -> p.lane() == own).toList();
+      List<TestMessage> inLane = b.received().stream().filter(p -> p.lane() == own).toList();
       assertThat(inLane).hasSize(200);
-      assertThat(inLane).extracting(Parcel::number).isSorted();
+      assertThat(inLane).extracting(TestMessage::number).isSorted();
     }
   }
 }

@@ -6,7 +6,7 @@ package io.quorate.sim.mutant;
 public final class ClientMutants {
   private static final String SESSION = "io.quorate.core.client.ClientSession";
   private static final String CALL = "io.quorate.core.client.SessionCall";
-  private static final String ONE_SHOT = "io.quorate.core.client.OneShot";
+  private static final String ONE_SHOT = "io.quorate.core.client.RetryingCall";
 
   private ClientMutants() {}
 
@@ -20,7 +20,7 @@ public final class ClientMutants {
             SESSION,
             "call.openSends == 0 || ++call.rejections >= replicas",
             "++call.rejections > 0")
-        .replace(CALL, "Errors.afterOpenAttempt(refusal)", "Errors.ofCommand(refusal)");
+        .replace(CALL, "ClientErrors.afterOpenAttempt(refusal)", "ClientErrors.ofCommand(refusal)");
   }
 
   /**
@@ -45,9 +45,9 @@ public final class ClientMutants {
     return SourceMutant.named("report a skipped command as applied")
         .replace(
             SESSION,
-            "answered(sequence, null, Errors.ofCommand(refusal));",
+            "answered(sequence, null, ClientErrors.ofCommand(refusal));",
             """
-            answered(sequence, null, Errors.ofCommand(
+            answered(sequence, null, ClientErrors.ofCommand(
                 refusal.code() == RefusalCode.STALE_SEQUENCE
                     ? Refusal.of(RefusalCode.RESULT_DROPPED, refusal.text())
                     : refusal));
@@ -59,8 +59,8 @@ public final class ClientMutants {
     return SourceMutant.named("retry submitAs")
         .replace(
             "io.quorate.core.client.LogClient",
-            "OneShot.Kind.COMMAND_ONCE",
-            "OneShot.Kind.COMMAND");
+            "RetryingCall.Kind.COMMAND_ONCE",
+            "RetryingCall.Kind.COMMAND");
   }
 
   /** A replica that loaded a snapshot does not report that it lacks the events before it. */

@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Mutants of restore and forced recovery, shared by all disk-based protocols. */
 public final class DisasterMutants {
-  private static final String NUMBERING = "io.quorate.core.log.Numbering";
-  private static final String FORCED = "io.quorate.core.recovery.ForcedStart";
+  private static final String NUMBERING = "io.quorate.core.log.RecoveryNumbering";
+  private static final String FORCED = "io.quorate.core.recovery.ForcedRecovery";
 
   private DisasterMutants() {}
 

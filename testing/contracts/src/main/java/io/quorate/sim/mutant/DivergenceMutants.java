@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Mutants of the runtime's divergence detection and state machine upgrades. */
 public final class DivergenceMutants {
-  private static final String CALLS = "apply.StateMachineCalls";
+  private static final String CALLS = "apply.StateMachineInvoker";
   private static final String GUARD = "runtime.apply.ApplyGuard";
   private static final String VERSIONS = "runtime.loop.VersionManager";
 
@@ -55,7 +55,7 @@ public final class DivergenceMutants {
             mutant(
                 "accept a replay that differs from the first run",
                 GUARD,
-                "throw new CannotApply(Explanations.ofReplay(difference), null);",
+                "throw new FatalApplyException(DivergenceMessages.ofReplay(difference), null);",
                 ""),
             test,
             "aChangedRuleStopsTheReplayAndThePreviousCodeStillWorks",

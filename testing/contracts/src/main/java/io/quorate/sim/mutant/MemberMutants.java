@@ -8,7 +8,7 @@ public final class MemberMutants {
    * The class that detects removed replicas during the handshake. Mutants disable this check to
    * test the safeguards behind it.
    */
-  public static final String GREETING = "io.quorate.core.group.peers.PeerCheck";
+  public static final String PEER_CHECK = "io.quorate.core.group.peers.HandshakeValidator";
 
   /** The source text of the membership check in the handshake. */
   public static final String ADMIT = "Verdict verdict = checkMembers();";
@@ -28,19 +28,19 @@ public final class MemberMutants {
   }
 
   /** A removed replica is not notified of its removal. */
-  public static SourceMutant removedGoesOn() {
+  public static SourceMutant removedReplicaKeepsRunning() {
     return SourceMutant.named("keep a removed replica running")
         .replace(
-            "io.quorate.core.group.peers.Place",
-            "return word.slot() > since ? Fate.REMOVED : Fate.AHEAD;",
-            "return Fate.AHEAD;");
+            "io.quorate.core.group.peers.MembershipState",
+            "return admission.slot() > since ? NonMemberOutcome.REMOVED : NonMemberOutcome.AHEAD;",
+            "return NonMemberOutcome.AHEAD;");
   }
 
   /** A replica accepts a peer with matching names but a different group id. */
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
-            "io.quorate.core.group.peers.PeerCheck",
+            "io.quorate.core.group.peers.HandshakeValidator",
             "ours.identity().conflictsWith(theirs.identity()) &&",
             "false &&");
   }
@@ -58,7 +58,7 @@ public final class MemberMutants {
   /**
    * A replica keeps its old configuration when a snapshot replaces a damaged configuration entry.
    */
-  public static SourceMutant snapshotNamesNobody() {
+  public static SourceMutant snapshotMembersIgnored() {
     String log = "io.quorate.core.entries.EntryLog";
     return SourceMutant.named(
             "keep the old members (rule: Take the members from what replaces their entry)")
@@ -67,10 +67,10 @@ public final class MemberMutants {
   }
 
   /** All voters are removed in a single step, so none of them can lead the change. */
-  public static SourceMutant allVotersGoAtOnce() {
+  public static SourceMutant allVotersRemovedAtOnce() {
     return SourceMutant.named("remove all voters in one step")
         .replace(
-            "io.quorate.core.group.ChangeRules",
+            "io.quorate.core.group.MembershipChangeRules",
             "allGo ? Part.LEAVING : Part.OUTGOING",
             "Part.OUTGOING");
   }
@@ -79,10 +79,10 @@ public final class MemberMutants {
    * The leader compacts entries that a new member needs, so it keeps receiving snapshots and is
    * never promoted.
    */
-  public static SourceMutant cutBehindSentSnapshot() {
+  public static SourceMutant compactPastSentSnapshot() {
     return SourceMutant.named(
             "compact entries that a new member needs (rule: Keep the log behind a snapshot that was"
                 + " sent)")
-        .replace("io.quorate.core.quorum.CatchUp", "sent = slot;", "sent = NONE;");
+        .replace("io.quorate.core.quorum.CatchUpRetention", "sent = slot;", "sent = NONE;");
   }
 }

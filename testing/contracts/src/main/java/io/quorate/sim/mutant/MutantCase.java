@@ -51,7 +51,8 @@ public record MutantCase(SourceMutant mutant, Scene scene, String found) {
       case Worlds worlds -> check(worlds);
       case Story story -> {
         assertThat(
-                SourceMutant.storyOf(story.test(), story.method()).isAnnotationPresent(Test.class))
+                SourceMutant.findTestMethod(story.test(), story.method())
+                    .isAnnotationPresent(Test.class))
             .as("%s must have @Test, so that it also runs on the unmodified code", story)
             .isTrue();
         assertThat(mutant.tell(story.test(), story.method()))
@@ -67,7 +68,7 @@ public record MutantCase(SourceMutant mutant, Scene scene, String found) {
     assertThat(seen).as("mutant \"%s\" is detected by %s", mutant, worlds).isNotNull();
     if (seen != null) {
       assertThat(seen.failure()).contains(found);
-      LongFunction<?> shipped = (LongFunction<?>) MutantLoader.made(worlds.noticed());
+      LongFunction<?> shipped = (LongFunction<?>) MutantLoader.newInstance(worlds.noticed());
       assertThat(shipped.apply(seen.seed()))
           .as("failure of the unmodified code with seed %s", seen.seed())
           .isNull();

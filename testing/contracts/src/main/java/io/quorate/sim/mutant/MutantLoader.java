@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * classes to the parent loader.
  */
 final class MutantLoader extends URLClassLoader {
-  private static final String OURS = "io.quorate.";
+  private static final String PACKAGE_PREFIX = "io.quorate.";
 
   private final Map<String, byte[]> replaced;
 
@@ -34,20 +34,20 @@ final class MutantLoader extends URLClassLoader {
   }
 
   /** An action on an instance of a reloaded class. */
-  interface Use<R extends @Nullable Object> {
-    R with(Object object) throws ReflectiveOperationException;
+  interface InstanceAction<R extends @Nullable Object> {
+    R apply(Object object) throws ReflectiveOperationException;
   }
 
   /**
    * Instantiates a class with its no-argument constructor, and runs the action with this loader as
    * the context class loader.
    */
-  <R extends @Nullable Object> R use(String className, Use<R> use) {
+  <R extends @Nullable Object> R use(String className, InstanceAction<R> use) {
     Thread thread = Thread.currentThread();
     ClassLoader before = thread.getContextClassLoader();
     thread.setContextClassLoader(this);
     try {
-      return use.with(made(loadClass(className)));
+      return use.apply(newInstance(loadClass(className)));
     } catch (ReflectiveOperationException e) {
       throw new LinkageError(className + " cannot be run", e);
     } finally {
@@ -56,7 +56,7 @@ final class MutantLoader extends URLClassLoader {
   }
 
   /** Instantiates a class, which need not be public. */
-  static Object made(Class<?> type) throws ReflectiveOperationException {
+  static Object newInstance(Class<?> type) throws ReflectiveOperationException {
     Constructor<?> constructor = type.getDeclaredConstructor();
     constructor.setAccessible(true);
     return constructor.newInstance();
@@ -64,7 +64,7 @@ final class MutantLoader extends URLClassLoader {
 
   @Override
   protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
-    if (!name.startsWith(OURS)) {
+    if (!name.startsWith(PACKAGE_PREFIX)) {
       return super.loadClass(name, resolve);
     }
     synchronized (getClassLoadingLock(name)) {
@@ -80,11 +80,11 @@ final class MutantLoader extends URLClassLoader {
   }
 
   private static URL[] urls() {
-    String[] places = classPath().split(File.pathSeparator);
-    URL[] urls = new URL[places.length];
+    String[] paths = classPath().split(File.pathSeparator);
+    URL[] urls = new URL[paths.length];
     try {
-      for (int i = 0; i < places.length; i++) {
-        urls[i] = new File(places[i]).toURI().toURL();
+      for (int i = 0; i < paths.length; i++) {
+        urls[i] = new File(paths[i]).toURI().toURL();
       }
     } catch (MalformedURLException e) {
       throw new IllegalStateException("invalid class path: " + classPath(), e);

@@ -4,8 +4,8 @@ package io.quorate.sim.mutant;
 
 /** Mutants that each break one rule of timers and effects. They apply to every backend. */
 public final class OutboxMutants {
-  private static final String DOOR = "io.quorate.core.runtime.replica.RequestHandler";
-  private static final String KEEPER = "io.quorate.core.runtime.apply.TimerProposer";
+  private static final String REQUEST_HANDLER = "io.quorate.core.runtime.replica.RequestHandler";
+  private static final String TIMER_PROPOSER = "io.quorate.core.runtime.apply.TimerProposer";
   private static final String OUTBOX = "io.quorate.core.outbox.Outbox";
   private static final String RUNNER = "io.quorate.core.outbox.OutboxRunner";
   private static final String FREEZE = "new FrozenOutbox(timers.toArray(), effects.toArray())";
@@ -16,7 +16,7 @@ public final class OutboxMutants {
   public static SourceMutant beforeBarrier() {
     return SourceMutant.named("run effects before the barrier")
         .replace(
-            DOOR,
+            REQUEST_HANDLER,
             "read(ReadConsistency.LINEARIZABLE, NOTHING, question, sink, tag);",
             "read(ReadConsistency.local(0), NOTHING, question, sink, tag);");
   }
@@ -26,12 +26,12 @@ public final class OutboxMutants {
     return SourceMutant.named("run effects on a follower")
         .replace(
             RUNNER,
-            "boolean leads = present.role() == Role.LEADER;",
-            "boolean leads = present.leader() != null;")
+            "boolean leads = current.role() == Role.LEADER;",
+            "boolean leads = current.leader() != null;")
         .replace(
             RUNNER,
-            "return present.role() == Role.LEADER && present.epoch() == under;",
-            "return present.epoch() == under;");
+            "return current.role() == Role.LEADER && current.epoch() == leaderEpoch;",
+            "return current.epoch() == leaderEpoch;");
   }
 
   /** An effect is logged as completed before it runs. */
@@ -39,11 +39,11 @@ public final class OutboxMutants {
     return SourceMutant.named("acknowledge an effect before running it")
         .replace(
             RUNNER,
-            "busy.put(origin, begun);",
+            "inFlight.put(origin, begun);",
             """
-            busy.put(origin, begun);
+            inFlight.put(origin, begun);
             begun.settlement = new Settlement.Done(origin, null);
-            say(origin, begun);
+            submitOutcome(origin, begun);
             """);
   }
 
@@ -56,7 +56,7 @@ public final class OutboxMutants {
   /** Timers use the leader's wall clock instead of consensus time. */
   public static SourceMutant timersByWallClock() {
     return SourceMutant.named("fire timers by the wall clock")
-        .replace(KEEPER, "time.at(now, floorNanos).wallNanos();", "now.wallNanos();")
+        .replace(TIMER_PROPOSER, "time.at(now, floorNanos).wallNanos();", "now.wallNanos();")
         .replace(OUTBOX, "if (timer.dueNanos() > timeNanos) {", "if (false) {");
   }
 

@@ -14,7 +14,7 @@ import java.util.Map;
  * disable it at run time.
  */
 public final class RuleMutants {
-  private static final String PIPELINE = "io.quorate.s3.protocol.append.Pipeline";
+  private static final String PIPELINE = "io.quorate.s3.protocol.append.AppendPipeline";
 
   private RuleMutants() {}
 
@@ -30,9 +30,9 @@ public final class RuleMutants {
    * @param args the output directory
    */
   public static void main(String[] args) throws IOException {
-    Path folder = Path.of(args[0]);
+    Path directory = Path.of(args[0]);
     for (Map.Entry<String, byte[]> each : copies().entrySet()) {
-      Path file = folder.resolve(each.getKey().replace('.', '/') + ".class");
+      Path file = directory.resolve(each.getKey().replace('.', '/') + ".class");
       Files.createDirectories(file.getParent());
       Files.write(file, each.getValue());
     }
@@ -55,7 +55,7 @@ public final class RuleMutants {
     return switch (rule) {
       case OWN_TERM ->
           to.replace(
-              "io.quorate.raft.protocol.Leadership",
+              "io.quorate.raft.protocol.LeaderState",
               "reached <= log.commit() || log.termAt(reached) != log.term()",
               "reached <= log.commit() || (!" + off + " && log.termAt(reached) != log.term())");
       case LAST_TERM ->
@@ -68,11 +68,11 @@ public final class RuleMutants {
                   + "    return otherLastTerm > lastTerm()");
       case LAST_NORMAL_VIEW ->
           to.replace(
-                  "io.quorate.vsr.protocol.viewchange.LogChoice",
+                  "io.quorate.vsr.protocol.viewchange.LogSelector",
                   "if (change.lastNormalView() == latest) {",
                   "if (change.lastNormalView() == latest || " + off + ") {")
               .replace(
-                  "io.quorate.vsr.protocol.viewchange.LogChoice",
+                  "io.quorate.vsr.protocol.viewchange.LogSelector",
                   "end < longest.base() || longest.viewAt(end) == change.log().lastView(),",
                   off
                       + " || end < longest.base()"
@@ -111,13 +111,13 @@ public final class RuleMutants {
                   + " ? oldest.slot <= slot.slot : oldest.durable && oldest.slot < sealedAt)) {");
       case SEAL ->
           to.replace(
-                  "io.quorate.s3.protocol.claim.SealVolley",
+                  "io.quorate.s3.protocol.claim.EpochSealer",
                   "new ObjectRequest.Create(target.key, target.seal),",
                   off
                       + " ? new ObjectRequest.Get(target.key, null)"
                       + " : new ObjectRequest.Create(target.key, target.seal),")
               .replace(
-                  "io.quorate.s3.protocol.claim.SealVolley",
+                  "io.quorate.s3.protocol.claim.EpochSealer",
                   "            resendIn(target, requests.backoffNanos(target.attempts), then);",
                   "if (%s) { target.sealed = true; scan(then, effects); } else {".formatted(off)
                       + " resendIn(target, requests.backoffNanos(target.attempts), then); }");

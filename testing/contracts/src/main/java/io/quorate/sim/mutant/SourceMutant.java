@@ -64,8 +64,8 @@ public final class SourceMutant {
   }
 
   /** Returns a copy of this mutant with an additional replacement in a top-level class. */
-  public SourceMutant replace(Class<?> shipped, String before, String after) {
-    return replace(shipped.getName(), before, after);
+  public SourceMutant replace(Class<?> type, String before, String after) {
+    return replace(type.getName(), before, after);
   }
 
   /**
@@ -85,8 +85,8 @@ public final class SourceMutant {
    */
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency.
-  public SourceMutant replace(String module, Class<?> shipped, String before, String after) {
-    return replace(shipped, before, after);
+  public SourceMutant replace(String module, Class<?> type, String before, String after) {
+    return replace(type, before, after);
   }
 
   /**
@@ -122,21 +122,21 @@ public final class SourceMutant {
    * Compiles the mutant and runs consecutive seeds until one fails. All of {@code io.quorate} is
    * reloaded for this call, so the mutant shares no state with the test.
    *
-   * @param worlds a function that runs a seed and returns its failure message, or null if it
+   * @param simulation a function that runs a seed and returns its failure message, or null if it
    *     passed; it needs a no-argument constructor
    * @return the first failure, or null if all seeds passed
    * @throws AssertionError if a replacement does not apply or does not compile
    */
   public @Nullable Sighting hunt(
-      Class<? extends LongFunction<@Nullable String>> worlds, long firstSeed, int seeds) {
-    return inside(
-        worlds,
+      Class<? extends LongFunction<@Nullable String>> simulation, long firstSeed, int seeds) {
+    return runIsolated(
+        simulation,
         object -> {
           LongFunction<?> tried = (LongFunction<?>) object;
           for (long seed = firstSeed; seed < firstSeed + seeds; seed++) {
-            Object noticed = tried.apply(seed);
-            if (noticed != null) {
-              return new Sighting(seed, noticed.toString());
+            Object failure = tried.apply(seed);
+            if (failure != null) {
+              return new Sighting(seed, failure.toString());
             }
           }
           return null;
@@ -144,7 +144,7 @@ public final class SourceMutant {
   }
 
   /** Finds a test method that the class declares or inherits. */
-  static Method storyOf(Class<?> test, String method) throws NoSuchMethodException {
+  static Method findTestMethod(Class<?> test, String method) throws NoSuchMethodException {
     for (Method own : test.getDeclaredMethods()) {
       if (own.getName().equals(method)) {
         return own;
@@ -160,13 +160,13 @@ public final class SourceMutant {
    * @throws AssertionError if a replacement does not apply or does not compile
    */
   public @Nullable String tell(Class<?> test, String method) {
-    return inside(
+    return runIsolated(
         test,
         object -> {
-          Method story = storyOf(object.getClass(), method);
-          story.setAccessible(true);
+          Method testMethod = findTestMethod(object.getClass(), method);
+          testMethod.setAccessible(true);
           try {
-            story.invoke(object);
+            testMethod.invoke(object);
             return null;
           } catch (InvocationTargetException e) {
             if (e.getCause() instanceof AssertionError failed) {
@@ -177,7 +177,8 @@ public final class SourceMutant {
         });
   }
 
-  private <R extends @Nullable Object> R inside(Class<?> entryPoint, MutantLoader.Use<R> use) {
+  private <R extends @Nullable Object> R runIsolated(
+      Class<?> entryPoint, MutantLoader.InstanceAction<R> use) {
     Map<String, byte[]> compiled = MemoryCompiler.compile(name, sources());
     try (MutantLoader loader = new MutantLoader(compiled)) {
       return loader.use(entryPoint.getName(), use);

@@ -17,16 +17,16 @@ import java.util.List;
 /** Records the protocol outputs of one step that are relevant to a specification. */
 public final class StepEffects {
   /** A request to the object store. */
-  public record Asked(long requestId, ObjectRequest request) {}
+  public record StoreRequest(long requestId, ObjectRequest request) {}
 
   private final List<DurableWrite> writes = new ArrayList<>();
   private final List<Outgoing> sent = new ArrayList<>();
   private final List<Outgoing> released = new ArrayList<>();
-  private final List<Asked> asked = new ArrayList<>();
+  private final List<StoreRequest> storeRequests = new ArrayList<>();
   private long committed;
-  private long denied = Long.MAX_VALUE;
+  private long notCommittedFrom = Long.MAX_VALUE;
   private long installed;
-  private long led;
+  private long leaderEpoch;
 
   /** Returns the requested writes, in order. */
   public List<DurableWrite> writes() {
@@ -44,15 +44,15 @@ public final class StepEffects {
   }
 
   /** Returns the requests to the object store, in order. */
-  public List<Asked> asked() {
-    return asked;
+  public List<StoreRequest> storeRequests() {
+    return storeRequests;
   }
 
   /**
    * Returns the first slot reported as not committed, or {@code Long.MAX_VALUE} if there is none.
    */
-  public long denied() {
-    return denied;
+  public long notCommittedFrom() {
+    return notCommittedFrom;
   }
 
   /** Returns the slot of the installed snapshot, or 0 if there is none. */
@@ -66,18 +66,18 @@ public final class StepEffects {
   }
 
   /** Returns the last epoch in which the replica became leader in this step, or 0 if it did not. */
-  public long led() {
-    return led;
+  public long leaderEpoch() {
+    return leaderEpoch;
   }
 
   /** Returns a proxy that records the relevant outputs and forwards all outputs to {@code out}. */
-  Effects before(Effects out) {
+  Effects forwardingTo(Effects out) {
     return (Effects)
         Proxy.newProxyInstance(
             Effects.class.getClassLoader(),
             new Class<?>[] {Effects.class},
             (proxy, method, arguments) -> {
-              see(method.getName(), arguments);
+              recordOutput(method.getName(), arguments);
               try {
                 return method.invoke(out, arguments);
               } catch (InvocationTargetException e) {
@@ -86,7 +86,7 @@ public final class StepEffects {
             });
   }
 
-  private void see(String effect, Object[] arguments) {
+  private void recordOutput(String effect, Object[] arguments) {
     switch (effect) {
       case "send" -> sent.add((Outgoing) arguments[0]);
       case "persist" -> {
@@ -96,12 +96,13 @@ public final class StepEffects {
         }
       }
       case "commit" -> committed = Math.max(committed, (Long) arguments[0]);
-      case "notCommitted" -> denied = Math.min(denied, (Long) arguments[0]);
+      case "notCommitted" -> notCommittedFrom = Math.min(notCommittedFrom, (Long) arguments[0]);
       case "install" -> installed = ((SnapshotRef) arguments[0]).slot();
-      case "object" -> asked.add(new Asked((Long) arguments[0], (ObjectRequest) arguments[1]));
+      case "object" ->
+          storeRequests.add(new StoreRequest((Long) arguments[0], (ObjectRequest) arguments[1]));
       case "role" -> {
         RoleChange change = (RoleChange) arguments[0];
-        led = change.role() == Role.LEADER ? change.epoch() : led;
+        leaderEpoch = change.role() == Role.LEADER ? change.epoch() : leaderEpoch;
       }
       default -> {}
     }

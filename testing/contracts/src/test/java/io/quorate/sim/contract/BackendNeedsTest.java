@@ -17,8 +17,8 @@ import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.toy.FixedLeader;
-import io.quorate.sim.toy.FixedLeader.Flaw;
+import io.quorate.sim.toy.FixedLeaderBackend;
+import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
 import java.util.Objects;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class BackendNeedsTest {
 
   /** A backend that requires a snapshot every five slots. */
-  private record Needy(Backend toy) implements Backend {
+  private record FrequentSnapshotBackend(Backend delegate) implements Backend {
     @Override
     public Needs needs() {
       return new Needs(false, 0, 0, 5, false);
@@ -37,28 +37,30 @@ final class BackendNeedsTest {
 
     @Override
     public String name() {
-      return toy.name();
+      return delegate.name();
     }
 
     @Override
     public ReplicaCore core(Seat seat) {
-      return toy.core(seat);
+      return delegate.core(seat);
     }
 
     @Override
     public MessageCodec codec() {
-      return toy.codec();
+      return delegate.codec();
     }
   }
 
   @Test
-  void aSnapshotIsTakenAfterSoManySlotsHoweverSmall() {
+  void snapshotIsTakenAtSlotIntervalRegardlessOfSize() {
     World world = new World(1, 20_000_000, new TraceLog(false));
     SimCluster cluster =
         new SimCluster(
             world,
             ClusterOptions.calm(3),
-            SimBackend.of("toy", random -> new Needy(new FixedLeader(Flaw.NONE))),
+            SimBackend.of(
+                "toy",
+                random -> new FrequentSnapshotBackend(new FixedLeaderBackend(InjectedBug.NONE))),
             node -> new TallyMachine());
     cluster.start();
     ReplicatedLog client = cluster.client("c", ClientOptions.DEFAULT);

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Nested;
 final class SimObjectStoreContractTest {
 
   @Nested
-  final class Calm extends ObjectStoreContract {
+  final class WithoutFaults extends ObjectStoreContract {
     @Override
     public ObjectBucket bucket() {
       return new Bucket(StoreOptions.CALM);
@@ -24,7 +24,7 @@ final class SimObjectStoreContractTest {
   }
 
   @Nested
-  final class Odd extends ObjectStoreContract {
+  final class WithFaults extends ObjectStoreContract {
     @Override
     public ObjectBucket bucket() {
       Bucket bucket =

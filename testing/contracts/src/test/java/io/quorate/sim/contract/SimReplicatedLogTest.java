@@ -12,8 +12,8 @@ import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.toy.FixedLeader;
-import io.quorate.sim.toy.FixedLeader.Flaw;
+import io.quorate.sim.toy.FixedLeaderBackend;
+import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -41,16 +41,16 @@ final class SimReplicatedLogTest extends ReplicatedLogContract {
         new SimCluster(
             world,
             ClusterOptions.calm(3),
-            SimBackend.of("toy", random -> new FixedLeader(Flaw.NONE)),
+            SimBackend.of("toy", random -> new FixedLeaderBackend(InjectedBug.NONE)),
             node -> new TallyMachine());
     cluster.start();
-    return new Group(world, cluster);
+    return new SimLogGroup(world, cluster);
   }
 
-  private record Group(World world, SimCluster cluster, List<ReplicatedLog> clients)
+  private record SimLogGroup(World world, SimCluster cluster, List<ReplicatedLog> clients)
       implements LogGroup {
 
-    private Group(World world, SimCluster cluster) {
+    private SimLogGroup(World world, SimCluster cluster) {
       this(world, cluster, new ArrayList<>());
     }
 
@@ -71,12 +71,12 @@ final class SimReplicatedLogTest extends ReplicatedLogContract {
     @Override
     public Event next(Watch watch) {
       List<Event> next = new ArrayList<>();
-      world.runUntil(() -> isThere(watch, next), world.now() + 60_000_000_000L);
+      world.runUntil(() -> pollEvent(watch, next), world.now() + 60_000_000_000L);
       assertThat(world.failure()).isNull();
       return next.get(0);
     }
 
-    private static boolean isThere(Watch watch, List<Event> next) {
+    private static boolean pollEvent(Watch watch, List<Event> next) {
       try {
         Event event = next.isEmpty() ? watch.next(Duration.ZERO) : null;
         if (event != null) {

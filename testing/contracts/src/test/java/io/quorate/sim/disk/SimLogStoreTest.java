@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the log store contract on the simulated store, and tests its fault injection. */
 final class SimLogStoreTest extends LogStoreContract {
-  private static final class Disk implements LogDisk {
+  private static final class SimDiskAdapter implements LogDisk {
     private final SimDisk disk = new SimDisk();
 
     @Override
@@ -61,7 +61,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
   @Override
   public LogDisk disk() {
-    return new Disk();
+    return new SimDiskAdapter();
   }
 
   private static SimLogStore store(SimDisk disk, CrashSwitch power) {
@@ -81,7 +81,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void aCrashInsideAWriteLeavesItsFirstPartsWhole() {
+  void crashDuringWriteKeepsIntactPrefix() {
     SimDisk disk = new SimDisk();
     CrashSwitch power = new CrashSwitch();
     SimLogStore store = store(disk, power);
@@ -95,7 +95,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void aFailedSyncLeavesABeginningOnceMemoryIsGone() {
+  void failedSyncLeavesOnlyPrefixAfterPowerLoss() {
     SimDisk disk = failedSync();
     assertThat(disk.lastSlot()).isEqualTo(50);
     disk.losePower();
@@ -103,7 +103,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts() {
+  void recoveryRewritesEntriesAfterFailedSync() {
     SimDisk disk = failedSync();
     DurableState found = store(disk, new CrashSwitch()).recover(null, 1_000);
     assertThat(found.epochs().lastSlot()).isEqualTo(50);
@@ -112,13 +112,11 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void aStoreThatBelievesItsMemoryIsNoticed() {
+  void storeThatTrustsPageCacheIsDetected() {
     SourceMutant mutant =
         SourceMutant.named("trust the page cache after a failed sync")
             .replace(SimLogStore.class, "disk.writeAgain();", "");
-    assertThat(
-            mutant.tell(
-                SimLogStoreTest.class, "whatAFailedSyncLeftInMemoryIsWrittenAgainBeforeItCounts"))
+    assertThat(mutant.tell(SimLogStoreTest.class, "recoveryRewritesEntriesAfterFailedSync"))
         .contains("last slot after power loss");
   }
 
@@ -193,7 +191,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Test
-  void aLostTailMakesTheHeadUncertainUntilTheProtocolRemembersThat() {
+  void lostTailKeepsHeadUncertainUntilHardStateIsWritten() {
     SimDisk disk = new SimDisk();
     SimLogStore store = store(disk, new CrashSwitch());
     store.recover(null, 1_000);
@@ -204,8 +202,8 @@ final class SimLogStoreTest extends LogStoreContract {
     assertThat(again.recover(null, 1_000).headCertain()).isFalse();
     again.write(writes.subList(3, 5));
     assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isFalse();
-    DurableWrite told = new DurableWrite(9, new byte[] {1}, 0, null, List.of());
-    store(disk, new CrashSwitch()).write(List.of(told));
+    DurableWrite hardStateWrite = new DurableWrite(9, new byte[] {1}, 0, null, List.of());
+    store(disk, new CrashSwitch()).write(List.of(hardStateWrite));
     assertThat(store(disk, new CrashSwitch()).recover(null, 1_000).headCertain()).isTrue();
   }
 }

@@ -10,7 +10,7 @@ import io.quorate.sim.world.CrashSwitch;
 
 /** Runs the snapshot store contract on the simulated store. */
 final class SimSnapshotStoreTest extends SnapshotStoreContract {
-  private static final class Disk implements SnapshotDisk {
+  private static final class SimDiskAdapter implements SnapshotDisk {
     private final SimDisk disk = new SimDisk();
 
     @Override
@@ -26,6 +26,6 @@ final class SimSnapshotStoreTest extends SnapshotStoreContract {
 
   @Override
   public SnapshotDisk snapshotDisk() {
-    return new Disk();
+    return new SimDiskAdapter();
   }
 }

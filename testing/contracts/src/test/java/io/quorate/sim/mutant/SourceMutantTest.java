@@ -37,7 +37,7 @@ final class SourceMutantTest {
     }
   }
 
-  static final class OnlySeven implements LongFunction<@Nullable String> {
+  static final class FailsOnSeedSeven implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       return seed == 7 ? "seven" : null;
@@ -45,13 +45,13 @@ final class SourceMutantTest {
   }
 
   /** A test to run on a mutant. */
-  static final class Story {
+  static final class GapScenario {
     void writeWithGap() {
       assertThat(new WriteWithGap().apply(1)).as("outcome of the write").isNull();
     }
   }
 
-  static final class Failing implements LongFunction<@Nullable String> {
+  static final class ThrowingSimulation implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
       throw new IllegalStateException("injected failure");
@@ -75,19 +75,19 @@ final class SourceMutantTest {
   }
 
   @Test
-  void seedsAreTriedInOrderUntilOneShowsIt() {
+  void seedsAreTriedInOrderUntilOneFails() {
     SourceMutant nothing = SourceMutant.named("nothing");
-    assertThat(nothing.hunt(OnlySeven.class, 4, 3)).isNull();
-    assertThat(nothing.hunt(OnlySeven.class, 4, 4)).isEqualTo(new Sighting(7, "seven"));
+    assertThat(nothing.hunt(FailsOnSeedSeven.class, 4, 3)).isNull();
+    assertThat(nothing.hunt(FailsOnSeedSeven.class, 4, 4)).isEqualTo(new Sighting(7, "seven"));
   }
 
   @Test
-  void aTestThatFailsOnTheMutantTellsWhy() {
+  void failingTestReturnsItsMessage() {
     SourceMutant mutant =
         SourceMutant.named("no link check").replace(MemoryLogStore.class, CHECK, "if (false &&");
 
-    assertThat(mutant.tell(Story.class, "writeWithGap")).contains("outcome of the write");
-    assertThat(SourceMutant.named("nothing").tell(Story.class, "writeWithGap")).isNull();
+    assertThat(mutant.tell(GapScenario.class, "writeWithGap")).contains("outcome of the write");
+    assertThat(SourceMutant.named("nothing").tell(GapScenario.class, "writeWithGap")).isNull();
   }
 
   @Test
@@ -120,7 +120,7 @@ final class SourceMutantTest {
   }
 
   @Test
-  void textThatIsGoneFailsTheTest() {
+  void missingSourceTextFailsTest() {
     SourceMutant mutant = SourceMutant.named("rotten").replace(Model.class, "no such text", "");
     assertThatThrownBy(mutant::sources)
         .isInstanceOf(AssertionError.class)
@@ -148,7 +148,7 @@ final class SourceMutantTest {
 
   @Test
   void failuresOfTheEntryPointReachTheTest() {
-    assertThatThrownBy(() -> SourceMutant.named("nothing").hunt(Failing.class, 1, 1))
+    assertThatThrownBy(() -> SourceMutant.named("nothing").hunt(ThrowingSimulation.class, 1, 1))
         .hasMessageContaining("injected failure");
   }
 }

@@ -73,13 +73,14 @@ final class ArchitectureRules {
   ArchRule replicatedCodeIsDeterministic() {
     return classes()
         .that(described("are pure, apply commands or write snapshots", this::isReplicated))
-        .should(haveNoAccess("call no nondeterministic methods", ArchitectureRules::isAmbient))
+        .should(
+            haveNoAccess("call no nondeterministic methods", ArchitectureRules::isNondeterministic))
         .as("A2: replicated code is deterministic")
         .allowEmptyShould(true);
   }
 
   /** A3: Each third-party library is used only in its designated packages. */
-  List<ArchRule> librariesStayAtHome() {
+  List<ArchRule> librariesAreConfined() {
     return List.of(
         library("com.google.inject..", "..guice..", root + ".node.."),
         library("jakarta.inject..", "..guice..", root + ".node.."),
@@ -151,14 +152,14 @@ final class ArchitectureRules {
   /**
    * A6: File names, file contents and messages do not depend on the default locale. This rule
    * cannot distinguish {@code "%d".formatted(…)} from the safe {@code "%s".formatted(…)}, so Error
-   * Prone's DefaultLocale check covers that case. The test kit's {@code DefaultsCheck} is exempt,
-   * because it changes and restores the default locale on purpose.
+   * Prone's DefaultLocale check covers that case. The test kit's {@code JvmDefaultsCheck} is
+   * exempt, because it changes and restores the default locale on purpose.
    */
-  ArchRule nothingDependsOnTheLanguage() {
+  ArchRule nothingUsesDefaultLocale() {
     return classes()
         .that()
-        .doNotHaveFullyQualifiedName(root + ".sim.machine.DefaultsCheck")
-        .should(haveNoAccess("not use the default locale", ArchitectureRules::dependsOnTheLanguage))
+        .doNotHaveFullyQualifiedName(root + ".sim.machine.JvmDefaultsCheck")
+        .should(haveNoAccess("not use the default locale", ArchitectureRules::usesDefaultLocale))
         .as("A6: nothing depends on the default locale")
         .allowEmptyShould(true);
   }
@@ -202,14 +203,14 @@ final class ArchitectureRules {
         .as("A7: API signatures contain no internal types");
   }
 
-  private ArchRule library(String library, String... homes) {
+  private ArchRule library(String library, String... allowedPackages) {
     return noClasses()
         .that()
-        .resideOutsideOfPackages(homes)
+        .resideOutsideOfPackages(allowedPackages)
         .should()
         .dependOnClassesThat()
         .resideInAPackage(library)
-        .as("A3: " + library + " is used only in " + String.join(", ", homes))
+        .as("A3: " + library + " is used only in " + String.join(", ", allowedPackages))
         .allowEmptyShould(true);
   }
 
@@ -287,7 +288,7 @@ final class ArchitectureRules {
     return dot < 0 ? name : name.substring(0, dot);
   }
 
-  private static boolean isAmbient(AccessTarget target) {
+  private static boolean isNondeterministic(AccessTarget target) {
     String owner = target.getOwner().getBaseComponentType().getName();
     String name = target.getName();
     int parameters =
@@ -345,7 +346,7 @@ final class ArchitectureRules {
     };
   }
 
-  private static boolean dependsOnTheLanguage(AccessTarget target) {
+  private static boolean usesDefaultLocale(AccessTarget target) {
     String owner = target.getOwner().getName();
     String name = target.getName();
     if (target instanceof CodeUnitAccessTarget unit

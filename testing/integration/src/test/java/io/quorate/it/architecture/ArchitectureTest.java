@@ -26,7 +26,7 @@ final class ArchitectureTest {
   private static final String FIXTURES = "io.quorate.it.architecture.fixture.";
 
   @Nested
-  final class Product {
+  final class ProductionCode {
     private static final JavaClasses CLASSES =
         new ClassFileImporter()
             .withImportOption(location -> !location.contains("test-classes"))
@@ -45,8 +45,8 @@ final class ArchitectureTest {
     }
 
     @Test
-    void a3LibrariesStayAtHome() {
-      rules.librariesStayAtHome().forEach(rule -> rule.check(CLASSES));
+    void a3LibrariesAreConfined() {
+      rules.librariesAreConfined().forEach(rule -> rule.check(CLASSES));
     }
 
     @Test
@@ -61,7 +61,7 @@ final class ArchitectureTest {
 
     @Test
     void a4EveryPackageIsDescribedAndNullMarked() {
-      assertThat(PackageInfos.faults(SourceTree.root(), SourceTree.modules())).isEmpty();
+      assertThat(PackageInfoChecker.violations(SourceTree.root(), SourceTree.modules())).isEmpty();
     }
 
     @Test
@@ -70,8 +70,8 @@ final class ArchitectureTest {
     }
 
     @Test
-    void a6NothingDependsOnTheLanguage() {
-      rules.nothingDependsOnTheLanguage().check(CLASSES);
+    void a6NothingUsesDefaultLocale() {
+      rules.nothingUsesDefaultLocale().check(CLASSES);
     }
 
     @Test
@@ -81,15 +81,15 @@ final class ArchitectureTest {
   }
 
   @Nested
-  final class Fixtures {
+  final class ViolatingFixtures {
     @Test
     void a1IsCaught() {
       assertThat(violations("a1", ArchitectureRules::pureCodeUsesOnlyPureCode))
           .anyMatch(line -> line.contains("java.util.concurrent.atomic.AtomicLong"))
           .anyMatch(line -> line.contains("java.nio.file.Path"))
           .anyMatch(line -> line.contains("fixture.a1.core.runtime.Loop"))
-          .anyMatch(line -> line.contains("fixture.a1.vsr.protocol.Neighbour"))
-          .allMatch(line -> line.contains(".raft.protocol.Offender"));
+          .anyMatch(line -> line.contains("fixture.a1.vsr.protocol.OtherBackendState"))
+          .allMatch(line -> line.contains(".raft.protocol.ImpureProtocol"));
     }
 
     @Test
@@ -108,21 +108,31 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("java.util.Set.of"))
           .anyMatch(line -> line.contains("java.util.Map.copyOf"))
           .anyMatch(line -> line.contains("toUnmodifiableSet"))
-          .anyMatch(line -> line.contains("samples.Lottery") && line.contains("currentTimeMillis"))
-          .anyMatch(line -> line.contains("core.apply.Offender") && line.contains("nanoTime"))
-          .anyMatch(line -> line.contains("core.apply.Offender") && line.contains("Random.<init>"))
-          .anyMatch(line -> line.contains("core.apply.Offender") && line.contains("HashMap.<init>"))
-          .anyMatch(line -> line.contains("core.snapshot.Offender") && line.contains("TimeMillis"))
-          .anyMatch(line -> line.contains("core.snapshot.Offender") && line.contains("randomUUID"))
-          .anyMatch(line -> line.contains("core.snapshot.Offender") && line.contains("HashSet"))
-          .noneMatch(line -> line.contains("Seeded"));
+          .anyMatch(line ->
+              line.contains("samples.WallClockStateMachine") && line.contains("currentTimeMillis"))
+          .anyMatch(line ->
+              line.contains("core.apply.NondeterministicApplier") && line.contains("nanoTime"))
+          .anyMatch(line ->
+              line.contains("core.apply.NondeterministicApplier") && line.contains("Random.<init>"))
+          .anyMatch(line ->
+              line.contains("core.apply.NondeterministicApplier")
+                  && line.contains("HashMap.<init>"))
+          .anyMatch(line ->
+              line.contains("core.snapshot.NondeterministicSnapshot")
+                  && line.contains("TimeMillis"))
+          .anyMatch(line ->
+              line.contains("core.snapshot.NondeterministicSnapshot")
+                  && line.contains("randomUUID"))
+          .anyMatch(line ->
+              line.contains("core.snapshot.NondeterministicSnapshot") && line.contains("HashSet"))
+          .noneMatch(line -> line.contains("SeededProtocol"));
     }
 
     @Test
     void a3IsCaught() {
       List<String> lines =
           new ArchitectureRules(FIXTURES + "a3")
-              .librariesStayAtHome().stream()
+              .librariesAreConfined().stream()
                   .flatMap(
                       rule -> rule.evaluate(fixture("a3")).getFailureReport().getDetails().stream())
                   .toList();
@@ -134,7 +144,7 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("org.rocksdb"))
           .anyMatch(line -> line.contains("core.batch") && line.contains("org.slf4j"))
           .anyMatch(line -> line.contains("core.log") && line.contains("org.slf4j"))
-          .noneMatch(line -> line.contains("AtHome"));
+          .noneMatch(line -> line.contains("AllowedUsage"));
     }
 
     @Test
@@ -148,7 +158,7 @@ final class ArchitectureTest {
       assertThat(violations("a4", ArchitectureRules::internalTypesAreNotPublic))
           .singleElement()
           .asString()
-          .contains("core.internal.Offender");
+          .contains("core.internal.PublicInternalType");
     }
 
     @Test
@@ -164,7 +174,7 @@ final class ArchitectureTest {
           root,
           "m/src/main/java/good/package-info.java",
           "/** Internal: For this. */ @NullMarked package good;");
-      assertThat(PackageInfos.faults(root, List.of(root.resolve("m"))))
+      assertThat(PackageInfoChecker.violations(root, List.of(root.resolve("m"))))
           .containsExactly(
               "m/src/main/java/bare: no package-info.java",
               "m/src/main/java/mute: Javadoc must start with API:, SPI: or Internal:",
@@ -178,12 +188,12 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("Thread.<init>"))
           .anyMatch(line -> line.contains("Executors.newSingleThreadExecutor"))
           .anyMatch(line -> line.contains("CompletableFuture.runAsync"))
-          .allMatch(line -> line.contains(".core.apply.Offender"));
+          .allMatch(line -> line.contains(".core.apply.ForbiddenThreadCreation"));
     }
 
     @Test
     void a6IsCaught() {
-      assertThat(violations("a6", ArchitectureRules::nothingDependsOnTheLanguage))
+      assertThat(violations("a6", ArchitectureRules::nothingUsesDefaultLocale))
           .anyMatch(line -> line.contains("String.format("))
           .anyMatch(line -> line.contains("String.toLowerCase("))
           .anyMatch(line -> line.contains("PrintStream.printf("))
@@ -191,7 +201,7 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("Locale.getDefault"))
           .anyMatch(line -> line.contains("NumberFormat.getInstance"))
           .anyMatch(line -> line.contains("DateTimeFormatter.ofPattern"))
-          .allMatch(line -> line.contains(".core.log.Offender"));
+          .allMatch(line -> line.contains(".core.log.DefaultLocaleUsage"));
     }
 
     @Test
@@ -201,9 +211,9 @@ final class ArchitectureTest {
       assertThat(violations("a7", rules -> rules.apiExposesNoInternalTypes(boundary)))
           .map(line -> line.replace(FIXTURES + "a7.", ""))
           .containsExactlyInAnyOrder(
-              "api.Offender exposes core.Engine",
-              "api.Offender.engines() exposes core.Engine",
-              "api.Offender.fail() exposes api.Hidden");
+              "api.LeakyApi exposes core.InternalEngine",
+              "api.LeakyApi.engines() exposes core.InternalEngine",
+              "api.LeakyApi.fail() exposes api.HiddenException");
     }
 
     private static List<String> violations(

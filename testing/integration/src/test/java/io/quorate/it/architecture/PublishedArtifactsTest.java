@@ -37,7 +37,7 @@ final class PublishedArtifactsTest {
   }
 
   @Test
-  void theBomNamesEveryLibraryInTheVersionOfTheProduct() throws IOException {
+  void bomListsEveryLibraryWithProjectVersion() throws IOException {
     List<String> libraries = new ArrayList<>();
     for (Path module : SourceTree.modules()) {
       libraries.add(all(module.resolve("pom.xml"), "name").getFirst());
@@ -69,7 +69,7 @@ final class PublishedArtifactsTest {
       Path sources = module.resolve("src/main/java");
       if (!PROGRAMS.contains(all(module.resolve("pom.xml"), "name").getFirst())) {
         names.add(all(module.resolve("pom.xml"), "module.name").getFirst());
-        PackageInfos.packages(sources).map(sources::relativize).forEach(packages::add);
+        PackageInfoChecker.packages(sources).map(sources::relativize).forEach(packages::add);
       }
     }
     assertThat(packages).isNotEmpty().doesNotHaveDuplicates();

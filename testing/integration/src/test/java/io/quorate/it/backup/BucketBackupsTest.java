@@ -2,7 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.Diary.bytes;
+import static io.quorate.it.backup.WordListMachine.bytes;
 import static io.quorate.sim.contract.Await.call;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,7 +17,7 @@ import io.quorate.node.backup.BackupProgress;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.aws.BucketConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -31,45 +31,47 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests backups to an S3 bucket through the AWS SDK. */
 @Timeout(60)
 class BucketBackupsTest {
-  private static final String MONDAY = "s3://backups/of/orders/monday";
+  private static final String BACKUP_URI = "s3://backups/of/orders/monday";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void aBackupInABucketIsWholeOrNone() throws IOException {
+  void bucketBackupIsAtomic() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
         ObjectStore bucket =
             AwsObjectStore.open(
-                BucketAccess.at(endpoint.uri(), "backups")
-                    .withKeys(new BucketAccess.Keys("any", "any")))) {
-      String reach =
+                BucketConfig.at(endpoint.uri(), "backups")
+                    .withKeys(new BucketConfig.AccessKeys("any", "any")))) {
+      String settings =
           "backup { to = \"s3://backups/daily\", every = 1 d, s3 { endpoint = \"%s\", credentials = none } }"
               .formatted(endpoint.uri());
-      TestGroup old = TestGroup.of(folder.resolve("old"), "raft", 1, reach);
+      TestGroup old = TestGroup.of(tempDir.resolve("old"), "raft", 1, settings);
       Backups backups = Backups.configured(old.config(), Map.of());
       try (QuorateNode node = old.start("n1");
           QuorateClient client = old.connect()) {
         node.log().submitIdempotent(bytes("kept")).join();
         assertThatThrownBy(() ->
-                backups.take(client, MONDAY, (done, total) -> Thread.currentThread().interrupt()))
+                backups.take(
+                    client, BACKUP_URI, (done, total) -> Thread.currentThread().interrupt()))
             .isInstanceOf(InterruptedIOException.class);
         assertThat(Thread.interrupted()).isTrue();
         assertThat(keys(bucket, "of/")).isEmpty();
-        assertThatThrownBy(() -> backups.describe(MONDAY))
-            .hasMessage("there is no backup " + MONDAY);
-        backups.take(client, MONDAY, BackupProgress.NONE);
-        assertThatThrownBy(() -> backups.take(client, MONDAY, BackupProgress.NONE))
-            .hasMessageStartingWith(MONDAY + " already exists");
+        assertThatThrownBy(() -> backups.describe(BACKUP_URI))
+            .hasMessage("there is no backup " + BACKUP_URI);
+        backups.take(client, BACKUP_URI, BackupProgress.NONE);
+        assertThatThrownBy(() -> backups.take(client, BACKUP_URI, BackupProgress.NONE))
+            .hasMessageStartingWith(BACKUP_URI + " already exists");
       }
-      assertThat(backups.verify(MONDAY, BackupProgress.NONE).group().value()).isEqualTo("diaries");
+      assertThat(backups.verify(BACKUP_URI, BackupProgress.NONE).group().value())
+          .isEqualTo("diaries");
 
-      TestGroup group = TestGroup.of(folder.resolve("new"), "s3", 1, reach);
-      group.restore(MONDAY);
-      assertThatThrownBy(() -> group.restore(MONDAY))
+      TestGroup group = TestGroup.of(tempDir.resolve("new"), "s3", 1, settings);
+      group.restore(BACKUP_URI);
+      assertThatThrownBy(() -> group.restore(BACKUP_URI))
           .isInstanceOf(StartException.class)
           .hasMessageStartingWith("group diaries already exists");
       try (QuorateNode node = group.start("n1")) {
-        assertThat(TestGroup.diary(node)).isEqualTo("kept");
+        assertThat(TestGroup.readWords(node)).isEqualTo("kept");
       }
 
       List<String> parts =
@@ -78,9 +80,9 @@ class BucketBackupsTest {
               .toList();
       assertThat(parts).hasSize(1);
       call(bucket, new ObjectRequest.Delete(parts.getFirst()));
-      assertThatThrownBy(() -> backups.verify(MONDAY, BackupProgress.NONE))
+      assertThatThrownBy(() -> backups.verify(BACKUP_URI, BackupProgress.NONE))
           .isInstanceOf(DamagedBackup.class)
-          .hasMessage(MONDAY + " is damaged: part 1 of 1 is missing");
+          .hasMessage(BACKUP_URI + " is damaged: part 1 of 1 is missing");
     }
   }
 

@@ -2,7 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.Diary.bytes;
+import static io.quorate.it.backup.WordListMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -28,12 +28,12 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedBackupsTest {
   private static final int TRIALS = 300;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void damageIsFoundWhereverItIsAndNothingIsRestored() throws IOException {
-    Path backup = folder.resolve("backup");
-    TestGroup old = TestGroup.of(folder.resolve("old"), "raft", 1, "");
+  void corruptBackupIsDetectedAndNotRestored() throws IOException {
+    Path backup = tempDir.resolve("backup");
+    TestGroup old = TestGroup.of(tempDir.resolve("old"), "raft", 1, "");
     try (QuorateNode node = old.start("n1")) {
       node.log().submitIdempotent(bytes("kept")).join();
       old.backUp(backup.toString());
@@ -41,7 +41,7 @@ class DamagedBackupsTest {
     Backups backups = Backups.unconfigured();
     assertThat(backups.verify(backup.toString(), BackupProgress.NONE).slot()).isPositive();
     byte[] whole = Files.readAllBytes(backup);
-    Path damaged = folder.resolve("damaged");
+    Path damaged = tempDir.resolve("damaged");
     SplittableRandom random = new SplittableRandom(17);
     for (int trial = 0; trial < TRIALS; trial++) {
       byte[] bytes = whole.clone();
@@ -61,7 +61,7 @@ class DamagedBackupsTest {
     byte[] flipped = whole.clone();
     flipped[flipped.length - 30] ^= 1; // corrupt the state, not the manifest
     Files.write(damaged, flipped);
-    TestGroup group = TestGroup.of(folder.resolve("new"), "vsr", 1, "");
+    TestGroup group = TestGroup.of(tempDir.resolve("new"), "vsr", 1, "");
     assertThatThrownBy(() -> group.restore(damaged.toString()))
         .isInstanceOf(DamagedBackup.class)
         .hasMessageContaining(damaged + " is damaged: the SHA-256 of its content does not match");
@@ -71,14 +71,14 @@ class DamagedBackupsTest {
 
     group.restore(backup.toString());
     try (QuorateNode node = group.start("n1")) {
-      assertThat(TestGroup.diary(node)).isEqualTo("kept");
+      assertThat(TestGroup.readWords(node)).isEqualTo("kept");
     }
   }
 
   @Test
   void anInterruptedBackupLeavesNothing() throws IOException {
-    Path backups = Files.createDirectory(folder.resolve("backups"));
-    TestGroup group = TestGroup.of(folder.resolve("old"), "raft", 1, "");
+    Path backups = Files.createDirectory(tempDir.resolve("backups"));
+    TestGroup group = TestGroup.of(tempDir.resolve("old"), "raft", 1, "");
     String to = backups.resolve("monday").toString();
     try (QuorateNode node = group.start("n1");
         QuorateClient client = group.connect()) {

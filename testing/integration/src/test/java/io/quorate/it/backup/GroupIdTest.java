@@ -2,7 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.Diary.bytes;
+import static io.quorate.it.backup.WordListMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -29,12 +29,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that group ids distinguish groups with the same name and addresses. */
 @Timeout(120)
 class GroupIdTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
-  void sessionsOfADeletedGroupDoNotActOnThoseOfTheNewOne(String backend) throws IOException {
-    TestGroup group = TestGroup.of(folder, backend, 1, "");
+  void sessionsOfDeletedGroupDoNotAffectNewGroup(String backend) throws IOException {
+    TestGroup group = TestGroup.of(tempDir, backend, 1, "");
     try (QuorateClient client = group.connect()) {
       Session writes;
       Session closes;
@@ -42,7 +42,7 @@ class GroupIdTest {
         writes = client.log().openSession().join();
         closes = client.log().openSession().join();
         writes.submit(bytes("old")).join();
-        assertThat(TestGroup.diary(node)).isEqualTo("old");
+        assertThat(TestGroup.readWords(node)).isEqualTo("old");
       }
       deleteData();
 
@@ -59,7 +59,7 @@ class GroupIdTest {
             .hasMessageContaining("another group");
         second.submit(bytes("c")).join();
 
-        assertThat(TestGroup.diary(node)).isEqualTo("a b c");
+        assertThat(TestGroup.readWords(node)).isEqualTo("a b c");
       }
     }
   }
@@ -67,8 +67,8 @@ class GroupIdTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "s3"})
   void aRestoredGroupHasANewIdAndKeepsItsSessions(String backend) throws IOException {
-    TestGroup group = TestGroup.of(folder, backend, 1, "");
-    String backup = folder.resolve("backup").toString();
+    TestGroup group = TestGroup.of(tempDir, backend, 1, "");
+    String backup = tempDir.resolve("backup").toString();
     try (QuorateClient client = group.connect()) {
       String id;
       try (QuorateNode node = group.start("n1")) {
@@ -88,7 +88,7 @@ class GroupIdTest {
       try (QuorateNode node = group.start("n1")) {
         session.submit(bytes("after")).join();
 
-        assertThat(TestGroup.diary(node)).isEqualTo("before after");
+        assertThat(TestGroup.readWords(node)).isEqualTo("before after");
         assertThat(awaitId(node)).isNotEqualTo(id);
       }
     }
@@ -96,8 +96,8 @@ class GroupIdTest {
 
   @Test
   void aReplicaOfAnotherGroupDoesNotStopAGroupWithAMemberThatNeverStarted() throws IOException {
-    TestGroup production = TestGroup.of(folder.resolve("production"), "raft", 3, "");
-    TestGroup test = TestGroup.of(folder.resolve("test"), "raft", 3, "");
+    TestGroup production = TestGroup.of(tempDir.resolve("production"), "raft", 3, "");
+    TestGroup test = TestGroup.of(tempDir.resolve("test"), "raft", 3, "");
     try (QuorateNode n1 = test.start("n1");
         QuorateNode unused = test.start("n2")) {
       assertThat(awaitId(n1)).isNotEmpty();
@@ -124,8 +124,8 @@ class GroupIdTest {
 
   private void deleteData() throws IOException {
     for (String name : List.of("data", "bucket")) {
-      if (Files.exists(folder.resolve(name))) {
-        Files.move(folder.resolve(name), folder.resolve("deleted-" + name));
+      if (Files.exists(tempDir.resolve(name))) {
+        Files.move(tempDir.resolve(name), tempDir.resolve("deleted-" + name));
       }
     }
   }

@@ -17,9 +17,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RecoveringSurvivorTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
-  void forceMembersRefusesAReplicaThatIsStillRecovering(String backend, @TempDir Path folder)
+  void forceMembersRefusesAReplicaThatIsStillRecovering(String backend, @TempDir Path tempDir)
       throws IOException {
-    TestGroup group = TestGroup.of(folder, backend, 3, "");
+    TestGroup group = TestGroup.of(tempDir, backend, 3, "");
     Path unused = QuorateStorage.recover(group.node("n1"));
 
     assertThatThrownBy(() -> LastSurvivor.open(group.node("n1")).close())

@@ -2,7 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.Diary.bytes;
+import static io.quorate.it.backup.WordListMachine.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,29 +32,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests groups that are restored from backups. */
 @Timeout(120)
 class RestoredGroupsTest {
-  /** A migration path through all backends. {@link BackendPairsTest} covers every pair. */
-  private static final List<String> ROUTE = List.of("raft", "vsr", "s3", "paxos", "raft");
+  /** A migration path through all backends. {@link CrossBackendRestoreTest} covers every pair. */
+  private static final List<String> MIGRATION_PATH = List.of("raft", "vsr", "s3", "paxos", "raft");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void aGroupMovesFromBackendToBackendAndKeepsAllItHas() throws IOException {
-    List<String> letters = new CopyOnWriteArrayList<>();
+  void migrationBetweenBackendsPreservesAllState() throws IOException {
+    List<String> deliveries = new CopyOnWriteArrayList<>();
     List<Receipt> receipts = new ArrayList<>();
     String backup = "";
     List<byte[]> tickets = new ArrayList<>();
-    for (int step = 0; step < ROUTE.size(); step++) {
-      TestGroup group = TestGroup.of(folder.resolve("g" + step), ROUTE.get(step), 1, "");
-      boolean last = step == ROUTE.size() - 1;
+    for (int step = 0; step < MIGRATION_PATH.size(); step++) {
+      TestGroup group = TestGroup.of(tempDir.resolve("g" + step), MIGRATION_PATH.get(step), 1, "");
+      boolean last = step == MIGRATION_PATH.size() - 1;
       if (step > 0) {
         group.restore(backup);
       }
-      var builder = QuorateNode.builder(group.node("n1"), new Diary());
+      var builder = QuorateNode.builder(group.node("n1"), new WordListMachine());
       if (last) { // only the last group has a handler, so the effect stays pending until then
         builder.effects(
             "post",
             (letter, attempt) -> {
-              letters.add(Diary.text(letter));
+              deliveries.add(WordListMachine.text(letter));
               return null;
             });
       }
@@ -75,40 +75,41 @@ class RestoredGroupsTest {
         assertThat(receipts).extracting(Receipt::epoch).isSorted();
         // The timer may fire between reading the counter and reading the state.
         Await.untilAsserted(() ->
-            assertThat(node.status().counters()).containsEntry("timers", rang(node) ? 1L : 2L));
+            assertThat(node.status().counters())
+                .containsEntry("timers", timerFired(node) ? 1L : 2L));
         if (last) {
-          Await.until(() -> !letters.isEmpty(), () -> "the effect was not delivered");
-          Await.until(() -> rang(node), () -> TestGroup.diary(node));
-          assertThat(TestGroup.diary(node).split(" "))
+          Await.until(() -> !deliveries.isEmpty(), () -> "the effect was not delivered");
+          Await.until(() -> timerFired(node), () -> TestGroup.readWords(node));
+          assertThat(TestGroup.readWords(node).split(" "))
               .containsOnlyOnce("first", "soon", "never", "mail", "rang")
               .contains("step0", "step1", "step2", "step3", "step4")
               .hasSize(10);
         } else {
-          backup = folder.resolve("backup" + step).toString();
+          backup = tempDir.resolve("backup" + step).toString();
           BackupManifest manifest = group.backUp(backup);
-          assertThat(manifest.backend()).isEqualTo(ROUTE.get(step));
+          assertThat(manifest.backend()).isEqualTo(MIGRATION_PATH.get(step));
           assertThat(manifest.stateMachine()).isEqualTo("diary");
           assertThat(manifest.index()).isGreaterThanOrEqualTo(receipts.getLast().index());
         }
       }
     }
-    assertThat(letters).containsExactly("a letter");
+    assertThat(deliveries).containsExactly("a letter");
   }
 
-  private static boolean rang(QuorateNode node) {
-    return TestGroup.diary(node).contains("rang");
+  private static boolean timerFired(QuorateNode node) {
+    return TestGroup.readWords(node).contains("rang");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})
-  void membersThatWereNotPreparedTakeNoPart(String backend) throws IOException {
-    TestGroup old = TestGroup.of(folder.resolve("old"), "raft", 1, "");
-    String backup = folder.resolve("backup").toString();
+  void unrestoredMembersAreExcludedFromQuorum(String backend) throws IOException {
+    TestGroup old = TestGroup.of(tempDir.resolve("old"), "raft", 1, "");
+    String backup = tempDir.resolve("backup").toString();
     try (QuorateNode node = old.start("n1")) {
       node.log().submitIdempotent(bytes("kept")).join();
       old.backUp(backup);
     }
-    TestGroup group = TestGroup.of(folder.resolve("new"), backend, 3, "");
+    TestGroup group = TestGroup.of(tempDir.resolve("new"), backend, 3, "");
     RestorePlan first = group.plan(backup, Optional.of("n1"), OptionalLong.empty());
     first.carryOut(BackupProgress.NONE);
     assertThat(first.elsewhere()).containsExactly(NodeId.of("n2"), NodeId.of("n3"));
@@ -131,10 +132,10 @@ class RestoredGroupsTest {
   }
 
   @Test
-  void membersThatWerePreparedOneByOneAreAGroup() throws IOException {
+  void membersRestoredSeparatelyFormOneGroup() throws IOException {
     // A long timeout keeps the leader stable on a busy machine.
-    TestGroup old = TestGroup.of(folder.resolve("old"), "vsr", 3, "vsr.view-change-timeout = 2 s");
-    String backup = folder.resolve("backup").toString();
+    TestGroup old = TestGroup.of(tempDir.resolve("old"), "vsr", 3, "vsr.view-change-timeout = 2 s");
+    String backup = tempDir.resolve("backup").toString();
     try (QuorateNode n1 = old.start("n1");
         QuorateNode n2 = old.start("n2");
         QuorateNode n3 = old.start("n3")) {
@@ -147,7 +148,7 @@ class RestoredGroupsTest {
             .isFalse();
       }
     }
-    TestGroup group = TestGroup.of(folder.resolve("new"), "raft", 3, "");
+    TestGroup group = TestGroup.of(tempDir.resolve("new"), "raft", 3, "");
     RestorePlan first = group.plan(backup, Optional.of("n1"), OptionalLong.empty());
     first.carryOut(BackupProgress.NONE);
     for (String other : List.of("n2", "n3")) {
@@ -162,7 +163,7 @@ class RestoredGroupsTest {
       assertThat(receipt.epoch()).isGreaterThan(first.epoch());
       assertThat(receipt.index()).isGreaterThan(first.index());
       for (QuorateNode node : List.of(n1, n2)) {
-        assertThat(TestGroup.diary(node)).isEqualTo("kept more");
+        assertThat(TestGroup.readWords(node)).isEqualTo("kept more");
       }
     }
     assertThatThrownBy(() -> group.restore(backup))

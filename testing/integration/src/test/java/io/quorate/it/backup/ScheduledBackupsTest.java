@@ -2,7 +2,7 @@
 
 package io.quorate.it.backup;
 
-import static io.quorate.it.backup.Diary.bytes;
+import static io.quorate.it.backup.WordListMachine.bytes;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -33,14 +33,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests scheduled backups and their retention. */
 @Timeout(120)
 class ScheduledBackupsTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void theLeaderTakesThemKeepsSomeAndSaysHowOldTheyAre() throws IOException {
-    Path backups = folder.resolve("backups");
+  void leaderTakesPrunesAndReportsBackups() throws IOException {
+    Path backups = tempDir.resolve("backups");
     TestGroup group =
         TestGroup.of(
-            folder, "raft", 3, "backup { to = \"%s\", every = 1 s, keep = 2 }".formatted(backups));
+            tempDir, "raft", 3, "backup { to = \"%s\", every = 1 s, keep = 2 }".formatted(backups));
     SortedMap<NodeId, QuorateNode> nodes = new TreeMap<>();
     try {
       for (String name : List.of("n1", "n2", "n3")) {
@@ -84,16 +84,16 @@ class ScheduledBackupsTest {
 
   @Test
   void backupsOfAnotherGroupWithTheSameNameAreKept() throws IOException {
-    Path backups = folder.resolve("backups");
+    Path backups = tempDir.resolve("backups");
     String schedule = "backup { to = \"%s\", every = 1 s, keep = 1 }".formatted(backups);
     try (QuorateNode unused =
-        TestGroup.of(folder.resolve("lost"), "raft", 1, schedule).start("n1")) {
+        TestGroup.of(tempDir.resolve("lost"), "raft", 1, schedule).start("n1")) {
       awaitNewer(backups, "");
     }
     String ofLostGroup = newest(backups);
 
     try (QuorateNode unused =
-        TestGroup.of(folder.resolve("new"), "raft", 1, schedule).start("n1")) {
+        TestGroup.of(tempDir.resolve("new"), "raft", 1, schedule).start("n1")) {
       awaitNewer(backups, ofLostGroup);
       String first = newest(backups);
       Await.until(
@@ -106,10 +106,10 @@ class ScheduledBackupsTest {
 
   @Test
   void aReplicaOfAnotherGroupAtAConfiguredAddressIsNotBackedUp() throws IOException {
-    Path backups = folder.resolve("backups");
-    TestGroup other = TestGroup.of(folder.resolve("other"), "raft", 1, "");
+    Path backups = tempDir.resolve("backups");
+    TestGroup other = TestGroup.of(tempDir.resolve("other"), "raft", 1, "");
     Files.writeString(other.config(), Files.readString(other.config()).replace("n1 =", "a1 ="));
-    TestGroup group = TestGroup.of(folder.resolve("own"), "raft", 1, "");
+    TestGroup group = TestGroup.of(tempDir.resolve("own"), "raft", 1, "");
     group.start("n1").close();
     Files.writeString(
         group.config(),
@@ -148,7 +148,7 @@ class ScheduledBackupsTest {
   /** Copies the newest backup, because the leader may delete it at any time. */
   private Path copyNewest(Path backups) throws IOException {
     try {
-      return Files.copy(backups.resolve(newest(backups)), folder.resolve("copy"));
+      return Files.copy(backups.resolve(newest(backups)), tempDir.resolve("copy"));
     } catch (NoSuchFileException deleted) {
       return copyNewest(backups);
     }
@@ -156,7 +156,7 @@ class ScheduledBackupsTest {
 
   /** Replaces a directory with a file. Retries if the leader recreates the directory in between. */
   private void replaceWithFile(Path backups) throws IOException {
-    Files.move(backups, Files.createTempDirectory(folder, "moved").resolve("backups"));
+    Files.move(backups, Files.createTempDirectory(tempDir, "moved").resolve("backups"));
     try {
       Files.createFile(backups);
     } catch (FileAlreadyExistsException recreated) {

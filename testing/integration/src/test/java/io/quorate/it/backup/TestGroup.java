@@ -25,8 +25,8 @@ import java.util.OptionalLong;
 record TestGroup(Path config) {
 
   /** Writes the configuration file without starting any replica. */
-  static TestGroup of(Path folder, String backend, int members, String more) throws IOException {
-    Files.createDirectories(folder);
+  static TestGroup of(Path directory, String backend, int members, String more) throws IOException {
+    Files.createDirectories(directory);
     List<Integer> ports = FreePorts.some(members);
     StringBuilder names = new StringBuilder();
     for (int i = 0; i < members; i++) {
@@ -34,7 +34,7 @@ record TestGroup(Path config) {
     }
     return new TestGroup(
         Files.writeString(
-            folder.resolve("quorate.conf"),
+            directory.resolve("quorate.conf"),
             """
             quorate {
               group = diaries, backend = %s, data-dir = "%s"
@@ -44,7 +44,7 @@ record TestGroup(Path config) {
             }
             """
                 .formatted(
-                    backend, folder.resolve("data"), names, folder.resolve("bucket"), more)));
+                    backend, directory.resolve("data"), names, directory.resolve("bucket"), more)));
   }
 
   Path data(String node) {
@@ -56,7 +56,7 @@ record TestGroup(Path config) {
   }
 
   QuorateNode start(String name) {
-    return QuorateNode.start(node(name), new Diary());
+    return QuorateNode.start(node(name), new WordListMachine());
   }
 
   QuorateClient connect() {
@@ -81,7 +81,7 @@ record TestGroup(Path config) {
         .planRestore(from, config, Map.of(), node.map(NodeId::of), restore);
   }
 
-  static String diary(QuorateNode node) {
-    return Diary.text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
+  static String readWords(QuorateNode node) {
+    return WordListMachine.text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
   }
 }

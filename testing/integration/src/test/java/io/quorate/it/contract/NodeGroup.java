@@ -33,9 +33,9 @@ final class NodeGroup implements LogGroup {
    * Starts the nodes.
    *
    * @param backend the backend's configuration, in HOCON
-   * @param folder an empty directory for the data of all nodes
+   * @param directory an empty directory for the data of all nodes
    */
-  NodeGroup(String backend, Path folder) {
+  NodeGroup(String backend, Path directory) {
     List<Integer> ports = FreePorts.some(3);
     StringBuilder members = new StringBuilder();
     for (int i = 0; i < 3; i++) {
@@ -43,7 +43,7 @@ final class NodeGroup implements LogGroup {
     }
     String hocon =
         "quorate { group = contract, data-dir = \"%s\"\n members {\n%s}\n%s\n}"
-            .formatted(folder, members, backend);
+            .formatted(directory, members, backend);
     for (int i = 1; i <= 3; i++) {
       NodeId id = NodeId.of("n" + i);
       configs.put(id, QuorateConfig.parse(hocon, id));

@@ -22,7 +22,7 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
   @TempDir private static Path objects;
   private static S3Endpoint endpoint;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @BeforeAll
   static void startEndpoint() throws IOException {
@@ -51,6 +51,6 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
         }
         """
             .formatted(GROUPS.incrementAndGet(), endpoint.uri());
-    return new NodeGroup(backend, folder);
+    return new NodeGroup(backend, tempDir);
   }
 }

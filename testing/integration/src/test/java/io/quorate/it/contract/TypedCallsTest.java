@@ -57,7 +57,7 @@ class TypedCallsTest {
   record Balance(String account, long amount) {}
 
   private static class Accounts implements TypedStateMachine<Command, Balance, String> {
-    private final CountDownLatch goOn = new CountDownLatch(1);
+    private final CountDownLatch unblock = new CountDownLatch(1);
     private Map<String, Long> amounts = new TreeMap<>();
 
     @Override
@@ -75,7 +75,7 @@ class TypedCallsTest {
 
     private void await() {
       try {
-        goOn.await();
+        unblock.await();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
@@ -100,29 +100,29 @@ class TypedCallsTest {
 
   record State(Map<String, Long> amounts) {}
 
-  record Different(Map<String, String> other) {}
+  record IncompatibleResult(Map<String, String> other) {}
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private final Accounts machine = new Accounts();
   private QuorateNode node;
   private TypedLog<Command, Balance, String> log;
 
   @BeforeEach
   void start() throws IOException {
-    start(machine, folder.resolve("default"));
+    start(machine, tempDir.resolve("default"));
   }
 
   private void start(Accounts machine, Path directory) throws IOException {
-    String lone =
+    String hocon =
         "quorate { group = typed, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
             .formatted(directory, FreePorts.one());
-    node = QuorateNode.start(QuorateConfig.parse(lone, NodeId.of("n1")), machine);
+    node = QuorateNode.start(QuorateConfig.parse(hocon, NodeId.of("n1")), machine);
     log = TypedLog.of(node.log(), new Accounts());
   }
 
   @AfterEach
   void stop() {
-    machine.goOn.countDown();
+    machine.unblock.countDown();
     node.close();
   }
 
@@ -136,7 +136,7 @@ class TypedCallsTest {
           }
         };
     node.close();
-    start(slow, folder.resolve("slow"));
+    start(slow, tempDir.resolve("slow"));
     var options = new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3));
     var session = log.openSession(options).join();
     var idle = log.openSession(options).join();
@@ -147,7 +147,7 @@ class TypedCallsTest {
       session.submit(new Pay("ben", 1));
     }
 
-    slow.goOn.countDown();
+    slow.unblock.countDown();
 
     assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isEqualTo(1);
     assertThat(idle.submit(new Pay("ben", 1)).join().result().amount()).isEqualTo(13);
@@ -170,7 +170,7 @@ class TypedCallsTest {
                 });
           }
         },
-        folder.resolve("custom"));
+        tempDir.resolve("custom"));
     var session = log.openSession().join();
 
     var calls = Stream.generate(() -> session.submit(new Pay("ann", 1))).limit(500).toList();
@@ -193,7 +193,7 @@ class TypedCallsTest {
   }
 
   @Test
-  void failuresAreThoseOfTheLog() {
+  void typedCallsPropagateFailures() {
     TypedSession<Command, Balance> session = log.openSession().join();
     assertThatThrownBy(() -> session.submit(new Pay("ann", -1)).join())
         .hasCauseInstanceOf(CommandFailed.class)
@@ -207,9 +207,10 @@ class TypedCallsTest {
 
   /** A command is reported as applied even if its result cannot be decoded. */
   @Test
-  void anUnreadableResultTellsWhatBecameOfTheCommand() {
-    TypedLog<Command, Different, String> other =
-        TypedLog.of(node.log(), machine.commands(), Codec.of(Different.class), machine.queries());
+  void undecodableResultIsReportedAsApplied() {
+    TypedLog<Command, IncompatibleResult, String> other =
+        TypedLog.of(
+            node.log(), machine.commands(), Codec.of(IncompatibleResult.class), machine.queries());
     Throwable failure =
         other.submitIdempotent(new Pay("ann", 5)).handle((receipt, thrown) -> thrown).join();
     assertThat(failure).hasMessageContaining("was applied, but its result cannot be decoded");
@@ -218,7 +219,7 @@ class TypedCallsTest {
   }
 
   @Test
-  void whoWaitsNoMoreIsLetGo() {
+  void callsCanTimeOutAndBeCancelled() {
     TypedSession<Command, Balance> session = log.openSession().join();
     CompletableFuture<TypedReceipt<Balance>> given = session.submit(new Wait());
     assertThatThrownBy(() -> given.get(1, TimeUnit.MILLISECONDS))
@@ -228,20 +229,21 @@ class TypedCallsTest {
     CompletableFuture<TypedReceipt<Balance>> cancelled = session.submit(new Pay("ann", 1));
     assertThat(cancelled.cancel(false)).isTrue();
     assertThat(cancelled).isCancelled();
-    machine.goOn.countDown();
+    machine.unblock.countDown();
     assertThat(session.submit(new Pay("ann", 1)).join().result().amount()).isBetween(1L, 2L);
   }
 
-  record Dated(ZonedDateTime time) {}
+  record ZonedTimeCommand(ZonedDateTime time) {}
 
-  private abstract static class Unsupported implements TypedStateMachine<Dated, Balance, String> {}
+  private abstract static class UnsupportedTypeMachine
+      implements TypedStateMachine<ZonedTimeCommand, Balance, String> {}
 
   @Test
   void aTypeWithoutAFormatIsRefusedBeforeTheNodeStarts() {
-    Unsupported machine =
-        new Unsupported() {
+    UnsupportedTypeMachine machine =
+        new UnsupportedTypeMachine() {
           @Override
-          public Balance applyTyped(Dated command, ApplyContext context) {
+          public Balance applyTyped(ZonedTimeCommand command, ApplyContext context) {
             return new Balance("", 0);
           }
 
@@ -255,7 +257,7 @@ class TypedCallsTest {
         };
     assertThatIllegalArgumentException()
         .isThrownBy(() -> QuorateNode.start(node.config(), machine))
-        .withMessageContaining("Dated.time: unsupported type ZonedDateTime");
+        .withMessageContaining("ZonedTimeCommand.time: unsupported type ZonedDateTime");
   }
 
   @Test

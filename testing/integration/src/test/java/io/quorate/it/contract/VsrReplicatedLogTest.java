@@ -8,10 +8,10 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
 final class VsrReplicatedLogTest extends ReplicatedLogContract {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Override
   public LogGroup group() {
-    return new NodeGroup("backend = vsr", folder);
+    return new NodeGroup("backend = vsr", tempDir);
   }
 }

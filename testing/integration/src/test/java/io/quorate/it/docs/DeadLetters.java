@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.GivenUp;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.it.process.Command;
+import io.quorate.it.process.CliResult;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.sim.contract.Await;
@@ -44,7 +44,7 @@ final class DeadLetters implements AutoCloseable {
   }
 
   private String listDead() {
-    return Command.run("admin", "effects", "list", "--dead", "--config", config.toString()).out();
+    return CliResult.run("admin", "effects", "list", "--dead", "--config", config.toString()).out();
   }
 
   @Override

@@ -28,11 +28,11 @@ class HttpEffectsTest {
   private static final int ORDERS = 40;
 
   private final HttpClient client = HttpClient.newHttpClient();
-  private Bank bank;
+  private FakePaymentServer bank;
 
   @BeforeEach
   void open() throws IOException {
-    bank = new Bank();
+    bank = new FakePaymentServer();
   }
 
   @AfterEach
@@ -41,7 +41,7 @@ class HttpEffectsTest {
   }
 
   @Test
-  void eachOrderIsChargedOnceByABankThatLosesAnswers(@TempDir Path folder) throws IOException {
+  void eachOrderIsChargedOnceDespiteLostResponses(@TempDir Path tempDir) throws IOException {
     AtomicInteger requests = new AtomicInteger();
     HttpEffects payments =
         HttpEffects.by(
@@ -52,15 +52,15 @@ class HttpEffectsTest {
                       .POST(BodyPublishers.ofByteArray(order));
                 })
             .onDone((order, answer) -> answer.body());
-    Orders.order(ORDERS, "charged", payments, folder);
+    OrderEffectMachine.placeOrders(ORDERS, "charged", payments, tempDir);
     assertThat(bank.ledger).hasSize(ORDERS).doesNotHaveDuplicates();
     assertThat(requests).hasValueGreaterThan(ORDERS);
-    assertThat(bank.fences).allMatch(fence -> Long.parseLong(fence) > 0);
+    assertThat(bank.fencingTokens).allMatch(fence -> Long.parseLong(fence) > 0);
   }
 
   @ParameterizedTest
   @ValueSource(ints = {408, 409, 425, 429, 500, 502, 503, 504})
-  void whatHoldsForNowIsTriedAgain(int status) {
+  void transientStatusIsRetried(int status) {
     assertThatThrownBy(() -> answer(status + ""))
         .isInstanceOf(IOException.class)
         .hasMessageEndingWith(status + " response body");
@@ -68,7 +68,7 @@ class HttpEffectsTest {
 
   @ParameterizedTest
   @ValueSource(ints = {400, 402, 410, 412, 422})
-  void whatIsRefusedIsGivenUp(int status) {
+  void permanentRejectionIsNotRetried(int status) {
     assertThatThrownBy(() -> answer(status + ""))
         .isInstanceOf(GivenUp.class)
         .hasMessageEndingWith(status + " response body");
@@ -77,14 +77,14 @@ class HttpEffectsTest {
   /** These statuses do not show whether an earlier attempt made the charge. */
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308, 401, 403, 404, 405, 407, 413, 421, 431, 499})
-  void anAnswerThatIsNoVerdictNeverReachesOnRefused(int status) {
+  void inconclusiveStatusNeverCallsOnRefused(int status) {
     assertThatThrownBy(() -> verdictOf(charges(client, status + "")))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("neither a success nor a refusal: " + status);
   }
 
   @Test
-  void usersChooseWhichStatusesAreVerdicts() throws Exception {
+  void finalStatusesAreConfigurable() throws Exception {
     assertThat(verdictOf(charges(client, "404").refusedOn(402, 404))).isEqualTo("declined");
     assertThat(verdictOf(charges(client, "303").doneOn(303))).isEqualTo("paid");
     assertThatThrownBy(() -> verdictOf(charges(client, "400").refusedOn(402)))
@@ -92,14 +92,14 @@ class HttpEffectsTest {
   }
 
   @Test
-  void aStatusHasOneMeaning() {
+  void conflictingStatusSettingsAreRejected() {
     HttpEffects charges = charges(client, "200");
     assertThatThrownBy(() -> charges.refusedOn(204)).hasMessageContaining("from 300 to 599");
     assertThatThrownBy(() -> charges.doneOn(410)).hasMessageContaining("both done and refused");
   }
 
   @Test
-  void theAnswerToAGetAfterARedirectIsNoVerdict() throws Exception {
+  void responseToRedirectedGetIsInconclusive() throws Exception {
     try (HttpClient follows = HttpClient.newBuilder().followRedirects(Redirect.NORMAL).build()) {
       assertThat(verdictOf(charges(follows, "303/200"))).isEqualTo("paid");
       assertThat(verdictOf(charges(follows, "307/402"))).isEqualTo("declined");
@@ -116,40 +116,45 @@ class HttpEffectsTest {
             through,
             (order, attempt) ->
                 HttpRequest.newBuilder(bank.at("/answers/" + path)).POST(BodyPublishers.noBody()))
-        .onDone((order, answer) -> Orders.bytes("paid"))
-        .onRefused((order, answer) -> Orders.bytes("declined"));
+        .onDone((order, answer) -> OrderEffectMachine.bytes("paid"))
+        .onRefused((order, answer) -> OrderEffectMachine.bytes("declined"));
   }
 
   private static String verdictOf(HttpEffects charges) throws Exception {
-    return Orders.text(requireNonNull(charges.handle(new byte[0], Orders.attempt("shop/1.0", 7))));
+    return OrderEffectMachine.text(
+        requireNonNull(charges.handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7))));
   }
 
   @Test
   void refusalsCanBecomeCommands() throws Exception {
     HttpEffects payments =
         HttpEffects.by(client, (order, attempt) -> HttpRequest.newBuilder(bank.at("/answers/402")))
-            .onRefused((order, answer) -> Orders.bytes(Orders.text(order) + " declined"));
-    assertThat(payments.handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 7)))
+            .onRefused((order, answer) ->
+                OrderEffectMachine.bytes(OrderEffectMachine.text(order) + " declined"));
+    assertThat(
+            payments.handle(
+                OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 7)))
         .asString()
         .isEqualTo("o1 declined");
   }
 
   @Test
-  void aReceiverThatSaysWhenIsAskedThen() throws Exception {
+  void retryAfterHeaderIsHonored() throws Exception {
     assertThat(answer("later/1")).isNull();
-    assertThat(bank.asked).hasSize(2);
-    assertThat(bank.asked.get(1) - bank.asked.get(0)).isGreaterThan(900_000_000L);
+    assertThat(bank.retryAfterRequestNanos).hasSize(2);
+    assertThat(bank.retryAfterRequestNanos.get(1) - bank.retryAfterRequestNanos.get(0))
+        .isGreaterThan(900_000_000L);
   }
 
   @Test
-  void thePauseOfTheOptionsHoldsWhereTheReceiverWantsMoreThanTheAttemptHas() {
+  void retryAfterBeyondAttemptTimeoutFailsAttempt() {
     assertThatThrownBy(() -> answer("later/60")).hasMessageContaining("429");
-    assertThat(bank.asked).hasSize(1);
+    assertThat(bank.retryAfterRequestNanos).hasSize(1);
   }
 
   private byte[] answer(String path) throws Exception {
     return HttpEffects.by(
             client, (order, attempt) -> HttpRequest.newBuilder(bank.at("/answers/" + path)))
-        .handle(new byte[0], Orders.attempt("shop/1.0", 7));
+        .handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7));
   }
 }

@@ -28,25 +28,25 @@ class JdbcEffectsTest {
   private static final int ORDERS = 40;
   private static final String INVOICES = "select customer from invoices order by 1";
 
-  private static JdbcEffects invoices(Database database) {
+  private static JdbcEffects invoices(InMemoryDatabase database) {
     return JdbcEffects.in(database, "effects", JdbcEffectsTest::invoice);
   }
 
   private static byte[] invoice(Connection connection, byte[] order, Attempt attempt)
       throws SQLException {
     try (var insert = connection.prepareStatement("insert into invoices values (?)")) {
-      insert.setString(1, Orders.text(order));
+      insert.setString(1, OrderEffectMachine.text(order));
       insert.executeUpdate();
     }
-    return Orders.bytes(Orders.text(order) + " invoiced");
+    return OrderEffectMachine.bytes(OrderEffectMachine.text(order) + " invoiced");
   }
 
   @Test
-  void eachOrderIsInvoicedOnceThoughItsNoteIsLost(@TempDir Path folder) throws Exception {
+  void eachOrderIsInvoicedOnceDespiteLostAcknowledgements(@TempDir Path tempDir) throws Exception {
     AtomicInteger attempts = new AtomicInteger();
-    try (Database database = new Database(Connection.TRANSACTION_READ_COMMITTED)) {
+    try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       JdbcEffects invoices = invoices(database);
-      Orders.order(
+      OrderEffectMachine.placeOrders(
           ORDERS,
           "invoiced",
           (order, attempt) -> {
@@ -56,9 +56,9 @@ class JdbcEffectsTest {
             }
             return answer;
           },
-          folder);
+          tempDir);
       assertThat(attempts).hasValueGreaterThan(ORDERS);
-      assertThat(database.ask(INVOICES)).hasSize(ORDERS).doesNotHaveDuplicates();
+      assertThat(database.queryColumn(INVOICES)).hasSize(ORDERS).doesNotHaveDuplicates();
     }
   }
 
@@ -70,13 +70,13 @@ class JdbcEffectsTest {
         Connection.TRANSACTION_REPEATABLE_READ,
         Connection.TRANSACTION_SERIALIZABLE
       })
-  void attemptsAtTheSameTimeHaveOneEffect(int isolation) throws Exception {
-    try (Database database = new Database(isolation);
+  void concurrentAttemptsTakeEffectOnce(int isolation) throws Exception {
+    try (InMemoryDatabase database = new InMemoryDatabase(isolation);
         ExecutorService threads = Executors.newFixedThreadPool(4)) {
       JdbcEffects invoices = invoices(database);
       for (int i = 1; i <= 30; i++) {
-        byte[] order = Orders.bytes("o" + i);
-        Attempt attempt = Orders.attempt("shop/" + i + ".0", i / 10 + 1);
+        byte[] order = OrderEffectMachine.bytes("o" + i);
+        Attempt attempt = OrderEffectMachine.attempt("shop/" + i + ".0", i / 10 + 1);
         List<Future<byte[]>> answers = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {
           answers.add(threads.submit(() -> untilDone(invoices, order, attempt)));
@@ -85,7 +85,7 @@ class JdbcEffectsTest {
           assertThat(answer.get()).asString().isEqualTo("o" + i + " invoiced");
         }
       }
-      assertThat(database.ask(INVOICES)).hasSize(30).doesNotHaveDuplicates();
+      assertThat(database.queryColumn(INVOICES)).hasSize(30).doesNotHaveDuplicates();
     }
   }
 
@@ -102,39 +102,43 @@ class JdbcEffectsTest {
 
   @Test
   void leadersOfOlderEpochsAreRefused() throws Exception {
-    try (Database database = new Database(Connection.TRANSACTION_READ_COMMITTED)) {
+    try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       JdbcEffects invoices = invoices(database);
-      invoices.handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 7));
-      assertThatThrownBy(() -> invoices.handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 6)))
+      invoices.handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 7));
+      assertThatThrownBy(() ->
+              invoices.handle(
+                  OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/2.0", 6)))
           .hasMessageContaining("epoch 6 is stale: table effects has epoch 7 in row shop/fence");
-      assertThat(database.ask(INVOICES)).containsExactly("o1");
+      assertThat(database.queryColumn(INVOICES)).containsExactly("o1");
 
-      invoices.handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 8));
-      invoices.handle(Orders.bytes("o3"), Orders.attempt("another/3.0", 1));
-      assertThat(database.ask(INVOICES)).containsExactly("o1", "o2", "o3");
-      assertThat(database.ask("select epoch from effects where name = 'shop/fence'"))
+      invoices.handle(OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/2.0", 8));
+      invoices.handle(OrderEffectMachine.bytes("o3"), OrderEffectMachine.attempt("another/3.0", 1));
+      assertThat(database.queryColumn(INVOICES)).containsExactly("o1", "o2", "o3");
+      assertThat(database.queryColumn("select epoch from effects where name = 'shop/fence'"))
           .containsExactly("8");
     }
   }
 
   @Test
-  void statementsThatFailLeaveNothingAndAreNotTakenForDone() throws Exception {
-    try (Database database = new Database(Connection.TRANSACTION_READ_COMMITTED)) {
+  void failedStatementIsRolledBackAndNotMarkedDone() throws Exception {
+    try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       database.execute("alter table invoices add unique (customer)");
       JdbcEffects invoices = invoices(database);
-      invoices.handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 1));
+      invoices.handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 1));
       for (int i = 0; i < 2; i++) {
-        assertThatThrownBy(() -> invoices.handle(Orders.bytes("o1"), Orders.attempt("shop/2.0", 1)))
+        assertThatThrownBy(() ->
+                invoices.handle(
+                    OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/2.0", 1)))
             .isInstanceOf(SQLException.class);
       }
-      assertThat(database.ask("select name from effects order by 1"))
+      assertThat(database.queryColumn("select name from effects order by 1"))
           .containsExactly("shop/1.0", "shop/fence");
     }
   }
 
   @Test
-  void tablesHavePlainNames() throws SQLException {
-    try (Database database = new Database(Connection.TRANSACTION_READ_COMMITTED)) {
+  void invalidTableNameIsRejected() throws SQLException {
+    try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       assertThatThrownBy(() ->
               JdbcEffects.in(database, "effects; drop table invoices", JdbcEffectsTest::invoice))
           .hasMessageContaining("is not a valid table name");

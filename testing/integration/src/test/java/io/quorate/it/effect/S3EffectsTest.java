@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.effect.GivenUp;
 import io.quorate.s3.aws.effect.S3Effects;
-import io.quorate.s3.endpoint.Faults;
+import io.quorate.s3.endpoint.FaultConfig;
 import io.quorate.s3.endpoint.S3Endpoint;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -64,8 +64,9 @@ class S3EffectsTest {
 
   private S3Effects receipts() {
     return S3Effects.by(
-            client, order -> new S3Effects.NewObject(request(Orders.text(order)), order))
-        .onDone(order -> Orders.bytes(Orders.text(order) + " filed"));
+            client,
+            order -> new S3Effects.NewObject(request(OrderEffectMachine.text(order)), order))
+        .onDone(order -> OrderEffectMachine.bytes(OrderEffectMachine.text(order) + " filed"));
   }
 
   private String stored(String key) {
@@ -76,12 +77,11 @@ class S3EffectsTest {
   }
 
   @Test
-  void repeatedAttemptsFindTheirOwnObjectsInAStoreThatLosesAnswers(@TempDir Path folder)
-      throws IOException {
-    endpoint.setFaults(Faults.parse("lost=0.3,late=0.1,errors=0.1,conflicts=0.1"));
-    Orders.order(ORDERS, "filed", receipts(), folder);
-    endpoint.setFaults(Faults.NONE);
-    assertThat(endpoint.objectsNow()).hasSize(ORDERS);
+  void retriesRecognizeOwnObjectsDespiteLostResponses(@TempDir Path tempDir) throws IOException {
+    endpoint.setFaults(FaultConfig.parse("lost=0.3,late=0.1,errors=0.1,conflicts=0.1"));
+    OrderEffectMachine.placeOrders(ORDERS, "filed", receipts(), tempDir);
+    endpoint.setFaults(FaultConfig.NONE);
+    assertThat(endpoint.objectKeys()).hasSize(ORDERS);
     assertThat(stored("o7")).isEqualTo("o7");
   }
 
@@ -119,20 +119,26 @@ class S3EffectsTest {
         S3Effects.by(store, order -> new S3Effects.NewObject(encrypted, order))
             .onDone(order -> order);
 
-    assertThat(receipts.handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 1)))
+    assertThat(
+            receipts.handle(
+                OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 1)))
         .asString()
         .isEqualTo("o1");
   }
 
   @Test
-  void objectsOfOthersStayAsTheyAre() throws Exception {
+  void foreignObjectsAreNotOverwritten() throws Exception {
     client.putObject(request("o1"), AsyncRequestBody.fromString("o1")).join();
-    assertThatThrownBy(() -> receipts().handle(Orders.bytes("o1"), Orders.attempt("shop/1.0", 1)))
+    assertThatThrownBy(() ->
+            receipts()
+                .handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 1)))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("o1 already exists in bucket receipts, created by another writer");
 
-    receipts().handle(Orders.bytes("o2"), Orders.attempt("shop/2.0", 1));
-    assertThatThrownBy(() -> receipts().handle(Orders.bytes("o2"), Orders.attempt("shop/3.0", 1)))
+    receipts().handle(OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/2.0", 1));
+    assertThatThrownBy(() ->
+            receipts()
+                .handle(OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/3.0", 1)))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("by effect shop/2.0");
   }

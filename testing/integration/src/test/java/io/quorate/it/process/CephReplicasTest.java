@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("external")
 @Timeout(900)
-class CephReplicasTest extends ReplicaProcesses {
+class CephReplicasTest extends AbstractMultiProcessTest {
   @AutoClose private CephGateway gateway;
 
   @Override
   ReplicaGroup startGroup() throws IOException {
-    gateway = CephGateway.start(folder.resolve("ceph"));
+    gateway = CephGateway.start(workDir.resolve("ceph"));
     return ReplicaGroup.start(
-        folder,
+        workDir,
         List.of("n1", "n2", "n3"),
         """
         backend = s3
@@ -43,21 +43,21 @@ class CephReplicasTest extends ReplicaProcesses {
   }
 
   @Test
-  void aLoadOutlivesItsLeader() throws IOException {
-    Duration gap = LeaderKilled.run(group, client, "a-", 20_000);
+  void loadSurvivesLeaderCrash() throws IOException {
+    Duration gap = LeaderCrashScenario.run(group, client, "a-", 20_000);
     System.out.printf("Ceph, leader killed: no progress for %d ms%n", gap.toMillis());
     assertThat(gap).isPositive();
   }
 
   @Test
-  void everyAcknowledgedWriteOutlivesTheDeathOfAll() {
-    AllKilled.run(group, client, "b-");
+  void acknowledgedWritesSurviveCrashOfAllReplicas() {
+    FullCrashScenario.run(group, client, "b-");
   }
 
   @Test
-  void aLoadOutlivesThePowerFailureOfTheStore() {
+  void loadSurvivesStoreCrash() {
     Duration gap =
-        LoadUnderFault.run(
+        FaultUnderLoadScenario.run(
             group,
             client,
             "c-",

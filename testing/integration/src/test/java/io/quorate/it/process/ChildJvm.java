@@ -53,9 +53,9 @@ final class ChildJvm implements AutoCloseable {
   /**
    * Starts {@code quorate} in the given working directory, which also receives the output files.
    */
-  static ChildJvm start(String name, Path folder, List<String> arguments) {
+  static ChildJvm start(String name, Path directory, List<String> arguments) {
     return start(
-        name, folder, ProductClasses.options(), ProductClasses.classPath(), MAIN, arguments);
+        name, directory, ChildClassPath.options(), ChildClassPath.classPath(), MAIN, arguments);
   }
 
   /**
@@ -64,38 +64,44 @@ final class ChildJvm implements AutoCloseable {
    * @param options additional JVM options
    */
   static ChildJvm startOn(
-      Machine machine, String name, Path folder, List<String> options, List<String> arguments) {
-    return start(machine, name, folder, options, ProductClasses.classPath(), MAIN, arguments);
+      ProcessEnvironment environment,
+      String name,
+      Path directory,
+      List<String> options,
+      List<String> arguments) {
+    return start(
+        environment, name, directory, options, ChildClassPath.classPath(), MAIN, arguments);
   }
 
   /**
    * The environment of a child process.
    *
-   * @param language the value of {@code LC_ALL}, or null to inherit it
+   * @param locale the value of {@code LC_ALL}, or null to inherit it
    * @param err the target of standard error, or null for a new file
    */
-  record Machine(@Nullable String language, @Nullable Path err) {}
+  record ProcessEnvironment(@Nullable String locale, @Nullable Path err) {}
 
   /** Starts another program, or another release of {@code quorate}. */
   static ChildJvm start(
-      String name, Path folder, String classPath, String main, List<String> arguments) {
-    return start(name, folder, List.of(), classPath, main, arguments);
+      String name, Path directory, String classPath, String main, List<String> arguments) {
+    return start(name, directory, List.of(), classPath, main, arguments);
   }
 
   static ChildJvm start(
       String name,
-      Path folder,
+      Path directory,
       List<String> options,
       String classPath,
       String main,
       List<String> arguments) {
-    return start(new Machine(null, null), name, folder, options, classPath, main, arguments);
+    return start(
+        new ProcessEnvironment(null, null), name, directory, options, classPath, main, arguments);
   }
 
   private static ChildJvm start(
-      Machine machine,
+      ProcessEnvironment environment,
       String name,
-      Path folder,
+      Path directory,
       List<String> options,
       String classPath,
       String main,
@@ -112,17 +118,18 @@ final class ChildJvm implements AutoCloseable {
     command.addAll(List.of("-cp", classPath, main));
     command.addAll(arguments);
     int number = STARTED.incrementAndGet();
-    Path out = folder.resolve(name + "-" + number + ".out");
-    Path err = machine.err == null ? folder.resolve(name + "-" + number + ".err") : machine.err;
+    Path out = directory.resolve(name + "-" + number + ".out");
+    Path err =
+        environment.err == null ? directory.resolve(name + "-" + number + ".err") : environment.err;
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .directory(folder.toFile())
+            .directory(directory.toFile())
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
     builder.environment().remove("JAVA_TOOL_OPTIONS"); // avoids the "Picked up" notice
     builder.environment().remove("JDK_JAVA_OPTIONS");
-    if (machine.language != null) {
-      builder.environment().put("LC_ALL", machine.language);
+    if (environment.locale != null) {
+      builder.environment().put("LC_ALL", environment.locale);
     }
     try {
       return new ChildJvm(name, builder.start(), out, err);

@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("full")
 class ComparisonTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void aShortComparisonIsGoodAndSaysSo() throws IOException {
-    Path report = folder.resolve("report");
+  void shortComparisonPassesAndWritesReport() throws IOException {
+    Path report = tempDir.resolve("report");
 
     JsonNode json =
         compare(
@@ -84,8 +84,8 @@ class ComparisonTest {
 
   @Test
   @Tag("slow")
-  void readsAreNoPuts() throws IOException {
-    Path report = folder.resolve("reads");
+  void readsSendNoPutRequests() throws IOException {
+    Path report = tempDir.resolve("reads");
 
     JsonNode json =
         compare(
@@ -118,7 +118,7 @@ class ComparisonTest {
     arguments.addAll(List.of(options));
     arguments.addAll(List.of("--report", report.toString(), "--json"));
 
-    Command run = Command.run(arguments.toArray(new String[0]));
+    CliResult run = CliResult.run(arguments.toArray(new String[0]));
 
     assertThat(run.code()).as(run.err()).isZero();
     JsonNode json = new ObjectMapper().readTree(run.out());

@@ -33,7 +33,7 @@ class ConfigurationPageTest {
   private static final Pattern UNSET = Pattern.compile("(?m)^ *# not set: (.+)$");
 
   /** A configuration with the required settings and all optional sections. */
-  private static final String LEAST =
+  private static final String MINIMAL_CONFIG =
       """
       quorate {
         group = orders
@@ -46,7 +46,7 @@ class ConfigurationPageTest {
       }
       """;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void hasEveryKeyOnceWithItsDefault() throws IOException {
@@ -55,29 +55,29 @@ class ConfigurationPageTest {
       read.putAll(read(backend));
     }
     assertThat(read).containsEntry("sessions.max", "100000").containsEntry("s3.region", "");
-    assertThat(written()).isEqualTo(read);
+    assertThat(documented()).isEqualTo(read);
   }
 
   /**
    * Returns the documented defaults by key. A setting without a default maps to an empty string.
    */
-  private static SortedMap<String, String> written() throws IOException {
-    SortedMap<String, String> written = new TreeMap<>();
+  private static SortedMap<String, String> documented() throws IOException {
+    SortedMap<String, String> documented = new TreeMap<>();
     String page = Files.readString(ROOT.resolve("docs/configuration.md"));
     for (MatchResult row : ROW.matcher(page).results().toList()) {
       Matcher value = VALUE.matcher(row.group(3));
-      String before = written.put(row.group(1), value.matches() ? value.group(1) : "");
+      String before = documented.put(row.group(1), value.matches() ? value.group(1) : "");
       assertThat(before).as("duplicate row for " + row.group(1)).isNull();
       if (!value.matches()) {
         assertThat(row.group(3)).as(row.group(1)).isIn("none", "required");
       }
     }
-    return written;
+    return documented;
   }
 
   private SortedMap<String, String> read(String backend) throws IOException {
-    Path pem = Files.writeString(folder.resolve("any.pem"), "");
-    String least = LEAST.formatted(backend).replace("PEM", pem.toString());
+    Path pem = Files.writeString(directory.resolve("any.pem"), "");
+    String least = MINIMAL_CONFIG.formatted(backend).replace("PEM", pem.toString());
     String effective = QuorateConfig.parse(least, NodeId.of("n1")).effective();
     SortedMap<String, String> read = new TreeMap<>();
     Config keys = ConfigFactory.parseString(effective).getConfig("quorate");

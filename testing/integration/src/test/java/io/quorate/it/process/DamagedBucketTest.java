@@ -30,7 +30,7 @@ class DamagedBucketTest {
   private static final String NODE = "n1";
   private static final int KEYS = 20;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
   private ReplicaGroup group;
   private QuorateClient client;
   private List<Item> written;
@@ -40,7 +40,7 @@ class DamagedBucketTest {
   void write() throws IOException {
     group =
         ReplicaGroup.start(
-            folder,
+            tempDir,
             List.of(NODE),
             "backend = s3\n  s3 { store = folder, folder = \"%s\" }".formatted(bucket()));
     client = group.connect();
@@ -60,11 +60,11 @@ class DamagedBucketTest {
   }
 
   private Path bucket() {
-    return folder.resolve("bucket");
+    return tempDir.resolve("bucket");
   }
 
   private List<Item> contents() {
-    return Contents.of(client, "key-", ReadConsistency.LINEARIZABLE);
+    return KvTestUtils.scanAll(client, "key-", ReadConsistency.LINEARIZABLE);
   }
 
   private void kill() {
@@ -73,81 +73,81 @@ class DamagedBucketTest {
   }
 
   @Test
-  void aRootThatWentBack() throws IOException {
+  void haltsIfRootWasRolledBack() throws IOException {
     Path root = only("root");
-    Path old = Files.copy(root, folder.resolve("old-root"));
+    Path old = Files.copy(root, tempDir.resolve("old-root"));
     group.startMissing();
     kill();
-    Path newest = Files.move(root, folder.resolve("newest-root"));
+    Path newest = Files.move(root, tempDir.resolve("newest-root"));
     Files.copy(old, root);
 
-    assertStopsItself(
-        "/orders/root was rolled back to version 1", "was restored from an older copy");
+    assertHalts("/orders/root was rolled back to version 1", "was restored from an older copy");
 
     assertThat(Files.mismatch(root, old)).as("the root is unchanged").isEqualTo(-1);
     Files.delete(root);
     Files.move(newest, root);
-    assertEverythingIsThere();
+    assertNoDataLost();
   }
 
   @Test
-  void theObjectsOfAnotherGroupOfThisName() throws IOException {
-    Path data = Files.move(group.data(NODE), folder.resolve("data-of-this"));
-    Path objects = Files.move(bucket(), folder.resolve("bucket-of-this"));
+  void haltsIfBucketBelongsToAnotherGroup() throws IOException {
+    Path data = Files.move(group.data(NODE), tempDir.resolve("data-of-this"));
+    Path objects = Files.move(bucket(), tempDir.resolve("bucket-of-this"));
     group.startMissing();
     kill();
-    Files.move(group.data(NODE), folder.resolve("data-of-other"));
+    Files.move(group.data(NODE), tempDir.resolve("data-of-other"));
     Files.move(data, group.data(NODE));
 
-    assertStopsItself("belongs to another group with the same name", "Correct quorate.s3.prefix");
+    assertHalts("belongs to another group with the same name", "Correct quorate.s3.prefix");
 
-    Files.move(bucket(), folder.resolve("bucket-of-other"));
+    Files.move(bucket(), tempDir.resolve("bucket-of-other"));
     Files.move(objects, bucket());
-    assertEverythingIsThere();
+    assertNoDataLost();
   }
 
   @Test
-  void aRootThatIsGone() throws IOException {
+  void haltsIfRootIsMissing() throws IOException {
     Path root = only("root");
-    Path aside = Files.move(root, folder.resolve("root-aside"));
+    Path aside = Files.move(root, tempDir.resolve("root-aside"));
 
-    assertStopsItself("/orders/root is missing");
+    assertHalts("/orders/root is missing");
 
     assertThat(root).as("no new group was created").doesNotExist();
     Files.move(aside, root);
-    assertEverythingIsThere();
+    assertNoDataLost();
   }
 
   @Test
-  void aDamagedSlot() throws IOException {
+  void haltsIfSlotIsCorrupt() throws IOException {
     Path slot = files("000000003").getFirst();
-    byte[] sound = Files.readAllBytes(slot);
-    byte[] damaged = sound.clone();
+    byte[] intact = Files.readAllBytes(slot);
+    byte[] damaged = intact.clone();
     damaged[damaged.length / 2] ^= 4;
     Files.write(slot, damaged);
-    Files.move(group.data(NODE), folder.resolve("cache")); // forces a read from the bucket
+    Files.move(group.data(NODE), tempDir.resolve("cache")); // forces a read from the bucket
 
-    assertStopsItself("/orders/log/", "000000003");
+    assertHalts("/orders/log/", "000000003");
 
     assertThat(Files.readAllBytes(slot)).as("the slot is unchanged").isEqualTo(damaged);
-    Files.write(slot, sound);
-    assertEverythingIsThere();
+    Files.write(slot, intact);
+    assertNoDataLost();
   }
 
   /**
    * Asserts that the replica exits with status 1 and a one-line error that contains the given
    * texts.
    */
-  private void assertStopsItself(String... words) {
+  private void assertHalts(String... words) {
     ReplicaProcess process = group.startOnly(NODE);
     int code = process.awaitExit();
     assertThat(code).as(process.output()).isEqualTo(1);
-    List<String> said = process.err().lines().filter(line -> line.startsWith("quorate: ")).toList();
-    assertThat(said).as(process.output()).hasSize(1);
-    assertThat(said.getFirst()).startsWith("quorate: n1 halted: ").contains(words);
+    List<String> errors =
+        process.err().lines().filter(line -> line.startsWith("quorate: ")).toList();
+    assertThat(errors).as(process.output()).hasSize(1);
+    assertThat(errors.getFirst()).startsWith("quorate: n1 halted: ").contains(words);
   }
 
-  private void assertEverythingIsThere() {
+  private void assertNoDataLost() {
     group.startMissing();
     assertThat(contents()).isEqualTo(written);
   }

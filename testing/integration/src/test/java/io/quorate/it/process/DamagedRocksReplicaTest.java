@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the file corruption tests on the RocksDB log store. */
 @Tag("slow")
-final class DamagedRocksReplicaTest extends DamagedReplica {
+final class DamagedRocksReplicaTest extends AbstractCorruptionTest {
   DamagedRocksReplicaTest() {
     super(LogKind.ROCKSDB);
   }

@@ -40,7 +40,7 @@ class DocumentsTest {
 
   /** Only parses the commands. {@code DocumentedCommandsTest} runs them. */
   @Test
-  void everyCommandIsUnderstood() {
+  void everyCommandParses() {
     List<DocumentedCommand> commands =
         Documents.all().stream()
             .flatMap(document -> DocumentedCommand.in(document).stream())
@@ -137,7 +137,7 @@ class DocumentsTest {
   /** Checks that each code snippet appears verbatim in the source file linked above it. */
   @ParameterizedTest
   @ValueSource(strings = {"docs/write-a-backend.md", "docs/guice.md"})
-  void everyPieceOfTheGuideIsFromTheCode(String page) throws IOException {
+  void snippetsMatchSourceFiles(String page) throws IOException {
     Path guide = ROOT.resolve(page);
     Matcher piece =
         Pattern.compile("\\]\\((\\.\\./[^)]+)\\)[^\n]*:\n\n```\\w*\n(.*?)```", Pattern.DOTALL)
@@ -154,22 +154,21 @@ class DocumentsTest {
   /** Compiles and runs the example program in {@code docs/effects.md}. */
   @Test
   @Tag("full")
-  void theServiceWithATimerAndAnEffectWorks(@TempDir Path folder)
-      throws IOException, InterruptedException {
+  void effectsExampleRuns(@TempDir Path directory) throws IOException, InterruptedException {
     Matcher program =
         Pattern.compile("```java\n(.*?)```", Pattern.DOTALL)
             .matcher(Files.readString(ROOT.resolve("docs/effects.md")));
     assertThat(program.find()).isTrue();
-    Path source = folder.resolve("Shop.java");
+    Path source = directory.resolve("Shop.java");
     Files.writeString(source, program.group(1).replace("7301", "" + FreePorts.one()));
-    Path out = folder.resolve("out");
+    Path out = directory.resolve("out");
     Process java =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
-                ProductClasses.classPath(),
+                ChildClassPath.classPath(),
                 source.toString())
-            .directory(folder.toFile())
+            .directory(directory.toFile())
             .redirectErrorStream(true)
             .redirectOutput(out.toFile())
             .start();

@@ -34,20 +34,20 @@ class FaultTableTest {
   private static final Duration LONG = Duration.ofSeconds(10);
 
   /** The number of live replicas that a backend needs for a given group size. */
-  record Cell(String backend, int replicas, int needed) {}
+  record QuorumRequirement(String backend, int replicas, int needed) {}
 
-  static Stream<Cell> cells() throws IOException {
+  static Stream<QuorumRequirement> cells() throws IOException {
     String page = Files.readString(PAGE);
     MatchResult head = HEAD.matcher(page).results().findFirst().orElseThrow();
     List<String> backends = List.of(head.group(1).toLowerCase(Locale.ROOT).split(" \\| "));
-    List<Cell> cells =
+    List<QuorumRequirement> cells =
         ROW.matcher(page)
             .results()
             .flatMap(row -> {
               String[] needed = row.group(2).split(" \\| ");
               return Stream.iterate(0, i -> i < needed.length, i -> i + 1)
                   .map(i ->
-                      new Cell(
+                      new QuorumRequirement(
                           backends.get(i),
                           Integer.parseInt(row.group(1)),
                           Integer.parseInt(needed[i])));
@@ -59,7 +59,7 @@ class FaultTableTest {
 
   @ParameterizedTest
   @MethodSource("cells")
-  void soManyAreNeededAndEnough(Cell cell) {
+  void documentedReplicaCountIsNecessaryAndSufficient(QuorumRequirement cell) {
     Scenario s =
         Scenario.of(Backends.simulated(cell.backend()).ordinarily()).nodes(cell.replicas()).start();
     s.await(s.client(1).put(1, 10));

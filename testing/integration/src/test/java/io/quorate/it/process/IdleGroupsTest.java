@@ -29,17 +29,17 @@ class IdleGroupsTest {
   private static final int GROUPS = 1000;
   private static final double RESIDENT_MEBIBYTES_MAX = 2048;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
   void aThousandIdleGroupsNeedLessThanTwoGibibytes() throws Exception {
-    JsonNode figures = new ObjectMapper().readTree(measure("raft", GROUPS, 1));
-    System.out.println(figures);
-    assertThat(figures.get("groups").asInt()).isEqualTo(GROUPS);
-    assertThat(figures.get("residentMiB").asDouble())
+    JsonNode results = new ObjectMapper().readTree(measure("raft", GROUPS, 1));
+    System.out.println(results);
+    assertThat(results.get("groups").asInt()).isEqualTo(GROUPS);
+    assertThat(results.get("residentMiB").asDouble())
         .isPositive()
         .isLessThan(RESIDENT_MEBIBYTES_MAX);
-    assertThat(figures.get("threads").asInt())
+    assertThat(results.get("threads").asInt())
         .as("thread count (one per replica, plus shared threads)")
         .isLessThan(GROUPS + 100);
   }
@@ -52,11 +52,11 @@ class IdleGroupsTest {
     if (Runtime.version().feature() >= 24) {
       command.add("--sun-misc-unsafe-memory-access=allow");
     }
-    command.addAll(List.of("-cp", ProductClasses.classPath(), IdleGroups.class.getName()));
-    command.add(folder.resolve("data").toString());
+    command.addAll(List.of("-cp", ChildClassPath.classPath(), IdleGroups.class.getName()));
+    command.add(tempDir.resolve("data").toString());
     command.addAll(List.of(backend, Integer.toString(groups), Integer.toString(replicas)));
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
+    Path out = tempDir.resolve("out");
+    Path err = tempDir.resolve("err");
     Process process =
         new ProcessBuilder(command)
             .redirectOutput(out.toFile())

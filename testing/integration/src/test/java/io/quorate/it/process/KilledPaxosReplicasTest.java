@@ -2,7 +2,7 @@
 
 package io.quorate.it.process;
 
-class KilledPaxosReplicasTest extends KilledAndDamagedReplicas {
+class KilledPaxosReplicasTest extends AbstractCrashAndRepairTest {
   @Override
   String backend() {
     return "paxos";

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * lose nor duplicate acknowledged writes. The settings match {@code samples/conf/s3-3.conf}, except
  * that the startup probe is disabled to speed up restarts. It is tested separately.
  */
-class KilledS3ReplicasTest extends KilledReplicas {
+class KilledS3ReplicasTest extends AbstractCrashTest {
   /** The maximum time without progress after a leader crash. */
   private static final Duration TAKE_OVER_MAX = Duration.ofSeconds(8);
 
@@ -30,13 +30,13 @@ class KilledS3ReplicasTest extends KilledReplicas {
    */
   private static final Duration HAND_OVER_MAX = Duration.ofSeconds(3);
 
-  @AutoClose private EndpointProcess endpoint;
+  @AutoClose private S3ServerProcess endpoint;
 
   @Override
   ReplicaGroup startGroup() throws IOException {
-    endpoint = EndpointProcess.start(folder);
+    endpoint = S3ServerProcess.start(workDir);
     return ReplicaGroup.start(
-        folder,
+        workDir,
         List.of("n1", "n2", "n3"),
         """
         backend = s3
@@ -61,9 +61,9 @@ class KilledS3ReplicasTest extends KilledReplicas {
 
   @Test
   @Tag("slow")
-  void aLoadOutlivesTheServerOfTheBucket() {
+  void loadSurvivesS3ServerRestart() {
     Duration gap =
-        LoadUnderFault.run(group, client, "c-", 20_000, () -> endpoint.killAndStartAgain());
+        FaultUnderLoadScenario.run(group, client, "c-", 20_000, () -> endpoint.killAndRestart());
 
     System.out.printf("S3, server killed and started: no progress for %d ms%n", gap.toMillis());
     assertThat(gap).isPositive();
@@ -72,12 +72,12 @@ class KilledS3ReplicasTest extends KilledReplicas {
 
   @Test
   @Tag("slow")
-  void everyAcknowledgedWriteOutlivesTheDeathOfAll() {
-    AllKilled.run(group, client, "b-");
+  void acknowledgedWritesSurviveCrashOfAllReplicas() {
+    FullCrashScenario.run(group, client, "b-");
   }
 
   @Test
-  void aLeaderThatIsToStopHandsOver() {
+  void leaderTransfersLeadershipOnShutdown() {
     assertThat(terminateLeader(HAND_OVER_MAX)).isNotEmpty();
   }
 }

@@ -2,7 +2,7 @@
 
 package io.quorate.it.process;
 
-class KilledVsrReplicasTest extends KilledAndDamagedReplicas {
+class KilledVsrReplicasTest extends AbstractCrashAndRepairTest {
   @Override
   String backend() {
     return "vsr";

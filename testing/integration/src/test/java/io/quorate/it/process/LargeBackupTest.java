@@ -38,49 +38,50 @@ import org.junit.jupiter.params.provider.CsvSource;
 class LargeBackupTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int OUTSTANDING = 16;
-  private static final ClientSettings PATIENT =
+  private static final ClientSettings LONG_TIMEOUT =
       ClientSettings.DEFAULT
           .withTimeout(Duration.ofMinutes(3))
           .withAttemptTimeout(Duration.ofSeconds(1))
           .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private final List<ChildJvm> started = new ArrayList<>();
 
   @ParameterizedTest
   @CsvSource({"raft, s3", "s3, vsr", "vsr, paxos", "paxos, raft"})
-  void aGibibyteGoesThroughSmallProcesses(String from, String to)
+  void stateLargerThanHeapIsBackedUpAndRestored(String from, String to)
       throws IOException, URISyntaxException {
-    String backup = folder.resolve("backup").toString();
+    String backup = tempDir.resolve("backup").toString();
     long acknowledged;
-    try (EndpointProcess bucket = EndpointProcess.start(folder)) {
+    try (S3ServerProcess bucket = S3ServerProcess.start(tempDir)) {
       String store =
           "s3 { bucket = groups, endpoint = \"%s\", credentials = none }".formatted(bucket.url());
       Path old = config("old", from, 3, store);
       for (String node : List.of("n1", "n2", "n3")) {
         start(old, node);
       }
-      try (QuorateClient client = QuorateClient.connect(GroupConfig.load(old, Map.of()), PATIENT)) {
+      try (QuorateClient client =
+          QuorateClient.connect(GroupConfig.load(old, Map.of()), LONG_TIMEOUT)) {
         submit(client, "grow " + MEBIBYTES).join();
-        AtomicLong answers = new AtomicLong();
+        AtomicLong responses = new AtomicLong();
         AtomicLong slowestNanos = new AtomicLong();
         AtomicBoolean ending = new AtomicBoolean();
         for (int i = 0; i < OUTSTANDING; i++) {
-          load(client, answers, slowestNanos, ending);
+          load(client, responses, slowestNanos, ending);
         }
-        Await.until(() -> answers.get() > 1000, () -> "the load made no progress");
-        acknowledged = answers.get();
+        Await.until(() -> responses.get() > 1000, () -> "the load made no progress");
+        acknowledged = responses.get();
         run("backup", "--to", backup, "--config", old.toString());
         ending.set(true);
-        say(
+        print(
             "commands during the backup: "
-                + (answers.get() - acknowledged)
+                + (responses.get() - acknowledged)
                 + ", maximum latency: "
                 + slowestNanos.get() / 1_000_000
                 + " ms");
       }
-      memory();
+      printPeakMemory();
       started.forEach(ChildJvm::close);
       started.clear();
 
@@ -90,18 +91,18 @@ class LargeBackupTest {
       long begun = System.nanoTime();
       start(next, "n1");
       try (QuorateClient client =
-          QuorateClient.connect(GroupConfig.load(next, Map.of()), PATIENT)) {
+          QuorateClient.connect(GroupConfig.load(next, Map.of()), LONG_TIMEOUT)) {
         String[] state =
             new String(
                     client.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join(),
                     StandardCharsets.UTF_8)
                 .split(" ", 2);
-        say("first response from the restored group after " + millisSince(begun) + " ms");
+        print("first response from the restored group after " + millisSince(begun) + " ms");
         assertThat(Long.parseLong(state[0])).isGreaterThan(acknowledged);
         assertThat(state[1]).isEqualTo(Integer.toString(MEBIBYTES));
         submit(client, "more").join();
       }
-      memory();
+      printPeakMemory();
     } finally {
       started.forEach(ChildJvm::close);
     }
@@ -114,21 +115,21 @@ class LargeBackupTest {
       names.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));
     }
     return Files.writeString(
-        folder.resolve(name + ".conf"),
+        tempDir.resolve(name + ".conf"),
         "quorate { group = %s, backend = %s, data-dir = \"%s\"\n members { %s }\n %s }"
-            .formatted(name, backend, folder.resolve(name), names, more));
+            .formatted(name, backend, tempDir.resolve(name), names, more));
   }
 
   private void start(Path config, String node) throws URISyntaxException {
     String tests =
-        Path.of(BulkNode.class.getProtectionDomain().getCodeSource().getLocation().toURI())
+        Path.of(LargeSnapshotNode.class.getProtectionDomain().getCodeSource().getLocation().toURI())
             .toString();
     ChildJvm jvm =
         ChildJvm.start(
             node,
-            folder,
-            ProductClasses.classPath() + File.pathSeparator + tests,
-            BulkNode.class.getName(),
+            tempDir,
+            ChildClassPath.classPath() + File.pathSeparator + tests,
+            LargeSnapshotNode.class.getName(),
             List.of(config.toString(), node));
     started.add(jvm);
     jvm.awaitLine(line -> line.startsWith(node));
@@ -138,9 +139,9 @@ class LargeBackupTest {
     List<String> arguments = new ArrayList<>(List.of("admin"));
     arguments.addAll(List.of(words));
     long begun = System.nanoTime();
-    try (ChildJvm jvm = ChildJvm.start(words[0], folder, arguments)) {
+    try (ChildJvm jvm = ChildJvm.start(words[0], tempDir, arguments)) {
       assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
-      say(words[0] + " took " + millisSince(begun) + " ms: " + jvm.out().strip());
+      print(words[0] + " took " + millisSince(begun) + " ms: " + jvm.out().strip());
     }
   }
 
@@ -149,27 +150,27 @@ class LargeBackupTest {
   }
 
   private static void load(
-      QuorateClient client, AtomicLong answers, AtomicLong slowestNanos, AtomicBoolean ending) {
+      QuorateClient client, AtomicLong responses, AtomicLong slowestNanos, AtomicBoolean ending) {
     long sent = System.nanoTime();
     CompletableFuture<?> unused =
         submit(client, "more")
             .thenRun(() -> {
-              answers.incrementAndGet();
+              responses.incrementAndGet();
               slowestNanos.accumulateAndGet(System.nanoTime() - sent, Math::max);
               if (!ending.get()) {
-                load(client, answers, slowestNanos, ending);
+                load(client, responses, slowestNanos, ending);
               }
             });
   }
 
   /** Prints the peak resident memory of each child process, if {@code /proc} is available. */
-  private static void memory() throws IOException {
+  private static void printPeakMemory() throws IOException {
     for (ProcessHandle child : ProcessHandle.current().children().toList()) {
       Path status = Path.of("/proc", Long.toString(child.pid()), "status");
       if (Files.isReadable(status)) {
         for (String line : Files.readAllLines(status)) {
           if (line.startsWith("VmHWM")) {
-            say("process " + child.pid() + ": " + line.replaceAll("\\s+", " "));
+            print("process " + child.pid() + ": " + line.replaceAll("\\s+", " "));
           }
         }
       }
@@ -180,7 +181,7 @@ class LargeBackupTest {
     return (System.nanoTime() - nanos) / 1_000_000;
   }
 
-  private static void say(String line) {
+  private static void print(String line) {
     System.out.println(line);
   }
 }

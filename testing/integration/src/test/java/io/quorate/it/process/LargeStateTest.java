@@ -43,21 +43,21 @@ class LargeStateTest {
   private static final int MEBIBYTES = Integer.getInteger("quorate.test.mebibytes", 1024);
   private static final int MEMBERS = Integer.getInteger("quorate.test.members", 3);
   private static final int VALUE_BYTES = 1024;
-  private static final int VALUES_A_COMMAND = 64;
-  private static final long COMMANDS = MEBIBYTES * 1024L / VALUES_A_COMMAND;
+  private static final int VALUES_PER_COMMAND = 64;
+  private static final long COMMANDS = MEBIBYTES * 1024L / VALUES_PER_COMMAND;
   private static final int OUTSTANDING = 32;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   private final AtomicLong longestApplyNanos = new AtomicLong();
   private final AtomicLong longestCaptureNanos = new AtomicLong();
 
   /** A state machine that writes random values to 64 keys per command. */
-  private final class Noise implements RocksStateMachine, AutoCloseable {
+  private final class RandomDataMachine implements RocksStateMachine, AutoCloseable {
     private final RocksState state;
 
-    Noise(NodeId node) {
-      state = RocksState.open(folder.resolve("state-" + node));
+    RandomDataMachine(NodeId node) {
+      state = RocksState.open(tempDir.resolve("state-" + node));
     }
 
     @Override
@@ -68,8 +68,8 @@ class LargeStateTest {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       long begun = busyNanos();
-      long first = ByteBuffer.wrap(command).getLong() % COMMANDS * VALUES_A_COMMAND;
-      for (int i = 0; i < VALUES_A_COMMAND; i++) {
+      long first = ByteBuffer.wrap(command).getLong() % COMMANDS * VALUES_PER_COMMAND;
+      for (int i = 0; i < VALUES_PER_COMMAND; i++) {
         byte[] noise = new byte[VALUE_BYTES / 4]; // padded with zeros to be compressible
         new SplittableRandom(context.index() + i).nextBytes(noise);
         byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(first + i).array();
@@ -115,8 +115,8 @@ class LargeStateTest {
     }
   }
 
-  private record Replica(QuorateNode node, Noise machine) implements AutoCloseable {
-    static Replica start(QuorateConfig config, Noise machine) {
+  private record Replica(QuorateNode node, RandomDataMachine machine) implements AutoCloseable {
+    static Replica start(QuorateConfig config, RandomDataMachine machine) {
       return new Replica(QuorateNode.start(config, machine), machine);
     }
 
@@ -132,12 +132,12 @@ class LargeStateTest {
   }
 
   @Test
-  void commandsGoOnWhileSnapshotsAreTakenAndReplicasComeBack() throws IOException {
+  void largeStateSurvivesSnapshotsRestartsAndTransfer() throws IOException {
     ConfigBuilder group =
         QuorateConfig.builder()
             .set("group", "large")
             .set("backend", "raft")
-            .set("data-dir", folder.resolve("data"))
+            .set("data-dir", tempDir.resolve("data"))
             .set("snapshot.every-log-bytes", "64 GiB")
             .set("snapshot.keep", 1)
             .set("raft.retain-bytes", "0 B")
@@ -153,15 +153,15 @@ class LargeStateTest {
           () -> first.node.status().protocol().leader() != null, () -> "no leader was elected");
       long begun = System.nanoTime();
       load(first.node, 0, () -> false);
-      say("%d MiB of state written in %d ms", MEBIBYTES, millisSince(begun));
-      pauses("during the initial load");
+      print("%d MiB of state written in %d ms", MEBIBYTES, millisSince(begun));
+      printPauses("during the initial load");
 
       begun = System.nanoTime();
       CompletableFuture<Void> taken = snapshots(first, second);
       long more = load(first.node, 1, taken::isDone);
       taken.join();
-      say("snapshots taken in %d ms, with %d concurrent commands", millisSince(begun), more);
-      pauses("during the snapshots");
+      print("snapshots taken in %d ms, with %d concurrent commands", millisSince(begun), more);
+      printPauses("during the snapshots");
       assertThat(longestCaptureNanos.get()).isPositive();
 
       snapshots(first, second).join();
@@ -175,7 +175,7 @@ class LargeStateTest {
       }
       Replica restarted = MEMBERS == 1 ? start(group, last) : second;
       assertThat(restarted.digest()).isEqualTo(digest);
-      say("restarted and caught up in %d ms", millisSince(begun));
+      print("restarted and caught up in %d ms", millisSince(begun));
       if (MEMBERS == 1) {
         try (restarted) {
           grow(group, restarted, FreePorts.address());
@@ -201,7 +201,8 @@ class LargeStateTest {
     NodeId node = NodeId.of("n2");
     long begun = System.nanoTime();
     try (QuorateClient client = QuorateClient.connect(group.clients());
-        Replica second = Replica.start(group.joining(node.value(), address), new Noise(node))) {
+        Replica second =
+            Replica.start(group.joining(node.value(), address), new RandomDataMachine(node))) {
       client.admin().forced().addLearner(NodeId.of("n1"), node, Endpoint.parse(address)).join();
       awaitCopy(second, alone, begun);
     }
@@ -212,14 +213,14 @@ class LargeStateTest {
         Duration.ofMinutes(25),
         () -> replica.node.status().appliedSlot() >= leader.node.status().appliedSlot(),
         () -> "the new replica has only applied slot " + replica.node.status().appliedSlot());
-    say("the new replica caught up in %d ms", millisSince(begun));
-    pauses("during the snapshot transfer");
+    print("the new replica caught up in %d ms", millisSince(begun));
+    printPauses("during the snapshot transfer");
     assertThat(replica.node.metrics().snapshotsInstalled().sum()).isEqualTo(1);
     assertThat(replica.machine.query(new byte[0])).isEqualTo(leader.machine.query(new byte[0]));
   }
 
   private Replica start(ConfigBuilder group, NodeId node) {
-    return Replica.start(group.node(node.value()), new Noise(node));
+    return Replica.start(group.node(node.value()), new RandomDataMachine(node));
   }
 
   private static CompletableFuture<Void> snapshots(Replica first, Replica second) {
@@ -227,7 +228,7 @@ class LargeStateTest {
     return first == second ? one : CompletableFuture.allOf(one, second.node.takeSnapshot());
   }
 
-  private interface Condition {
+  private interface StopCondition {
     boolean holds();
   }
 
@@ -235,7 +236,7 @@ class LargeStateTest {
    * Submits commands and returns their number. Round 0 writes every key once; later rounds run
    * until {@code done} holds.
    */
-  private static long load(QuorateNode node, long round, Condition done) {
+  private static long load(QuorateNode node, long round, StopCondition done) {
     ArrayDeque<CompletableFuture<?>> open = new ArrayDeque<>();
     long submitted = 0;
     while (round == 0 ? submitted < COMMANDS : !done.holds()) {
@@ -249,8 +250,8 @@ class LargeStateTest {
     return submitted;
   }
 
-  private void pauses(String when) {
-    say(
+  private void printPauses(String when) {
+    print(
         "%s: slowest command %.1f ms, slowest capture %.1f ms",
         when, longestApplyNanos.getAndSet(0) / 1e6, longestCaptureNanos.get() / 1e6);
   }
@@ -259,7 +260,7 @@ class LargeStateTest {
     return (System.nanoTime() - nanos) / 1_000_000;
   }
 
-  private static void say(String line, Object... values) {
+  private static void print(String line, Object... values) {
     System.out.printf(java.util.Locale.ROOT, line + "%n", values);
   }
 }

@@ -5,7 +5,7 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.quorate.it.released.Released;
+import io.quorate.it.released.ReleaseArtifacts;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -24,7 +24,7 @@ final class ReleasedJars {
 
   /** Returns all releases, or only the one that is checked out at {@code -Dquorate.release}. */
   static List<String> selected() throws IOException, InterruptedException {
-    List<String> releases = Released.names();
+    List<String> releases = ReleaseArtifacts.names();
     if (CHECKOUT.isEmpty()) {
       return releases;
     }
@@ -55,10 +55,10 @@ final class ReleasedJars {
 
   private static Path build(String commit) throws IOException, InterruptedException {
     Path root = Path.of(System.getProperty("quorate.root"));
-    Path folder = Files.createDirectories(root.resolve("testing/integration/target/released"));
-    Path checkout = folder.resolve(commit);
+    Path directory = Files.createDirectories(root.resolve("testing/integration/target/released"));
+    Path checkout = directory.resolve(commit);
     if (!Files.exists(checkout)) {
-      Path source = Files.createTempDirectory(folder, commit);
+      Path source = Files.createTempDirectory(directory, commit);
       String clone = "git clone -q --shared --no-checkout '%s' .".formatted(root);
       String failure = run(source, clone + " && git checkout -q " + commit);
       if (!failure.isEmpty()) {
@@ -74,10 +74,10 @@ final class ReleasedJars {
   }
 
   /** Runs a shell command. Returns its output if it fails, and an empty string otherwise. */
-  private static String run(Path folder, String line) throws IOException, InterruptedException {
+  private static String run(Path directory, String line) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(List.of("bash", "-c", line))
-            .directory(folder.toFile())
+            .directory(directory.toFile())
             .redirectErrorStream(true)
             .start();
     String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -4,7 +4,7 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.it.released.Released;
+import io.quorate.it.released.ReleaseArtifacts;
 import io.quorate.sim.contract.FreePorts;
 import java.io.File;
 import java.io.IOException;
@@ -24,18 +24,18 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(300)
 @Tag("full")
 class ReleasedProgramTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   static List<Path> timersAndEffects() throws IOException {
-    return Released.files("reminders.zip");
+    return ReleaseArtifacts.files("reminders.zip");
   }
 
   @ParameterizedTest
-  @MethodSource("io.quorate.it.released.Released#names")
-  void runsWithTodaysJars(String release) throws IOException {
+  @MethodSource("io.quorate.it.released.ReleaseArtifacts#names")
+  void runsWithCurrentJars(String release) throws IOException {
     List<Integer> ports = FreePorts.some(3);
     Files.writeString(
-        folder.resolve("quorate.conf"),
+        tempDir.resolve("quorate.conf"),
         """
         quorate {
           group = ledger, backend = own-raft, storage = own-files, transport = own-wire
@@ -45,7 +45,7 @@ class ReleasedProgramTest {
         """
             .formatted(ports.get(0), ports.get(1), ports.get(2)));
 
-    String output = run(Released.directory(release), "released.Ledger", "quorate.conf");
+    String output = run(ReleaseArtifacts.directory(release), "released.Ledger", "quorate.conf");
 
     assertThat(output).contains("the program is content");
   }
@@ -53,7 +53,7 @@ class ReleasedProgramTest {
   @ParameterizedTest
   @MethodSource("timersAndEffects")
   void resumesTheTimersAndEffectsOfASnapshot(Path archive) throws IOException {
-    Released.unpack(archive, folder);
+    ReleaseArtifacts.unpack(archive, tempDir);
 
     String output = run(archive.getParent(), "released.Reminders", "resume");
 
@@ -62,8 +62,8 @@ class ReleasedProgramTest {
 
   private String run(Path release, String main, String argument) {
     String classPath =
-        release.resolve("program.jar") + File.pathSeparator + ProductClasses.classPath();
-    try (ChildJvm jvm = ChildJvm.start("program", folder, classPath, main, List.of(argument))) {
+        release.resolve("program.jar") + File.pathSeparator + ChildClassPath.classPath();
+    try (ChildJvm jvm = ChildJvm.start("program", tempDir, classPath, main, List.of(argument))) {
       assertThat(jvm.awaitExit()).as(jvm.output()).isZero();
       return jvm.out();
     }

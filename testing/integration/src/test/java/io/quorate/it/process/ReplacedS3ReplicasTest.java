@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Timeout(300)
 class ReplacedS3ReplicasTest {
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
 
   private final List<Integer> ports = new ArrayList<>();
   private final List<ReplicaProcess> processes = new ArrayList<>();
@@ -46,13 +46,13 @@ class ReplacedS3ReplicasTest {
   }
 
   @Test
-  void machinesComeAndGoWhileWritesRun() throws IOException {
+  void replicasJoinAndLeaveUnderLoad() throws IOException {
     ports.addAll(FreePorts.some(6));
-    EndpointProcess endpoint = EndpointProcess.start(folder);
+    S3ServerProcess endpoint = S3ServerProcess.start(tempDir);
     try (endpoint) {
       Path config =
           Files.writeString(
-              folder.resolve("quorate.conf"),
+              tempDir.resolve("quorate.conf"),
               """
               quorate {
                 group = orders, backend = s3, data-dir = "%s"
@@ -62,7 +62,7 @@ class ReplacedS3ReplicasTest {
                 }
               }
               """
-                  .formatted(folder.resolve("data"), endpoint.url()));
+                  .formatted(tempDir.resolve("data"), endpoint.url()));
       replace(config);
     } finally {
       processes.forEach(ReplicaProcess::kill);
@@ -72,15 +72,15 @@ class ReplacedS3ReplicasTest {
 
   private void replace(Path config) {
     String unused = start(config, 1).awaitReady();
-    ClientSettings patient =
+    ClientSettings settings =
         ClientSettings.DEFAULT
             .withTimeout(Await.TIMEOUT)
             .withAttemptTimeout(Duration.ofSeconds(1))
             .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
-    try (QuorateClient client = QuorateClient.connect(List.of(address(1)), patient)) {
+    try (QuorateClient client = QuorateClient.connect(List.of(address(1)), settings)) {
       Set<Long> sums = ConcurrentHashMap.newKeySet();
-      Traffic increments =
-          Traffic.start(
+      BackgroundLoad increments =
+          BackgroundLoad.start(
               client.log(), 4, 2, (store, number) -> store.increment("d", 1).thenAccept(sums::add));
       start(config, 2);
       start(config, 3);
@@ -98,7 +98,8 @@ class ReplacedS3ReplicasTest {
       increments.stop();
 
       assertThat(sums).hasSize(Math.toIntExact(increments.acknowledged()));
-      assertThat(Contents.valueOf(client, "d")).isEqualTo(Long.toString(increments.acknowledged()));
+      assertThat(KvTestUtils.valueOf(client, "d"))
+          .isEqualTo(Long.toString(increments.acknowledged()));
     }
     assertMembers("n4", "n5", "n6");
   }
@@ -106,13 +107,13 @@ class ReplacedS3ReplicasTest {
   private void assertMembers(String... names) {
     Await.until(
         () -> {
-          Command members = Command.run("admin", "members", "--connect", address(6).toString());
+          CliResult members = CliResult.run("admin", "members", "--connect", address(6).toString());
           return members.out().lines().skip(1).limit(names.length + 1L).toList().stream()
               .map(line -> line.replaceFirst(" .*", ""))
               .filter(name -> name.startsWith("n"))
               .toList()
               .equals(List.of(names));
         },
-        () -> Command.run("admin", "members", "--connect", address(6).toString()).toString());
+        () -> CliResult.run("admin", "members", "--connect", address(6).toString()).toString());
   }
 }

@@ -29,21 +29,21 @@ final class ReplicaGroup implements AutoCloseable {
   /** The command size limit, which is small so that tests can exceed it. */
   static final int COMMAND_BYTES_MAX = 64 << 10;
 
-  private static final ClientSettings PATIENT =
+  private static final ClientSettings LONG_TIMEOUT =
       ClientSettings.DEFAULT
           .withTimeout(Await.TIMEOUT)
           .withAttemptTimeout(Duration.ofSeconds(1))
           .withRetries(Duration.ofMillis(2), Duration.ofMillis(100));
 
-  private final Path folder;
+  private final Path directory;
   private final List<String> nodes;
   private final String backend;
   private final Path config;
   private final SortedMap<String, Integer> ports = new TreeMap<>();
   private final SortedMap<String, ReplicaProcess> processes = new TreeMap<>();
 
-  private ReplicaGroup(Path folder, List<String> nodes, String backend) throws IOException {
-    this.folder = folder;
+  private ReplicaGroup(Path directory, List<String> nodes, String backend) throws IOException {
+    this.directory = directory;
     this.nodes = new ArrayList<>(nodes);
     this.backend = backend;
     List<Integer> free = FreePorts.some(nodes.size());
@@ -54,8 +54,8 @@ final class ReplicaGroup implements AutoCloseable {
   }
 
   /** Starts three replicas of the Raft backend and waits until each is ready. */
-  static ReplicaGroup start(Path folder) throws IOException {
-    return start(folder, List.of("n1", "n2", "n3"), "backend = raft");
+  static ReplicaGroup start(Path directory) throws IOException {
+    return start(directory, List.of("n1", "n2", "n3"), "backend = raft");
   }
 
   /**
@@ -63,8 +63,8 @@ final class ReplicaGroup implements AutoCloseable {
    *
    * @param backend the backend's configuration, in HOCON
    */
-  static ReplicaGroup start(Path folder, List<String> nodes, String backend) throws IOException {
-    ReplicaGroup group = new ReplicaGroup(folder, nodes, backend);
+  static ReplicaGroup start(Path directory, List<String> nodes, String backend) throws IOException {
+    ReplicaGroup group = new ReplicaGroup(directory, nodes, backend);
     try {
       group.startMissing();
       return group;
@@ -75,9 +75,9 @@ final class ReplicaGroup implements AutoCloseable {
   }
 
   /** Starts all replicas with the jars of another release, and waits until each is ready. */
-  static ReplicaGroup start(Path folder, List<String> nodes, String backend, String classPath)
+  static ReplicaGroup start(Path directory, List<String> nodes, String backend, String classPath)
       throws IOException {
-    ReplicaGroup group = new ReplicaGroup(folder, nodes, backend);
+    ReplicaGroup group = new ReplicaGroup(directory, nodes, backend);
     try {
       nodes.forEach(node -> group.startOnly(node, classPath));
       nodes.forEach(node -> group.process(node).awaitReady());
@@ -94,7 +94,7 @@ final class ReplicaGroup implements AutoCloseable {
       list.append("    ").append(node).append(" = \"").append(address(node)).append("\"\n");
     }
     return Files.writeString(
-        folder.resolve(name),
+        directory.resolve(name),
         """
         quorate {
           group = orders
@@ -109,7 +109,7 @@ final class ReplicaGroup implements AutoCloseable {
   }
 
   private Path data() {
-    return folder.resolve("data");
+    return directory.resolve("data");
   }
 
   /** Returns the data directory of the replica. */
@@ -191,7 +191,7 @@ final class ReplicaGroup implements AutoCloseable {
 
   /** Returns a client with a long timeout. The caller must close it. */
   QuorateClient connect() {
-    return QuorateClient.connect(GroupConfig.load(config, Map.of()), PATIENT);
+    return QuorateClient.connect(GroupConfig.load(config, Map.of()), LONG_TIMEOUT);
   }
 
   /**
@@ -199,7 +199,7 @@ final class ReplicaGroup implements AutoCloseable {
    */
   QuorateClient connectOnly(String node) throws IOException {
     Path file = write("only-" + node + ".conf", List.of(node));
-    return QuorateClient.connect(GroupConfig.load(file, Map.of()), PATIENT);
+    return QuorateClient.connect(GroupConfig.load(file, Map.of()), LONG_TIMEOUT);
   }
 
   /** Returns the status reports of all reachable replicas. */

@@ -21,13 +21,13 @@ final class ReplicaProcess implements AutoCloseable {
     List<String> arguments = new ArrayList<>();
     arguments.addAll(List.of("serve", "--config", config.toString(), "--node", node));
     arguments.addAll(List.of(more));
-    Path folder = config.toAbsolutePath().getParent();
-    return new ReplicaProcess(node, ChildJvm.start(node, folder, arguments));
+    Path directory = config.toAbsolutePath().getParent();
+    return new ReplicaProcess(node, ChildJvm.start(node, directory, arguments));
   }
 
   /** Starts a replica in a custom environment, without waiting until it is ready. */
   static ReplicaProcess startOn(
-      ChildJvm.Machine machine, Path config, String node, String... options) {
+      ChildJvm.ProcessEnvironment machine, Path config, String node, String... options) {
     return new ReplicaProcess(
         node,
         ChildJvm.startOn(

@@ -39,7 +39,7 @@ class RollingUpgradeTest {
   private static final String S3 =
       "backend = s3, s3 { store = folder, folder = objects, snapshot-every-slots = 200 }";
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   static List<Arguments> allBackends() throws IOException, InterruptedException {
     return withEachRelease(RAFT, VSR + ", rocksdb.log = rocksdb", PAXOS, S3);
@@ -68,33 +68,33 @@ class RollingUpgradeTest {
    */
   @ParameterizedTest
   @MethodSource("allBackends")
-  void nothingIsLostOrDoubledOnTheWayUpAndBack(String release, String backend)
+  void upgradeAndRollbackLoseAndDuplicateNothing(String release, String backend)
       throws IOException, InterruptedException {
     String released = ReleasedJars.of(release);
     String settings = backend + "\n  snapshot { every-log-bytes = 1 MiB }";
     List<String> nodes = List.of("n1", "n2", "n3");
-    try (ReplicaGroup group = ReplicaGroup.start(folder, nodes, settings, released);
+    try (ReplicaGroup group = ReplicaGroup.start(tempDir, nodes, settings, released);
         QuorateClient client = group.connect()) {
-      LoadUnderFault.run(
+      FaultUnderLoadScenario.run(
           group,
           client,
           "up-",
           KEYS,
-          () -> nodes.forEach(node -> replace(group, client, node, ProductClasses.classPath())));
+          () -> nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath())));
       String id = awaitGroupId(group, client);
       assertAnOldClientIsServed(group, released);
-      LoadUnderFault.run(
+      FaultUnderLoadScenario.run(
           group,
           client,
           "back-",
           KEYS,
           () -> nodes.forEach(node -> replace(group, client, node, released)));
 
-      Contents.assertLoadedOnce(client, "up-", KEYS);
-      Contents.assertLoadedOnce(client, "old-", 50);
+      KvTestUtils.assertLoadedOnce(client, "up-", KEYS);
+      KvTestUtils.assertLoadedOnce(client, "old-", 50);
       group.awaitCaughtUp(client);
 
-      nodes.forEach(node -> replace(group, client, node, ProductClasses.classPath()));
+      nodes.forEach(node -> replace(group, client, node, ChildClassPath.classPath()));
       assertThat(awaitGroupId(group, client)).as("the old release kept the id").isEqualTo(id);
     }
   }
@@ -106,29 +106,29 @@ class RollingUpgradeTest {
       throws IOException, InterruptedException {
     String released = ReleasedJars.of(release);
     List<String> nodes = List.of("n1", "n2", "n3");
-    try (ReplicaGroup group = ReplicaGroup.start(folder, nodes, backend, released);
+    try (ReplicaGroup group = ReplicaGroup.start(tempDir, nodes, backend, released);
         QuorateClient client = group.connect()) {
-      LoadUnderFault.run(
+      FaultUnderLoadScenario.run(
           group,
           client,
           "up-",
           KEYS,
           () -> {
-            replace(group, client, "n1", ProductClasses.classPath());
-            replace(group, client, "n2", ProductClasses.classPath());
+            replace(group, client, "n1", ChildClassPath.classPath());
+            replace(group, client, "n2", ChildClassPath.classPath());
             if (release.equals(FIRST_RELEASE)) {
-              Command early =
-                  Command.run(
+              CliResult early =
+                  CliResult.run(
                       "admin", "remove", "n1", "--config", group.config(), "--timeout", "20s");
               assertThat(early.err())
                   .contains("n3 ", " release"); // the text depends on who is leader
             }
-            replace(group, client, "n3", ProductClasses.classPath());
-            ReplacedMachinesTest.replaceDead(group, "n1", "n4");
+            replace(group, client, "n3", ChildClassPath.classPath());
+            MemberReplacementTest.replaceDead(group, "n1", "n4");
           });
       client.findMembers(Await.TIMEOUT);
       group.awaitCaughtUp(client);
-      Contents.assertLoadedOnce(client, "up-", KEYS);
+      KvTestUtils.assertLoadedOnce(client, "up-", KEYS);
     }
   }
 
@@ -153,7 +153,7 @@ class RollingUpgradeTest {
     List<String> load =
         List.of(
             "kv", "load", "--generate", "50", "--key-prefix", "old-", "--config", group.config());
-    try (ChildJvm client = ChildJvm.start("client", folder, released, ChildJvm.MAIN, load)) {
+    try (ChildJvm client = ChildJvm.start("client", tempDir, released, ChildJvm.MAIN, load)) {
       assertThat(client.awaitExit()).as(client.output()).isZero();
     }
   }

@@ -37,13 +37,13 @@ class StartTimeTest {
   private static final int OUTSTANDING = 1000;
   private static final Duration START_MAX = Duration.ofSeconds(5);
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @Test
-  void aReplicaWithALongLogIsBackSoon() throws IOException {
+  void replicaWithLongLogRestartsQuickly() throws IOException {
     Path file =
         Files.writeString(
-            folder.resolve("quorate.conf"),
+            tempDir.resolve("quorate.conf"),
             """
             quorate {
               group = long, backend = raft, data-dir = "%s"
@@ -51,7 +51,7 @@ class StartTimeTest {
               snapshot.every-log-bytes = 64 GiB
             }
             """
-                .formatted(folder.resolve("data"), FreePorts.one()));
+                .formatted(tempDir.resolve("data"), FreePorts.one()));
     QuorateConfig config = QuorateConfig.load(file, NodeId.of("n1"));
     long commands = LOG_BYTES / COMMAND_BYTES;
     try (QuorateNode node = QuorateNode.start(config, new Counter())) {

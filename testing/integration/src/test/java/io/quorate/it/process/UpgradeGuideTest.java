@@ -48,7 +48,7 @@ class UpgradeGuideTest {
   private final Map<String, Integer> ports = new TreeMap<>();
   private final Map<String, ReplicaProcess> processes = new TreeMap<>();
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   @AfterEach
   void stopReplicas() {
@@ -174,7 +174,8 @@ class UpgradeGuideTest {
   }
 
   private void admin(String command, String option, String node) {
-    Command result = Command.run("admin", command, "--config", config().toString(), option, node);
+    CliResult result =
+        CliResult.run("admin", command, "--config", config().toString(), option, node);
     assertThat(result.code()).as("%s%s", result, output()).isZero();
   }
 
@@ -201,7 +202,7 @@ class UpgradeGuideTest {
   }
 
   private Path config() {
-    return folder.resolve("quorate.conf");
+    return tempDir.resolve("quorate.conf");
   }
 
   /** Uses long election timeouts to prevent spurious elections on a busy machine. */
@@ -209,7 +210,7 @@ class UpgradeGuideTest {
     List<String> members =
         nodes.stream().map(node -> node + " = \"127.0.0.1:" + ports.get(node) + "\"").toList();
     return Files.writeString(
-        folder.resolve(name),
+        tempDir.resolve(name),
         """
         quorate {
           group = accounts, backend = raft, data-dir = data

@@ -27,8 +27,8 @@ class ReleasedApiTest {
           "io.quorate.node.QuorateModule lost: protected void configure()");
 
   static List<Path> releases() throws IOException {
-    return Released.names().stream()
-        .map(name -> Released.directory(name).resolve("api.txt"))
+    return ReleaseArtifacts.names().stream()
+        .map(name -> ReleaseArtifacts.directory(name).resolve("api.txt"))
         .toList();
   }
 
@@ -72,18 +72,18 @@ class ReleasedApiTest {
 
   @Test
   void recordsEveryTypeThatPublicSignaturesReach() {
-    assertThat(Signatures.closure(List.of(Fixtures.Root.class)))
+    assertThat(Signatures.closure(List.of(SignatureFixtures.Root.class)))
         .containsExactly(
-            Fixtures.Bound.class,
-            Fixtures.Case.class,
-            Fixtures.Element.class,
-            Fixtures.Parent.class,
-            Fixtures.Root.class);
+            SignatureFixtures.Bound.class,
+            SignatureFixtures.Case.class,
+            SignatureFixtures.Element.class,
+            SignatureFixtures.Parent.class,
+            SignatureFixtures.Root.class);
   }
 
   @Test
   void reportsChangedMethodsAndNewAbstractOnes() {
-    assertThat(changes(Fixtures.Store.class, Fixtures.BrokenStore.class))
+    assertThat(changes(SignatureFixtures.Store.class, SignatureFixtures.BrokenStore.class))
         .containsExactlyInAnyOrder(
             "lost: abstract java.util.List<String> keys()",
             "lost: void flush()",
@@ -93,12 +93,13 @@ class ReleasedApiTest {
 
   @Test
   void acceptsDefaultMethodsAndMethodsMovedToASupertype() {
-    assertThat(changes(Fixtures.Store.class, Fixtures.CompatibleStore.class)).isEmpty();
+    assertThat(changes(SignatureFixtures.Store.class, SignatureFixtures.CompatibleStore.class))
+        .isEmpty();
   }
 
   @Test
   void reportsAClassThatBecameFinalOrLostAConstructorOrSupertype() {
-    assertThat(changes(Fixtures.Options.class, Fixtures.BrokenOptions.class))
+    assertThat(changes(SignatureFixtures.Options.class, SignatureFixtures.BrokenOptions.class))
         .containsExactlyInAnyOrder(
             "lost: can be implemented or extended",
             "lost: can be instantiated",

@@ -32,16 +32,16 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 class ReleasedFilesTest {
   private static final NodeId N1 = NodeId.of("n1");
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   static List<Path> agreements() throws IOException {
-    return Released.files("agreements.tsv");
+    return ReleaseArtifacts.files("agreements.tsv");
   }
 
   /** Returns each scenario once, even if several releases have it. */
   static List<Path> scenarios() throws IOException {
     Map<String, Path> byContent = new LinkedHashMap<>();
-    for (Path file : Released.files(".txt")) {
+    for (Path file : ReleaseArtifacts.files(".txt")) {
       if (file.getParent().endsWith("scenarios")) {
         byContent.putIfAbsent(Files.readString(file), file);
       }
@@ -50,11 +50,11 @@ class ReleasedFilesTest {
   }
 
   static List<Path> commands() throws IOException {
-    return Released.files("commands.txt");
+    return ReleaseArtifacts.files("commands.txt");
   }
 
   static List<Path> results() throws IOException {
-    return Released.files("results.json");
+    return ReleaseArtifacts.files("results.json");
   }
 
   /**
@@ -87,18 +87,18 @@ class ReleasedFilesTest {
 
   @ParameterizedTest
   @MethodSource("results")
-  void resultsAreComparedWith(Path results) throws IOException {
+  void oldResultsCanBeCompared(Path results) throws IOException {
     StringWriter out = new StringWriter();
     String options =
         "--backends raft --replicas 1 --fault none --warmup 0s --duration 200ms --clients 4";
     List<String> arguments = new ArrayList<>(List.of("compare"));
     arguments.addAll(List.of(options.split(" ")));
-    arguments.addAll(List.of("--against", results.toString(), "--report", folder.toString()));
+    arguments.addAll(List.of("--against", results.toString(), "--report", tempDir.toString()));
 
     int code = run(out, arguments.toArray(String[]::new));
 
     assertThat(code).as(out.toString()).isIn(0, 1); // status 1 reports a performance regression
-    assertThat(folder.resolve("report.html")).content().contains("id=\"against\"");
+    assertThat(tempDir.resolve("report.html")).content().contains("id=\"against\"");
   }
 
   /**
@@ -108,19 +108,19 @@ class ReleasedFilesTest {
   @ParameterizedTest
   @MethodSource("commands")
   void commandLinesAreUnderstood(Path commands) throws IOException {
-    Set<String> then = new TreeSet<>(Files.readAllLines(commands));
-    Set<String> now = new TreeSet<>();
-    Set<String> demanded = new TreeSet<>();
+    Set<String> released = new TreeSet<>(Files.readAllLines(commands));
+    Set<String> current = new TreeSet<>();
+    Set<String> required = new TreeSet<>();
 
-    describe("", Main.commandLine(), now, demanded);
+    describe("", Main.commandLine(), current, required);
 
-    assertThat(now).containsAll(then);
-    demanded.removeIf(each -> !then.contains(each.substring(0, each.indexOf('|'))));
-    assertThat(demanded).allSatisfy(each -> assertThat(then).contains(each.replace("|", " ")));
+    assertThat(current).containsAll(released);
+    required.removeIf(each -> !released.contains(each.substring(0, each.indexOf('|'))));
+    assertThat(required).allSatisfy(each -> assertThat(released).contains(each.replace("|", " ")));
   }
 
   private static void describe(
-      String name, CommandLine command, Set<String> all, Set<String> demanded) {
+      String name, CommandLine command, Set<String> all, Set<String> required) {
     if (!name.isEmpty()) {
       all.add(name);
     }
@@ -133,12 +133,12 @@ class ReleasedFilesTest {
         all.add((name + " " + spelling + " " + each.arity()).strip());
       }
       if (each.required()) {
-        demanded.add(name + "|" + names[0] + " " + each.arity());
+        required.add(name + "|" + names[0] + " " + each.arity());
       }
     }
     command
         .getSubcommands()
-        .forEach((key, value) -> describe((name + " " + key).strip(), value, all, demanded));
+        .forEach((key, value) -> describe((name + " " + key).strip(), value, all, required));
   }
 
   private static int run(StringWriter out, String... arguments) {

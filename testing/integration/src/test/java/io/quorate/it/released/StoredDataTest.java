@@ -35,32 +35,33 @@ import org.junit.jupiter.params.provider.MethodSource;
 class StoredDataTest {
   private final List<QuorateNode> nodes = new ArrayList<>();
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /** Returns the data directories of the key-value store, which are named after their backend. */
   static List<Path> archives() throws IOException {
-    return Released.files(".zip").stream()
+    return ReleaseArtifacts.files(".zip").stream()
         .filter(file -> !file.endsWith("backup.zip") && !file.endsWith("reminders.zip"))
         .toList();
   }
 
   /** Returns each backup with both kinds of target: data directories and a bucket. */
   static Stream<Arguments> backups() throws IOException {
-    return Released.files("backup.zip").stream()
+    return ReleaseArtifacts.files("backup.zip").stream()
         .flatMap(file -> Stream.of(Arguments.of(file, "raft"), Arguments.of(file, "s3")));
   }
 
   @ParameterizedTest
   @MethodSource("archives")
-  void opensWholeAndGoesOn(Path archive) throws IOException {
-    Released.unpack(archive, folder);
+  void oldDataIsReadableAndWritable(Path archive) throws IOException {
+    ReleaseArtifacts.unpack(archive, tempDir);
     List<Item> expected = expected();
     String config = config(archive.getFileName().toString().split("[-.]", 2)[0]);
-    try (Stream<Path> nodes = Files.list(folder.resolve("data/orders"))) {
+    try (Stream<Path> nodes = Files.list(tempDir.resolve("data/orders"))) {
       nodes.forEach(data -> admin("inspect", data.toString()));
     }
     if (config.contains("backend = s3")) {
-      admin("inspect", "--config", Files.writeString(folder.resolve("s3.conf"), config).toString());
+      admin(
+          "inspect", "--config", Files.writeString(tempDir.resolve("s3.conf"), config).toString());
     }
 
     start(config);
@@ -85,10 +86,10 @@ class StoredDataTest {
   @ParameterizedTest
   @MethodSource("backups")
   void backupIsVerifiedAndRestored(Path archive, String backend) throws IOException {
-    Released.unpack(archive, folder);
-    String backup = folder.resolve("orders.backup").toString();
+    ReleaseArtifacts.unpack(archive, tempDir);
+    String backup = tempDir.resolve("orders.backup").toString();
     String config = config(backend);
-    Path file = Files.writeString(folder.resolve("restored.conf"), config);
+    Path file = Files.writeString(tempDir.resolve("restored.conf"), config);
 
     admin("verify", backup);
     admin("restore", backup, "--config", file.toString());
@@ -102,7 +103,7 @@ class StoredDataTest {
 
   private List<Item> expected() throws IOException {
     List<Item> expected = new ArrayList<>();
-    for (String line : Files.readAllLines(folder.resolve("expected.tsv"))) {
+    for (String line : Files.readAllLines(tempDir.resolve("expected.tsv"))) {
       String[] parts = line.split("\t", 3);
       expected.add(new Item(parts[1], parts[2], Long.parseLong(parts[0])));
     }
@@ -129,9 +130,9 @@ class StoredDataTest {
             ports.get(0),
             ports.get(1),
             ports.get(2),
-            folder.resolve("data"),
+            tempDir.resolve("data"),
             backend.equals("s3")
-                ? "s3 { store = folder, folder = \"%s\" }".formatted(folder.resolve("objects"))
+                ? "s3 { store = folder, folder = \"%s\" }".formatted(tempDir.resolve("objects"))
                 : "");
   }
 

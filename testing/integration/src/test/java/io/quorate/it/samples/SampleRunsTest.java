@@ -4,7 +4,7 @@ package io.quorate.it.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.it.process.ProductClasses;
+import io.quorate.it.process.ChildClassPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,14 +25,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SampleRunsTest {
   private static final Path SAMPLES = Path.of(System.getProperty("quorate.root"), "samples");
   private static final Pattern MAIN = Pattern.compile("QUORATE_MAIN=(\\S+)");
-  private static final int PATIENCE_SECONDS = 500;
+  private static final int TIMEOUT_SECONDS = 500;
 
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
   /** Runs each sample on one backend. The slow tests cover more combinations. */
   @ParameterizedTest
   @CsvSource({"order-desk, raft", "queue, vsr", "locks, s3", "config-service, raft"})
-  void aQuietRunEndsWell(String sample, String backend) throws Exception {
+  void samplePassesWithoutFaults(String sample, String backend) throws Exception {
     run(sample, "--backend", backend, "--seconds", "1");
   }
 
@@ -52,15 +52,15 @@ class SampleRunsTest {
     "config-service, vsr",
     "config-service, s3"
   })
-  void aRunUnderKillsEndsWell(String sample, String backend) throws Exception {
+  void samplePassesWithCrashes(String sample, String backend) throws Exception {
     run(sample, "--backend", backend, "--chaos");
   }
 
   private void run(String sample, String... options) throws IOException, InterruptedException {
     Matcher main = MAIN.matcher(Files.readString(SAMPLES.resolve(sample).resolve("run.sh")));
     assertThat(main.find()).isTrue();
-    Path temporary = Files.createDirectory(folder.resolve("temporary"));
-    Path output = folder.resolve("output.txt");
+    Path temporary = Files.createDirectory(tempDir.resolve("temporary"));
+    Path output = tempDir.resolve("output.txt");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Djava.io.tmpdir=" + temporary);
@@ -71,13 +71,13 @@ class SampleRunsTest {
     command.addAll(List.of(options));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(output.toFile());
-    builder.environment().put("CLASSPATH", ProductClasses.classPath());
+    builder.environment().put("CLASSPATH", ChildClassPath.classPath());
     builder
         .environment()
-        .put("JDK_JAVA_OPTIONS", "-Xlog:disable " + String.join(" ", ProductClasses.options()));
+        .put("JDK_JAVA_OPTIONS", "-Xlog:disable " + String.join(" ", ChildClassPath.options()));
     Process process = builder.start();
     try {
-      assertThat(process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+      assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
       process.destroy(); // its shutdown hook stops its child processes
     }

@@ -2,7 +2,7 @@
 
 package io.quorate.it.store;
 
-import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.aws.BucketConfig;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,12 +23,12 @@ public final class CephGateway implements AutoCloseable {
 
   private static final int MINUTES_MAX = 5;
 
-  private final Path folder;
+  private final Path directory;
   private final int port;
   private final int monitorPort;
 
-  private CephGateway(Path folder, int port, int monitorPort) {
-    this.folder = folder;
+  private CephGateway(Path directory, int port, int monitorPort) {
+    this.directory = directory;
     this.port = port;
     this.monitorPort = monitorPort;
   }
@@ -38,10 +38,10 @@ public final class CephGateway implements AutoCloseable {
    *
    * @throws IOException if the script fails; the message contains its output
    */
-  public static CephGateway start(Path folder) throws IOException {
-    CephGateway gateway = new CephGateway(folder, FreePorts.one(), FreePorts.one());
+  public static CephGateway start(Path directory) throws IOException {
+    CephGateway gateway = new CephGateway(directory, FreePorts.one(), FreePorts.one());
     try {
-      gateway.run("start", folder.toString(), Integer.toString(gateway.port));
+      gateway.run("start", directory.toString(), Integer.toString(gateway.port));
     } catch (IOException e) {
       gateway.close();
       throw e;
@@ -55,15 +55,15 @@ public final class CephGateway implements AutoCloseable {
   }
 
   /** Returns the address and credentials of the bucket. */
-  public BucketAccess bucket() {
-    return BucketAccess.at(URI.create(url()), BUCKET)
-        .withKeys(new BucketAccess.Keys("probe", "probesecret"));
+  public BucketConfig bucket() {
+    return BucketConfig.at(URI.create(url()), BUCKET)
+        .withKeys(new BucketConfig.AccessKeys("probe", "probesecret"));
   }
 
   /** Kills all daemons with SIGKILL and restarts them. */
   public void crash() throws IOException {
-    run("kill", folder.toString());
-    run("resume", folder.toString());
+    run("kill", directory.toString());
+    run("resume", directory.toString());
   }
 
   private void run(String... arguments) throws IOException {
@@ -99,7 +99,7 @@ public final class CephGateway implements AutoCloseable {
   @Override
   public void close() {
     try {
-      run("kill", folder.toString());
+      run("kill", directory.toString());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

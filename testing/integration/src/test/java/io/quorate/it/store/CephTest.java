@@ -38,12 +38,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class CephTest extends ObjectStoreContract {
   private static final AtomicInteger BUCKETS = new AtomicInteger();
 
-  @TempDir private static Path folder;
+  @TempDir private static Path tempDir;
   private static CephGateway gateway;
 
   @BeforeAll
   static void start() throws IOException {
-    gateway = CephGateway.start(folder.resolve("ceph"));
+    gateway = CephGateway.start(tempDir.resolve("ceph"));
   }
 
   @AfterAll
@@ -75,7 +75,7 @@ final class CephTest extends ObjectStoreContract {
   }
 
   @Test
-  void theProbeFindsItFit() {
+  void probeAcceptsCeph() {
     try (AwsObjectStore store = AwsObjectStore.open(gateway.bucket())) {
       ProbeReport report = StoreProbe.run(store, "probe/", ProbeOptions.THOROUGH);
       assertThat(report.refusal("the gateway")).isEmpty();
@@ -85,7 +85,7 @@ final class CephTest extends ObjectStoreContract {
 
   /** Kills all Ceph daemons under load, and then reads every acknowledged object. */
   @Test
-  void whatWasAcknowledgedSurvivesACrash() throws Exception {
+  void acknowledgedWritesSurviveCrash() throws Exception {
     Queue<String> acknowledged = new ConcurrentLinkedQueue<>();
     try (AwsObjectStore store = AwsObjectStore.open(gateway.bucket())) {
       AtomicBoolean crashed = new AtomicBoolean();

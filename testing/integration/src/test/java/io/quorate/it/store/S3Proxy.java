@@ -2,7 +2,7 @@
 
 package io.quorate.it.store;
 
-import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.aws.BucketConfig;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /** Runs S3Proxy in a child JVM, using the jars that {@code external.sh} downloads. */
 final class S3Proxy implements AutoCloseable {
-  private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+  private static final long START_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   private final Process process;
   private final URI endpoint;
@@ -32,7 +32,7 @@ final class S3Proxy implements AutoCloseable {
    *
    * @param provider the storage provider: {@code transient} or {@code filesystem}
    */
-  static S3Proxy start(String provider, Path folder) throws IOException {
+  static S3Proxy start(String provider, Path directory) throws IOException {
     Path jars =
         Path.of(
             System.getProperty("quorate.root"),
@@ -45,12 +45,13 @@ final class S3Proxy implements AutoCloseable {
     }
     Path quiet =
         Files.writeString(
-            folder.resolve("logback.xml"), "<configuration><root level=\"OFF\"/></configuration>");
-    Path objects = Files.createDirectories(folder.resolve("objects"));
+            directory.resolve("logback.xml"),
+            "<configuration><root level=\"OFF\"/></configuration>");
+    Path objects = Files.createDirectories(directory.resolve("objects"));
     URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
     Path properties =
         Files.write(
-            folder.resolve("s3proxy.properties"),
+            directory.resolve("s3proxy.properties"),
             List.of(
                 "s3proxy.authorization=none",
                 "s3proxy.endpoint=" + endpoint,
@@ -69,11 +70,11 @@ final class S3Proxy implements AutoCloseable {
                 "--properties",
                 properties.toString())
             .redirectErrorStream(true)
-            .redirectOutput(folder.resolve("log").toFile())
+            .redirectOutput(directory.resolve("log").toFile())
             .start();
     S3Proxy proxy = new S3Proxy(process, endpoint);
     try {
-      proxy.awaitBucket(folder.resolve("log"));
+      proxy.awaitBucket(directory.resolve("log"));
     } catch (IOException e) {
       proxy.close();
       throw e;
@@ -88,7 +89,7 @@ final class S3Proxy implements AutoCloseable {
             .PUT(HttpRequest.BodyPublishers.noBody())
             .build();
     long start = System.nanoTime();
-    while (System.nanoTime() - start < PATIENCE_NANOS && process.isAlive()) {
+    while (System.nanoTime() - start < START_TIMEOUT_NANOS && process.isAlive()) {
       try {
         if (http.send(create, HttpResponse.BodyHandlers.discarding()).statusCode() == 200) {
           return;
@@ -103,8 +104,9 @@ final class S3Proxy implements AutoCloseable {
     throw new IOException("S3Proxy did not start: " + Files.readString(log));
   }
 
-  BucketAccess bucket() {
-    return BucketAccess.at(endpoint, "quorate").withKeys(new BucketAccess.Keys("any", "thing"));
+  BucketConfig bucket() {
+    return BucketConfig.at(endpoint, "quorate")
+        .withKeys(new BucketConfig.AccessKeys("any", "thing"));
   }
 
   @Override

@@ -20,15 +20,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that a RocksDB-backed state recovers from snapshots and logs under simulated faults. */
 final class RocksStateUnderFaultsTest {
-  @TempDir private Path folder;
+  @TempDir private Path tempDir;
 
-  private final List<Texts> opened = new ArrayList<>();
+  private final List<AppendMachine> opened = new ArrayList<>();
 
   /** Appends the second byte of each command to the value whose key is the first byte. */
-  private final class Texts implements RocksStateMachine {
-    private final RocksState state = RocksState.open(folder.resolve("state" + opened.size()));
+  private final class AppendMachine implements RocksStateMachine {
+    private final RocksState state = RocksState.open(tempDir.resolve("state" + opened.size()));
 
-    Texts() {
+    AppendMachine() {
       opened.add(this);
     }
 
@@ -63,9 +63,9 @@ final class RocksStateUnderFaultsTest {
 
   @ParameterizedTest
   @EnumSource(Backends.class)
-  void aStateOnTheDiskSurvives(Backends backend) {
+  void rocksStateSurvivesFaults(Backends backend) {
     Simulation.of(backend)
-        .machine(Texts::new)
+        .machine(AppendMachine::new)
         .clients(
             3,
             (random, client) ->

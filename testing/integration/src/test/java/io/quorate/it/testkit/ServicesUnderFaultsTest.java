@@ -26,7 +26,7 @@ final class ServicesUnderFaultsTest {
   void theStoreSurvives(Backends backend) {
     Simulation.of(backend)
         .typed(KvStateMachine::new)
-        .clients(3, (random, client) -> draw(random))
+        .clients(3, (random, client) -> randomCommand(random))
         .queries((random, client) -> new KvQuery.Get("key " + random.nextInt(5)))
         .audit()
         .time(Duration.ofSeconds(5))
@@ -34,7 +34,7 @@ final class ServicesUnderFaultsTest {
         .assertPasses();
   }
 
-  private static KvCommand draw(RandomGenerator random) {
+  private static KvCommand randomCommand(RandomGenerator random) {
     String key = "key " + random.nextInt(5);
     return switch (random.nextInt(3)) {
       case 0 -> new KvCommand.Put(key, "value " + random.nextInt(100));

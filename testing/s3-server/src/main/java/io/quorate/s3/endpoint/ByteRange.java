@@ -16,7 +16,7 @@ record ByteRange(long first, long last) {
     return last - first + 1;
   }
 
-  InputStream open(Content content) throws IOException {
+  InputStream open(ObjectContent content) throws IOException {
     return content.open(first, count());
   }
 

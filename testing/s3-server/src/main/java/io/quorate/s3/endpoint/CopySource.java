@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param headers the source object's stored headers
  */
-record CopySource(String storedKey, SortedMap<String, String> headers, Received copy) {
+record CopySource(String storedKey, SortedMap<String, String> headers, UploadedContent copy) {
   static final String HEADER = "x-amz-copy-source";
 
-  private record Opened(StoredObject object, InputStream in) {}
+  private record OpenedObject(StoredObject object, InputStream in) {}
 
   /** Copies the requested bytes if the source meets the request's preconditions. */
-  static CopySource copy(S3Request request, ObjectTable objects) throws S3Error {
+  static CopySource copy(S3Request request, ObjectIndex objects) throws S3Error {
     String source = String.valueOf(request.header(HEADER));
     String[] versioned = source.split("\\?versionId=", 2);
     if (versioned.length > 1) {
@@ -29,7 +29,7 @@ record CopySource(String storedKey, SortedMap<String, String> headers, Received 
     if (storedKey.indexOf('/') < 1) {
       throw S3Error.invalidArgument(HEADER + " must have the form bucket/key, was " + source);
     }
-    Opened opened = objects.look(storedKey, object -> open(request, object));
+    OpenedObject opened = objects.withObject(storedKey, object -> open(request, object));
     try (InputStream in = opened.in) {
       return new CopySource(storedKey, opened.object.headers(), objects.receive(in));
     } catch (IOException e) {
@@ -37,17 +37,18 @@ record CopySource(String storedKey, SortedMap<String, String> headers, Received 
     }
   }
 
-  private static Opened open(S3Request request, @Nullable StoredObject object)
+  private static OpenedObject open(S3Request request, @Nullable StoredObject object)
       throws IOException, S3Error {
     if (object == null) {
       throw S3Error.noSuchKey();
     }
-    if (Conditions.ofRead(request, HEADER + "-", object) != Conditions.Verdict.READ) {
+    if (ConditionalHeaders.ofRead(request, HEADER + "-", object)
+        != ConditionalHeaders.ReadOutcome.READ) {
       throw S3Error.preconditionFailed();
     }
-    Content content = object.content();
+    ObjectContent content = object.content();
     String range = request.header(HEADER + "-range");
-    return new Opened(
+    return new OpenedObject(
         object,
         range == null
             ? content.open(0, content.size())

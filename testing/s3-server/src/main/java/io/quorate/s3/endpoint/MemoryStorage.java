@@ -14,7 +14,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Stores objects in memory. They are lost when the server stops. */
-final class MemoryStorage implements Storage {
+final class MemoryStorage implements ContentStorage {
   /** Holds request bodies that are XML documents instead of object content. */
   static final MemoryStorage FOR_DOCUMENTS = new MemoryStorage();
 
@@ -22,7 +22,7 @@ final class MemoryStorage implements Storage {
   private static final int BYTES_MAX = 256 << 20;
 
   /** Content held as the byte arrays in which it was uploaded. */
-  private record Pieces(List<byte[]> pieces, long size) implements Content {
+  private record MemoryContent(List<byte[]> pieces, long size) implements ObjectContent {
     @Override
     public InputStream open(long from, long count) {
       List<InputStream> parts = new ArrayList<>();
@@ -41,7 +41,7 @@ final class MemoryStorage implements Storage {
     }
 
     @Override
-    public Content claim() {
+    public ObjectContent claim() {
       return this;
     }
 
@@ -70,7 +70,7 @@ final class MemoryStorage implements Storage {
   }
 
   @Override
-  public Content receive(InputStream in) throws IOException, S3Error {
+  public ObjectContent receive(InputStream in) throws IOException, S3Error {
     byte[] bytes;
     try {
       bytes = in.readNBytes(BYTES_MAX + 1);
@@ -83,22 +83,22 @@ final class MemoryStorage implements Storage {
                   + "with --folder")
               .formatted(BYTES_MAX >> 20));
     }
-    return new Pieces(List.of(bytes), bytes.length);
+    return new MemoryContent(List.of(bytes), bytes.length);
   }
 
   @Override
-  public Content join(List<Content> parts) {
+  public ObjectContent join(List<ObjectContent> parts) {
     List<byte[]> pieces = new ArrayList<>();
     long size = 0;
-    for (Content part : parts) {
-      pieces.addAll(((Pieces) part).pieces);
+    for (ObjectContent part : parts) {
+      pieces.addAll(((MemoryContent) part).pieces);
       size += part.size();
     }
-    return new Pieces(pieces, size);
+    return new MemoryContent(pieces, size);
   }
 
   @Override
-  public Content keep(String key, StoredObject fresh) {
+  public ObjectContent store(String key, StoredObject fresh) {
     return fresh.content();
   }
 

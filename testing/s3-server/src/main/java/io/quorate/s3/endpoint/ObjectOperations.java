@@ -16,14 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class ObjectOperations {
   private static final int DELETES_MAX = 1000;
 
-  private final ObjectTable objects;
+  private final ObjectIndex objects;
 
-  ObjectOperations(ObjectTable objects) {
+  ObjectOperations(ObjectIndex objects) {
     this.objects = objects;
   }
 
   S3Response read(S3Request request) throws S3Error {
-    return objects.look(request.storedKey(), object -> read(request, object));
+    return objects.withObject(request.storedKey(), object -> read(request, object));
   }
 
   private static S3Response read(S3Request request, @Nullable StoredObject object)
@@ -32,12 +32,12 @@ final class ObjectOperations {
       throw S3Error.noSuchKey();
     }
     S3Response response =
-        switch (Conditions.ofRead(request, "", object)) {
+        switch (ConditionalHeaders.ofRead(request, "", object)) {
           case FAILED -> throw S3Error.preconditionFailed();
           case NOT_MODIFIED -> S3Response.empty(304);
           case READ -> bytes(request, object);
         };
-    KeptHeaders.answer(request, object, response);
+    StoredHeaders.addToResponse(request, object, response);
     return response
         .with("ETag", String.valueOf(object.etag()))
         .with("Last-Modified", httpTime(object))
@@ -83,16 +83,16 @@ final class ObjectOperations {
   }
 
   S3Response write(S3Request request) throws S3Error {
-    ObjectTable.Condition condition = Conditions.ofWrite(request);
+    ObjectIndex.Condition condition = ConditionalHeaders.ofWrite(request);
     if (request.header(CopySource.HEADER) != null) {
       return copy(request, condition);
     }
     StoredObject stored =
-        objects.put(request.storedKey(), request.body(), KeptHeaders.of(request), condition);
+        objects.put(request.storedKey(), request.body(), StoredHeaders.of(request), condition);
     return S3Response.empty(200).with("ETag", String.valueOf(stored.etag()));
   }
 
-  private S3Response copy(S3Request request, ObjectTable.Condition condition) throws S3Error {
+  private S3Response copy(S3Request request, ObjectIndex.Condition condition) throws S3Error {
     boolean replace = "REPLACE".equalsIgnoreCase(request.header("x-amz-metadata-directive"));
     CopySource source = CopySource.copy(request, objects);
     try {
@@ -101,12 +101,12 @@ final class ObjectOperations {
             "This copy request is illegal because it is trying to copy an object to itself without"
                 + " changing the object's metadata");
       }
-      SortedMap<String, String> headers = replace ? KeptHeaders.of(request) : source.headers();
+      SortedMap<String, String> headers = replace ? StoredHeaders.of(request) : source.headers();
       StoredObject stored = objects.put(request.storedKey(), source.copy(), headers, condition);
       return S3Response.document(
           200,
-          Xml.document("CopyObjectResult")
-              .text("LastModified", Lists.time(stored.modified()))
+          XmlDocument.document("CopyObjectResult")
+              .text("LastModified", ListOperations.time(stored.modified()))
               .text("ETag", String.valueOf(stored.etag()))
               .bytes());
     } finally {
@@ -117,7 +117,7 @@ final class ObjectOperations {
   S3Response delete(S3Request request) throws S3Error {
     objects.delete(
         request.storedKey(),
-        Conditions.ofDelete(
+        ConditionalHeaders.ofDelete(
             request.header("If-Match"),
             request.header("x-amz-if-match-size"),
             request.header("x-amz-if-match-last-modified-time")));
@@ -126,19 +126,20 @@ final class ObjectOperations {
 
   /** Implements DeleteObjects. Each delete succeeds or fails independently. */
   S3Response deleteAll(S3Request request) throws S3Error {
-    List<Map<String, String>> items = Xml.items(request.document(), "Object");
+    List<Map<String, String>> items = XmlDocument.items(request.document(), "Object");
     if (items.size() - 1 > DELETES_MAX) {
       throw new S3Error(400, "MalformedXML", "a request can delete at most 1000 objects");
     }
     boolean quiet = Boolean.parseBoolean(items.get(0).get("Quiet"));
-    Xml xml = Xml.document("DeleteResult");
+    XmlDocument xml = XmlDocument.document("DeleteResult");
     for (Map<String, String> item : items.subList(1, items.size())) {
       String key = item.getOrDefault("Key", "");
       try {
         S3Request.requireOnlyVersion(item.getOrDefault("VersionId", "null"));
         objects.delete(
             request.bucket() + "/" + key,
-            Conditions.ofDelete(item.get("ETag"), item.get("Size"), item.get("LastModifiedTime")));
+            ConditionalHeaders.ofDelete(
+                item.get("ETag"), item.get("Size"), item.get("LastModifiedTime")));
         if (!quiet) {
           xml.open("Deleted").text("Key", key).close();
         }

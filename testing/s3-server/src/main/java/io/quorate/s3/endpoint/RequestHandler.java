@@ -22,31 +22,31 @@ import java.util.concurrent.atomic.LongAdder;
  * Handles HTTP exchanges by running S3 operations with injected latency and faults. Thread-safe.
  */
 final class RequestHandler implements HttpHandler {
-  private final ObjectTable objects;
-  private final Storage storage;
-  private final Operations operations;
+  private final ObjectIndex objects;
+  private final ContentStorage storage;
+  private final RequestRouter operations;
   private final ScheduledExecutorService late;
-  private final Dice dice;
+  private final FaultSampler sampler;
   private final AtomicLong requests = new AtomicLong();
   private final ConcurrentHashMap<String, LongAdder> counts = new ConcurrentHashMap<>();
 
-  RequestHandler(Storage storage, S3Endpoint.Options options, ScheduledExecutorService late)
+  RequestHandler(ContentStorage storage, S3Endpoint.Options options, ScheduledExecutorService late)
       throws IOException {
     this.storage = storage;
-    objects = new ObjectTable(storage);
-    operations = new Operations(objects, options.buckets());
+    objects = new ObjectIndex(storage);
+    operations = new RequestRouter(objects, options.buckets());
     this.late = late;
-    dice = new Dice(options.latency(), options.faults());
+    sampler = new FaultSampler(options.latency(), options.faults());
   }
 
-  void setFaults(Faults faults) {
-    dice.set(faults);
+  void setFaults(FaultConfig faults) {
+    sampler.set(faults);
   }
 
   SortedMap<String, Long> counters() {
-    SortedMap<String, Long> picture = new TreeMap<>();
-    counts.forEach((name, count) -> picture.put(name, count.sum()));
-    return picture;
+    SortedMap<String, Long> snapshot = new TreeMap<>();
+    counts.forEach((name, count) -> snapshot.put(name, count.sum()));
+    return snapshot;
   }
 
   List<String> keys() {
@@ -72,11 +72,11 @@ final class RequestHandler implements HttpHandler {
         return;
       }
       add("bytes.up", request.body().content().size());
-      Dice.Throw fate = dice.roll(request);
-      pause(fate.nanosBefore());
-      S3Response response = through(request, fate, id);
+      FaultSampler.SampledFault outcome = sampler.sample(request);
+      pause(outcome.nanosBefore());
+      S3Response response = executeWithFault(request, outcome, id);
       try {
-        pause(fate.nanosAfter());
+        pause(outcome.nanosAfter());
         // Closing without an answer: the client sees a lost connection.
         if (!response.isNone()) {
           respond(exchange, response, id);
@@ -88,11 +88,12 @@ final class RequestHandler implements HttpHandler {
   }
 
   /** Handles a request with the fault chosen for it. */
-  private S3Response through(S3Request request, Dice.Throw fate, String id) throws IOException {
-    if (fate.fault() != Dice.Fault.NONE) {
-      count("fault." + fate.fault().name().toLowerCase(Locale.ROOT).replace('_', '-'));
+  private S3Response executeWithFault(
+      S3Request request, FaultSampler.SampledFault outcome, String id) throws IOException {
+    if (outcome.fault() != FaultSampler.Fault.NONE) {
+      count("fault." + outcome.fault().name().toLowerCase(Locale.ROOT).replace('_', '-'));
     }
-    return switch (fate.fault()) {
+    return switch (outcome.fault()) {
       case NONE -> execute(request, id);
       case THROTTLED ->
           refused(request, new S3Error(503, "SlowDown", "Please reduce your request rate."), id);
@@ -115,7 +116,7 @@ final class RequestHandler implements HttpHandler {
       }
       case LATE -> {
         var unused =
-            late.schedule(() -> execute(request, id), fate.lateNanos(), TimeUnit.NANOSECONDS);
+            late.schedule(() -> execute(request, id), outcome.lateNanos(), TimeUnit.NANOSECONDS);
         yield S3Response.none();
       }
     };
@@ -142,7 +143,7 @@ final class RequestHandler implements HttpHandler {
   }
 
   private static S3Response error(S3Error error, String path, String id) {
-    return S3Response.document(error.status(), Xml.error(error, path, id));
+    return S3Response.document(error.status(), XmlDocument.error(error, path, id));
   }
 
   private void respond(HttpExchange exchange, S3Response response, String id) throws IOException {

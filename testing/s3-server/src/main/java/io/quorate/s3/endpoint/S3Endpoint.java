@@ -40,26 +40,30 @@ public final class S3Endpoint implements AutoCloseable {
   private final List<HttpServer> servers;
   private final ThreadPoolExecutor workers;
   private final ScheduledThreadPoolExecutor late;
-  private final Storage storage;
+  private final ContentStorage storage;
   private final RequestHandler handler;
 
   /**
    * Server options.
    *
    * @param port the loopback port, or 0 for any free port
-   * @param folder the directory that holds the objects, or null to keep them only in memory
+   * @param directory the directory that holds the objects, or null to keep them only in memory
    * @param buckets the buckets that exist, or empty to accept any bucket name
    */
   public record Options(
-      int port, @Nullable Path folder, TreeSet<String> buckets, Latency latency, Faults faults) {
+      int port,
+      @Nullable Path directory,
+      TreeSet<String> buckets,
+      LatencyModel latency,
+      FaultConfig faults) {
 
     /** An in-memory server on any free port, without added latency or faults. */
     public static final Options DEFAULT =
-        new Options(0, null, new TreeSet<>(), Latency.NONE, Faults.NONE);
+        new Options(0, null, new TreeSet<>(), LatencyModel.NONE, FaultConfig.NONE);
 
     /** Returns a copy with the given port. */
     public Options withPort(int other) {
-      return new Options(other, folder, buckets, latency, faults);
+      return new Options(other, directory, buckets, latency, faults);
     }
 
     /** Returns a copy that stores objects in the given directory. */
@@ -71,21 +75,21 @@ public final class S3Endpoint implements AutoCloseable {
     public Options withBucket(String bucket) {
       TreeSet<String> one = new TreeSet<>();
       one.add(bucket);
-      return new Options(port, folder, one, latency, faults);
+      return new Options(port, directory, one, latency, faults);
     }
 
     /** Returns a copy with the given latency model. */
-    public Options withLatency(Latency other) {
-      return new Options(port, folder, buckets, other, faults);
+    public Options withLatency(LatencyModel other) {
+      return new Options(port, directory, buckets, other, faults);
     }
 
     /** Returns a copy with the given faults. */
-    public Options withFaults(Faults other) {
-      return new Options(port, folder, buckets, latency, other);
+    public Options withFaults(FaultConfig other) {
+      return new Options(port, directory, buckets, latency, other);
     }
   }
 
-  private S3Endpoint(List<HttpServer> servers, Storage storage, Options options)
+  private S3Endpoint(List<HttpServer> servers, ContentStorage storage, Options options)
       throws IOException {
     this.servers = servers;
     this.storage = storage;
@@ -116,11 +120,11 @@ public final class S3Endpoint implements AutoCloseable {
    */
   public static S3Endpoint start(Options options) throws IOException {
     List<HttpServer> servers = listen(options.port());
-    Storage storage = null;
+    ContentStorage storage = null;
     S3Endpoint endpoint = null;
     try {
-      Path folder = options.folder();
-      storage = folder == null ? new MemoryStorage() : FolderStorage.open(folder);
+      Path directory = options.directory();
+      storage = directory == null ? new MemoryStorage() : DirectoryStorage.open(directory);
       endpoint = new S3Endpoint(servers, storage, options);
       return endpoint;
     } finally {
@@ -174,12 +178,12 @@ public final class S3Endpoint implements AutoCloseable {
   }
 
   /** Sets the faults for subsequent requests, overriding the options. */
-  public void setFaults(Faults faults) {
+  public void setFaults(FaultConfig faults) {
     handler.setFaults(faults);
   }
 
   /** Returns the names of all current objects as {@code bucket/key}. */
-  public List<String> objectsNow() {
+  public List<String> objectKeys() {
     return handler.keys();
   }
 

@@ -29,7 +29,7 @@ record S3Request(
     String key,
     Map<String, String> query,
     Headers headers,
-    Received body) {
+    UploadedContent body) {
 
   private static final String BUCKETS_AS_HOSTS = ".localhost";
   private static final int WEEK_SECONDS = 604_800;
@@ -43,7 +43,7 @@ record S3Request(
    *
    * @param storage receives the body if it is an object or part
    */
-  static S3Request read(HttpExchange exchange, Storage storage) throws IOException, S3Error {
+  static S3Request read(HttpExchange exchange, ContentStorage storage) throws IOException, S3Error {
     String path = exchange.getRequestURI().getRawPath();
     String resource = path.substring(1);
     String host = exchange.getRequestHeaders().getFirst("Host");
@@ -56,10 +56,10 @@ record S3Request(
     String key = slash < 0 ? "" : resource.substring(slash + 1);
     String method = exchange.getRequestMethod();
     boolean stores = method.equals("PUT") && !key.isEmpty();
-    Received body;
+    UploadedContent body;
     try (InputStream in = exchange.getRequestBody()) {
       body =
-          Bodies.read(
+          RequestBodyReader.read(
               exchange.getRequestHeaders(), in, stores ? storage : MemoryStorage.FOR_DOCUMENTS);
     }
     return new S3Request(

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param parts the part sizes of a multipart upload, or empty for a single upload
  */
 record StoredObject(
-    Content content,
+    ObjectContent content,
     @Nullable String etag,
     Instant modified,
     SortedMap<String, String> headers,
@@ -28,12 +28,12 @@ record StoredObject(
     return new StoredObject(content, other, modified, headers, parts);
   }
 
-  StoredObject withContent(Content other) {
+  StoredObject withContent(ObjectContent other) {
     return new StoredObject(other, etag, modified, headers, parts);
   }
 
   /** Returns true if a metadata file is needed: for headers, parts or an ETag slow to recompute. */
-  boolean described() {
+  boolean needsMetadataFile() {
     return !headers.isEmpty() || !parts.isEmpty() || content.size() > QUICKLY_READ_BYTES;
   }
 }

@@ -7,8 +7,8 @@
  * it.
  *
  * <p>{@link io.quorate.s3.endpoint.RequestHandler} handles HTTP, {@link
- * io.quorate.s3.endpoint.Operations} routes requests, and {@link
- * io.quorate.s3.endpoint.ObjectTable} holds the objects.
+ * io.quorate.s3.endpoint.RequestRouter} routes requests, and {@link
+ * io.quorate.s3.endpoint.ObjectIndex} holds the objects.
  *
  * <p>Starting point: {@link io.quorate.s3.endpoint.S3Endpoint}.
  */

@@ -4,20 +4,20 @@ package io.quorate.s3.endpoint;
 
 import io.quorate.core.port.ObjectStore;
 import io.quorate.s3.aws.AwsObjectStore;
-import io.quorate.s3.aws.BucketAccess;
+import io.quorate.s3.aws.BucketConfig;
 import io.quorate.sim.contract.ObjectBucket;
 import java.io.IOException;
 
 /** A bucket on an embedded server, accessed through the AWS SDK. */
 record EndpointBucket(S3Endpoint endpoint) implements ObjectBucket {
-  static final BucketAccess.Keys KEYS = new BucketAccess.Keys("any", "thing");
+  static final BucketConfig.AccessKeys KEYS = new BucketConfig.AccessKeys("any", "thing");
 
   static EndpointBucket start(S3Endpoint.Options options) throws IOException {
     return new EndpointBucket(S3Endpoint.start(options));
   }
 
-  static BucketAccess access(S3Endpoint endpoint) {
-    return BucketAccess.at(endpoint.uri(), "orders").withKeys(KEYS);
+  static BucketConfig access(S3Endpoint endpoint) {
+    return BucketConfig.at(endpoint.uri(), "orders").withKeys(KEYS);
   }
 
   @Override

@@ -38,7 +38,7 @@ final class S3EndpointTest {
   private static final ProbeOptions FEW_ROUNDS =
       new ProbeOptions(8, 8, Duration.ofMillis(300), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  @TempDir Path temporary;
+  @TempDir Path tempDir;
 
   private static S3Endpoint start() throws IOException {
     return S3Endpoint.start(S3Endpoint.Options.DEFAULT);
@@ -47,7 +47,7 @@ final class S3EndpointTest {
   private static HttpResponse<String> send(
       S3Endpoint endpoint, String method, String path, String body, String... headers)
       throws IOException {
-    return PlainClient.of(endpoint).send(method, path, body, headers);
+    return PlainHttpClient.of(endpoint).send(method, path, body, headers);
   }
 
   private static void await(BooleanSupplier condition) {
@@ -59,9 +59,9 @@ final class S3EndpointTest {
   }
 
   @Test
-  void aRestartOnTheFolderKeepsEverything() throws IOException {
+  void objectsSurviveRestart() throws IOException {
     ObjectResult stored;
-    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(temporary);
+    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
     try (S3Endpoint endpoint = S3Endpoint.start(options);
         AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
       stored = call(store, new ObjectRequest.Create("root", new byte[] {1}));
@@ -80,7 +80,7 @@ final class S3EndpointTest {
   }
 
   @Test
-  void aRequestThatIsCutStoresNothing() throws IOException {
+  void truncatedRequestStoresNothing() throws IOException {
     try (S3Endpoint endpoint = start()) {
       try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
         OutputStream out = socket.getOutputStream();
@@ -102,7 +102,7 @@ final class S3EndpointTest {
     "bytes=-2, 206, 89, bytes 8-9/10",
     "bytes=5-500, 206, 56789, bytes 5-9/10",
   })
-  void aRangeIsAPart(String range, int status, String part, String contentRange)
+  void servesByteRanges(String range, int status, String part, String contentRange)
       throws IOException {
     try (S3Endpoint endpoint = start()) {
       send(endpoint, "PUT", "/orders/part", "0123456789");
@@ -114,13 +114,13 @@ final class S3EndpointTest {
   }
 
   @Test
-  void headTellsWithoutTheBody() throws IOException {
+  void headReturnsMetadata() throws IOException {
     try (S3Endpoint endpoint = start()) {
       send(endpoint, "PUT", "/orders/part", "0123456789");
-      HttpResponse<String> there = send(endpoint, "HEAD", "/orders/part", "");
-      assertThat(there.statusCode()).isEqualTo(200);
-      assertThat(there.headers().firstValue("Content-Length")).hasValue("10");
-      String etag = there.headers().firstValue("ETag").orElseThrow();
+      HttpResponse<String> existing = send(endpoint, "HEAD", "/orders/part", "");
+      assertThat(existing.statusCode()).isEqualTo(200);
+      assertThat(existing.headers().firstValue("Content-Length")).hasValue("10");
+      String etag = existing.headers().firstValue("ETag").orElseThrow();
       assertThat(etag).isEqualTo("\"781e5e245d69b566979b86e28d23f2c7\"");
 
       assertThat(send(endpoint, "HEAD", "/orders/part", "", "If-None-Match", etag).statusCode())
@@ -157,7 +157,7 @@ final class S3EndpointTest {
   }
 
   @Test
-  void bodiesInChunksAreUnpacked() throws IOException {
+  void decodesChunkedBodies() throws IOException {
     String chunked =
         """
         4;chunk-signature=0a\r
@@ -236,7 +236,7 @@ final class S3EndpointTest {
     "OPTIONS, /orders/there, '', '', 405, MethodNotAllowed",
     "PATCH, /orders/there, '', '', 405, MethodNotAllowed",
   })
-  void errorsAreDocuments(
+  void returnsXmlErrors(
       String method, String path, String header, String value, int status, String code)
       throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("orders"))) {
@@ -280,7 +280,7 @@ final class S3EndpointTest {
     "PUT, /orders/there, x-amz-write-offset-bytes, 3",
     "POST, /orders/there?uploads, x-amz-server-side-encryption, AES256",
   })
-  void whatIsNotDoneIsNotImplemented(String method, String path, String header, String value)
+  void unsupportedFeaturesReturn501(String method, String path, String header, String value)
       throws IOException {
     try (S3Endpoint endpoint = start()) {
       send(endpoint, "PUT", "/orders/there", "123");
@@ -305,17 +305,17 @@ final class S3EndpointTest {
     "/orders/there?tagging, 200, <TagSet></TagSet>",
     "/orders/none?tagging, 404, NoSuchKey",
   })
-  void whatIsAlwaysTheSameIsAnswered(String path, int status, String answer) throws IOException {
+  void servesDefaultConfiguration(String path, int status, String expected) throws IOException {
     try (S3Endpoint endpoint = start()) {
       send(endpoint, "PUT", "/orders/there", "123");
       HttpResponse<String> response = send(endpoint, "GET", path, "");
       assertThat(response.statusCode()).isEqualTo(status);
-      assertThat(response.body()).contains(answer);
+      assertThat(response.body()).contains(expected);
     }
   }
 
   @Test
-  void aPresignedAddressNeedsNoHeaders() throws IOException {
+  void acceptsPresignedUrl() throws IOException {
     try (S3Endpoint endpoint = start()) {
       String signed = "?X-Amz-Credential=any&X-Amz-Expires=60&X-Amz-Signature=00&x-id=GetObject";
       assertThat(send(endpoint, "PUT", "/orders/a" + signed, "123").statusCode()).isEqualTo(200);
@@ -327,7 +327,7 @@ final class S3EndpointTest {
   }
 
   @Test
-  void aBucketMayStandInTheNameOfTheHost() throws IOException {
+  void supportsVirtualHostedStyle() throws IOException {
     try (S3Endpoint endpoint = start();
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), endpoint.port())) {
       socket
@@ -336,13 +336,13 @@ final class S3EndpointTest {
               "PUT /a/b HTTP/1.1\r\nHost: Orders.localhost:9000\r\nContent-Length: 1\r\n\r\nx"
                   .getBytes(StandardCharsets.US_ASCII));
       assertThat(socket.getInputStream().readNBytes(15)).asString().isEqualTo("HTTP/1.1 200 OK");
-      assertThat(endpoint.objectsNow()).containsExactly("orders/a/b");
+      assertThat(endpoint.objectKeys()).containsExactly("orders/a/b");
     }
   }
 
   @Test
-  void bucketsAreListedOnceMadeOrWhileTheyHoldObjects() throws IOException {
-    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(temporary);
+  void listsCreatedAndNonEmptyBuckets() throws IOException {
+    S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
     try (S3Endpoint endpoint = S3Endpoint.start(options)) {
       send(endpoint, "PUT", "/made", "");
       send(endpoint, "PUT", "/full/a", "1");
@@ -361,11 +361,11 @@ final class S3EndpointTest {
   }
 
   private static List<String> names(S3Endpoint endpoint, String path) throws IOException {
-    return PlainClient.texts(send(endpoint, "GET", path, "").body(), "Name");
+    return PlainHttpClient.texts(send(endpoint, "GET", path, "").body(), "Name");
   }
 
   @Test
-  void aPortThatIsTakenIsNamed() throws IOException {
+  void reportsPortInUse() throws IOException {
     try (S3Endpoint endpoint = start()) {
       assertThatThrownBy(
               () -> S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(endpoint.port())))
@@ -375,7 +375,7 @@ final class S3EndpointTest {
   }
 
   @Test
-  void theProbeFindsItFit() throws IOException {
+  void passesProbe() throws IOException {
     try (S3Endpoint endpoint = start();
         AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
@@ -385,8 +385,9 @@ final class S3EndpointTest {
   }
 
   @Test
-  void theProbeFindsItFitWithFaults() throws IOException {
-    Faults faults = Faults.parse("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
+  void passesProbeWithFaults() throws IOException {
+    FaultConfig faults =
+        FaultConfig.parse("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(faults));
         AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);

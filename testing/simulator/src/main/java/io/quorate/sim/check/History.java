@@ -175,18 +175,19 @@ public final class History {
       Object end = ends.get(id);
       StringBuilder line = new StringBuilder(100);
       if ((events[at] & 1) == 0) {
-        NdJson.invoke(line, id, clients[id], calls.get(id), consistencies[id], calledNanos[id]);
+        HistoryJsonCodec.invoke(
+            line, id, clients[id], calls.get(id), consistencies[id], calledNanos[id]);
       } else if (end instanceof Answer answer) {
-        NdJson.ok(line, id, answer, indexes[id], endedNanos[id]);
+        HistoryJsonCodec.ok(line, id, answer, indexes[id], endedNanos[id]);
       } else {
         String type = outcomes[id] == FAIL ? "fail" : "info";
-        NdJson.ended(line, type, id, String.valueOf(end), endedNanos[id]);
+        HistoryJsonCodec.ended(line, type, id, String.valueOf(end), endedNanos[id]);
       }
       out.append(line).append('\n');
     }
     for (int id = 0; id < calls.size(); id++) {
       if (outcomeOf(id) == Outcome.INFO && indexes[id] > 0) {
-        out.append(NdJson.hint(id, indexes[id])).append('\n');
+        out.append(HistoryJsonCodec.hint(id, indexes[id])).append('\n');
       }
     }
     out.flush();
@@ -206,7 +207,7 @@ public final class History {
     String line = lines.readLine();
     while (line != null) {
       if (!line.isBlank()) {
-        NdJson.replay(line, history);
+        HistoryJsonCodec.replay(line, history);
       }
       line = lines.readLine();
     }

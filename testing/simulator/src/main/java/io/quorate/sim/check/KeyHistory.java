@@ -19,12 +19,15 @@ import org.jspecify.annotations.Nullable;
 record KeyHistory(List<Operation> operations, int[] events) {
 
   /** A search over a part of the history. */
-  record Prepared<S>(
-      WglSearch search, Transitions<S> steps, int[] places, @Nullable Periods periods) {
+  record PreparedSearch<S>(
+      LinearizationSearch search,
+      TransitionTable<S> steps,
+      int[] positions,
+      @Nullable ValueIntervals periods) {
 
     /** Maps the search's operation numbers to operations. */
     List<Operation> operations(KeyHistory history, int[] numbers) {
-      return Arrays.stream(numbers).mapToObj(n -> history.operations().get(places[n])).toList();
+      return Arrays.stream(numbers).mapToObj(n -> history.operations().get(positions[n])).toList();
     }
   }
 
@@ -33,9 +36,9 @@ record KeyHistory(List<Operation> operations, int[] events) {
    *
    * @param eventCount the number of events to include; operations that complete later are
    *     indeterminate
-   * @param leftOut the positions of operations to omit
+   * @param excluded the positions of operations to omit
    */
-  <S> Prepared<S> prepare(Model<S> model, int eventCount, BitSet leftOut) {
+  <S> PreparedSearch<S> prepare(Model<S> model, int eventCount, BitSet excluded) {
     BitSet ended = new BitSet(operations.size());
     for (int i = 0; i < eventCount; i++) {
       if ((events[i] & 1) == 1) {
@@ -43,38 +46,39 @@ record KeyHistory(List<Operation> operations, int[] events) {
       }
     }
     int[] numbers = new int[operations.size()];
-    int[] places = new int[operations.size()];
+    int[] positions = new int[operations.size()];
     int[] kept = new int[eventCount];
     int keptCount = 0;
     int size = 0;
     for (int i = 0; i < eventCount; i++) {
       int place = events[i] >> 1;
       boolean uselessRead = !ended.get(place) && model.isRead(operations.get(place).call(), null);
-      if (uselessRead || leftOut.get(place)) {
+      if (uselessRead || excluded.get(place)) {
         continue;
       }
       if ((events[i] & 1) == 0) {
         numbers[place] = size;
-        places[size] = place;
+        positions[size] = place;
         size++;
       }
       kept[keptCount] = numbers[place] << 1 | events[i] & 1;
       keptCount++;
     }
-    Transitions<S> steps = new Transitions<>(model);
+    TransitionTable<S> steps = new TransitionTable<>(model);
     int[] symbols = new int[size];
     @Nullable Answer[] answers = new @Nullable Answer[size];
     List<Operation> asked = new ArrayList<>(size);
     for (int number = 0; number < size; number++) {
-      Operation operation = operations.get(places[number]);
+      Operation operation = operations.get(positions[number]);
       asked.add(operation);
-      answers[number] = ended.get(places[number]) ? operation.answer() : null;
+      answers[number] = ended.get(positions[number]) ? operation.answer() : null;
       symbols[number] = steps.symbol(operation.call(), answers[number]);
     }
-    Periods periods = Periods.of(model, asked, answers);
-    int[] ranks = ranks(model, Arrays.copyOf(places, size), answers, periods);
-    WglSearch search = new WglSearch(steps, symbols, ranks, Arrays.copyOf(kept, keptCount));
-    return new Prepared<>(search, steps, places, periods);
+    ValueIntervals periods = ValueIntervals.of(model, asked, answers);
+    int[] ranks = ranks(model, Arrays.copyOf(positions, size), answers, periods);
+    LinearizationSearch search =
+        new LinearizationSearch(steps, symbols, ranks, Arrays.copyOf(kept, keptCount));
+    return new PreparedSearch<>(search, steps, positions, periods);
   }
 
   /**
@@ -117,21 +121,24 @@ record KeyHistory(List<Operation> operations, int[] events) {
    * operations without a hint come last.
    */
   private int[] ranks(
-      Model<?> model, int[] places, @Nullable Answer[] answers, @Nullable Periods periods) {
+      Model<?> model,
+      int[] positions,
+      @Nullable Answer[] answers,
+      @Nullable ValueIntervals periods) {
     boolean commandsIndexed = true;
     boolean readsIndexed = false;
-    for (int number = 0; number < places.length; number++) {
-      Operation operation = operations.get(places[number]);
+    for (int number = 0; number < positions.length; number++) {
+      Operation operation = operations.get(positions[number]);
       if (model.isRead(operation.call(), null)) {
         readsIndexed |= operation.index() > 0;
       } else {
         commandsIndexed &= answers[number] == null || operation.index() > 0;
       }
     }
-    long[] hints = new long[places.length];
-    long[] ends = new long[places.length];
-    for (int number = 0; number < places.length; number++) {
-      Operation operation = operations.get(places[number]);
+    long[] hints = new long[positions.length];
+    long[] ends = new long[positions.length];
+    for (int number = 0; number < positions.length; number++) {
+      Operation operation = operations.get(positions[number]);
       boolean ended = answers[number] != null;
       ends[number] = ended ? operation.endedAt() : Long.MAX_VALUE;
       if (periods != null && periods.isWriter(number, operation)) {
@@ -150,7 +157,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
       }
     }
     int[] order = sortedBy(hints, ends);
-    int[] ranks = new int[places.length];
+    int[] ranks = new int[positions.length];
     for (int rank = 0; rank < order.length; rank++) {
       ranks[order[rank]] = rank;
     }

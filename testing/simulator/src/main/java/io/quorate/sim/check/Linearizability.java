@@ -2,7 +2,7 @@
 
 package io.quorate.sim.check;
 
-import io.quorate.sim.check.KeyHistory.Prepared;
+import io.quorate.sim.check.KeyHistory.PreparedSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -56,21 +56,21 @@ public final class Linearizability {
     return check(history, model, limits, true);
   }
 
-  /** Checks all keys. {@code quickLook} enables the fast paths that use indexes and periods. */
-  static <S> Verdict check(History history, Model<S> model, Limits limits, boolean quickLook) {
+  /** Checks all keys. {@code useFastPaths} enables the fast paths that use indexes and periods. */
+  static <S> Verdict check(History history, Model<S> model, Limits limits, boolean useFastPaths) {
     long deadlineNanos = System.nanoTime() + limits.time().toNanos();
     List<KeyHistory> keys = byKey(history);
-    List<Open<S>> open = new ArrayList<>();
+    List<PendingSearch<S>> open = new ArrayList<>();
     int operations = 0;
     long steps = 0;
     for (KeyHistory key : keys) {
       operations += key.operations().size();
-      if (quickLook && key.isExplainedByIndexes(model)) {
+      if (useFastPaths && key.isExplainedByIndexes(model)) {
         steps += key.operations().size();
         continue;
       }
-      Prepared<S> prepared = key.prepare(model, key.events().length, new BitSet());
-      Verdict.Violated seen = quickLook ? contradiction(key, prepared.periods()) : null;
+      PreparedSearch<S> prepared = key.prepare(model, key.events().length, new BitSet());
+      Verdict.Violated seen = useFastPaths ? contradiction(key, prepared.periods()) : null;
       if (seen != null) {
         return seen;
       }
@@ -79,16 +79,16 @@ public final class Linearizability {
         case NO_ORDER -> {
           return violated(key, model, prepared, limits, deadlineNanos);
         }
-        case NOTHING_WITHIN_LIMITS -> open.add(new Open<>(key, prepared));
+        case NOTHING_WITHIN_LIMITS -> open.add(new PendingSearch<>(key, prepared));
       }
     }
     // One failing key is enough, and a later key may fail faster than the first. Raise the budget
     // of all keys in rounds.
     for (long budget = FIRST_STEPS; budget < limits.stepsPerKey() && !open.isEmpty(); ) {
       budget = Math.min(budget * 4, limits.stepsPerKey());
-      for (Iterator<Open<S>> each = open.iterator(); each.hasNext(); ) {
-        Open<S> next = each.next();
-        WglSearch search = next.prepared.search();
+      for (Iterator<PendingSearch<S>> each = open.iterator(); each.hasNext(); ) {
+        PendingSearch<S> next = each.next();
+        LinearizationSearch search = next.prepared.search();
         switch (search.run(budget, deadlineNanos)) {
           case ORDER -> {
             steps += search.stepsDone();
@@ -118,22 +118,22 @@ public final class Linearizability {
   }
 
   /** A key whose search has not ended yet. */
-  private record Open<S>(KeyHistory key, Prepared<S> prepared) {}
+  private record PendingSearch<S>(KeyHistory key, PreparedSearch<S> prepared) {}
 
   private static Verdict.@Nullable Violated contradiction(
-      KeyHistory key, @Nullable Periods periods) {
+      KeyHistory key, @Nullable ValueIntervals periods) {
     if (periods == null) {
       return null;
     }
     Operation unwritten = periods.unwritten();
-    Periods.Conflict conflict = periods.conflict();
+    ValueIntervals.OrderingConflict conflict = periods.conflict();
     String begin = "not linearizable: key " + keyOf(key) + ", ";
     if (unwritten != null) {
       String text = begin + "no operation wrote the value that " + unwritten + " read";
       return new Verdict.Violated(PROPERTY, List.of(unwritten), text);
     }
     if (conflict != null) {
-      String picture = Picture.table(conflict.window(), Long.MAX_VALUE, List.of());
+      String picture = ViolationDiagram.table(conflict.window(), Long.MAX_VALUE, List.of());
       String text = begin + conflict.text() + "\n\n" + picture;
       return new Verdict.Violated(PROPERTY, conflict.window(), text);
     }
@@ -194,25 +194,29 @@ public final class Linearizability {
    * failing history so far.
    */
   private static <S> Verdict violated(
-      KeyHistory key, Model<S> model, Prepared<S> failed, Limits limits, long deadlineNanos) {
-    Shrinking<S> shrinking = new Shrinking<>(key, model, failed, limits, deadlineNanos);
-    shrinking.shorten();
-    shrinking.leaveOutReads();
-    return shrinking.verdict();
+      KeyHistory key, Model<S> model, PreparedSearch<S> failed, Limits limits, long deadlineNanos) {
+    HistoryShrinker<S> shrinker = new HistoryShrinker<>(key, model, failed, limits, deadlineNanos);
+    shrinker.shorten();
+    shrinker.removeReads();
+    return shrinker.verdict();
   }
 
   /** The smallest part of a key's history that is known to fail. */
-  private static final class Shrinking<S> {
+  private static final class HistoryShrinker<S> {
     private final KeyHistory key;
     private final Model<S> model;
     private final long deadlineNanos;
-    private BitSet leftOut = new BitSet();
+    private BitSet excluded = new BitSet();
     private int eventCount;
-    private Prepared<S> smallest;
+    private PreparedSearch<S> smallest;
     private long stepsLeft;
 
-    Shrinking(
-        KeyHistory key, Model<S> model, Prepared<S> failed, Limits limits, long deadlineNanos) {
+    HistoryShrinker(
+        KeyHistory key,
+        Model<S> model,
+        PreparedSearch<S> failed,
+        Limits limits,
+        long deadlineNanos) {
       this.key = key;
       this.model = model;
       this.deadlineNanos = deadlineNanos;
@@ -225,14 +229,14 @@ public final class Linearizability {
       int fits = 0;
       while (fits + 1 < eventCount && !isOver()) {
         int middle = (fits + eventCount) >>> 1;
-        if (!fails(middle, leftOut)) {
+        if (!fails(middle, excluded)) {
           fits = middle;
         }
       }
     }
 
     /** Removes reads only. Removing a write could create a violation, since reads depend on it. */
-    void leaveOutReads() {
+    void removeReads() {
       if (key.operations().size() > SHRINK_OPERATIONS_MAX) {
         return;
       }
@@ -244,7 +248,7 @@ public final class Linearizability {
         }
         if (model.isRead(operation.call(), operation.answer())) {
           runs++;
-          BitSet fewer = (BitSet) leftOut.clone();
+          BitSet fewer = (BitSet) excluded.clone();
           fewer.set(place);
           fails(eventCount, fewer);
         }
@@ -257,22 +261,22 @@ public final class Linearizability {
 
     /** Returns true if a smaller history definitely fails, and keeps it as the smallest. */
     private boolean fails(int events, BitSet without) {
-      Prepared<S> part = key.prepare(model, events, without);
-      WglSearch.Found found = part.search().run(stepsLeft, deadlineNanos);
+      PreparedSearch<S> part = key.prepare(model, events, without);
+      LinearizationSearch.SearchResult found = part.search().run(stepsLeft, deadlineNanos);
       stepsLeft -= part.search().stepsDone();
-      if (found != WglSearch.Found.NO_ORDER) {
+      if (found != LinearizationSearch.SearchResult.NO_ORDER) {
         return false;
       }
       smallest = part;
       eventCount = events;
-      leftOut = without;
+      excluded = without;
       return true;
     }
 
     Verdict verdict() {
-      WglSearch.Progress best = smallest.search().best();
-      Picture picture =
-          new Picture(
+      LinearizationSearch.SearchProgress best = smallest.search().best();
+      ViolationDiagram picture =
+          new ViolationDiagram(
               keyOf(key),
               smallest.operations(key, best.placedLast()),
               smallest.operations(key, best.waiting()),

@@ -31,7 +31,7 @@ public final class Models {
    * </ul>
    */
   public static Model<Value> keyValue() {
-    return KeyValue.INSTANCE;
+    return KeyValueModel.INSTANCE;
   }
 
   /**
@@ -39,7 +39,7 @@ public final class Models {
    * write v} and {@code cas expected v}.
    */
   public static Model<String> register(String value) {
-    return new Register(value);
+    return new RegisterModel(value);
   }
 
   /**
@@ -47,7 +47,7 @@ public final class Models {
    * value or nothing, and {@code read} returns the value.
    */
   public static Model<Long> counter() {
-    return Counter.INSTANCE;
+    return CounterModel.INSTANCE;
   }
 
   /**
@@ -55,7 +55,7 @@ public final class Models {
    * or nothing, and {@code read} returns the elements separated by spaces.
    */
   public static Model<List<String>> listAppend() {
-    return ListAppend.INSTANCE;
+    return ListAppendModel.INSTANCE;
   }
 
   /**
@@ -68,7 +68,7 @@ public final class Models {
    * </ul>
    */
   public static Model<LockState> lock() {
-    return Lock.INSTANCE;
+    return LockModel.INSTANCE;
   }
 
   /**
@@ -94,14 +94,14 @@ public final class Models {
    * pop} returns the first element or none.
    */
   public static Model<List<String>> queue() {
-    return Queue.INSTANCE;
+    return QueueModel.INSTANCE;
   }
 
-  private static boolean told(@Nullable Answer answer, @Nullable String value) {
+  private static boolean responseMatches(@Nullable Answer answer, @Nullable String value) {
     return answer == null || Objects.equals(answer.value(), value);
   }
 
-  private static boolean toldOrSilent(@Nullable Answer answer, String value) {
+  private static boolean responseMatchesOrIsEmpty(@Nullable Answer answer, String value) {
     return answer == null || answer.value() == null || answer.value().equals(value);
   }
 
@@ -118,7 +118,7 @@ public final class Models {
     return new IllegalArgumentException(model + " does not support " + call);
   }
 
-  private enum KeyValue implements Model<Value> {
+  private enum KeyValueModel implements Model<Value> {
     INSTANCE;
 
     @Override
@@ -145,9 +145,11 @@ public final class Models {
     public @Nullable Value step(Value state, Call call, @Nullable Answer answer) {
       return switch (call.function()) {
         case "put" -> new Value(call.argument(0));
-        case "get" -> told(answer, state.text()) ? state : null;
+        case "get" -> responseMatches(answer, state.text()) ? state : null;
         case "delete" ->
-            toldOrSilent(answer, String.valueOf(state.text() != null)) ? Value.ABSENT : null;
+            responseMatchesOrIsEmpty(answer, String.valueOf(state.text() != null))
+                ? Value.ABSENT
+                : null;
         case "cas" -> {
           boolean matches = call.argument(0).equals(state.text());
           yield conditional(matches, state, call.argument(1), answer);
@@ -196,7 +198,7 @@ public final class Models {
 
     private static @Nullable Value conditional(
         boolean holds, Value state, String value, @Nullable Answer answer) {
-      if (!told(answer, String.valueOf(holds))) {
+      if (!responseMatches(answer, String.valueOf(holds))) {
         return null;
       }
       return holds ? new Value(value) : state;
@@ -207,9 +209,9 @@ public final class Models {
       try {
         next = String.valueOf(Long.parseLong(state.text() == null ? "0" : state.text()) + by);
       } catch (NumberFormatException e) {
-        return told(answer, "error") ? state : null;
+        return responseMatches(answer, "error") ? state : null;
       }
-      return told(answer, next) ? new Value(next) : null;
+      return responseMatches(answer, next) ? new Value(next) : null;
     }
 
     @Override
@@ -218,7 +220,7 @@ public final class Models {
     }
   }
 
-  private record Register(String initial) implements Model<String> {
+  private record RegisterModel(String initial) implements Model<String> {
     @Override
     public String title() {
       return "register";
@@ -233,11 +235,11 @@ public final class Models {
     @Override
     public @Nullable String step(String state, Call call, @Nullable Answer answer) {
       return switch (call.function()) {
-        case "read" -> told(answer, state) ? state : null;
+        case "read" -> responseMatches(answer, state) ? state : null;
         case "write" -> call.argument(0);
         case "cas" -> {
           boolean matches = state.equals(call.argument(0));
-          if (!told(answer, String.valueOf(matches))) {
+          if (!responseMatches(answer, String.valueOf(matches))) {
             yield null;
           }
           yield matches ? call.argument(1) : state;
@@ -266,7 +268,7 @@ public final class Models {
     }
   }
 
-  private enum Counter implements Model<Long> {
+  private enum CounterModel implements Model<Long> {
     INSTANCE;
 
     @Override
@@ -287,10 +289,10 @@ public final class Models {
     @Override
     public @Nullable Long step(Long state, Call call, @Nullable Answer answer) {
       return switch (call.function()) {
-        case "read" -> told(answer, String.valueOf(state)) ? state : null;
+        case "read" -> responseMatches(answer, String.valueOf(state)) ? state : null;
         case "add" -> {
           long next = state + Long.parseLong(call.argument(0));
-          yield toldOrSilent(answer, String.valueOf(next)) ? Long.valueOf(next) : null;
+          yield responseMatchesOrIsEmpty(answer, String.valueOf(next)) ? Long.valueOf(next) : null;
         }
         default -> throw unknown(title(), call);
       };
@@ -314,7 +316,7 @@ public final class Models {
     }
   }
 
-  private enum ListAppend implements Model<List<String>> {
+  private enum ListAppendModel implements Model<List<String>> {
     INSTANCE;
 
     @Override
@@ -335,9 +337,9 @@ public final class Models {
     @Override
     public @Nullable List<String> step(List<String> state, Call call, @Nullable Answer answer) {
       return switch (call.function()) {
-        case "read" -> told(answer, String.join(" ", state)) ? state : null;
+        case "read" -> responseMatches(answer, String.join(" ", state)) ? state : null;
         case "append" -> {
-          if (!toldOrSilent(answer, String.valueOf(state.size() + 1))) {
+          if (!responseMatchesOrIsEmpty(answer, String.valueOf(state.size() + 1))) {
             yield null;
           }
           List<String> longer = new ArrayList<>(state);
@@ -349,7 +351,7 @@ public final class Models {
     }
   }
 
-  private enum Lock implements Model<LockState> {
+  private enum LockModel implements Model<LockState> {
     INSTANCE;
 
     @Override
@@ -375,11 +377,11 @@ public final class Models {
     @Override
     public @Nullable LockState step(LockState state, Call call, @Nullable Answer answer) {
       return switch (call.function()) {
-        case "holder" -> told(answer, state.holder().orElse(null)) ? state : null;
+        case "holder" -> responseMatches(answer, state.holder().orElse(null)) ? state : null;
         case "acquire" -> acquire(state, call.argument(0), answer);
         case "release" -> {
           boolean holds = state.holder().equals(Optional.of(call.argument(0)));
-          if (!told(answer, String.valueOf(holds))) {
+          if (!responseMatches(answer, String.valueOf(holds))) {
             yield null;
           }
           yield holds ? new LockState(Optional.empty(), state.token()) : state;
@@ -391,7 +393,7 @@ public final class Models {
     private static @Nullable LockState acquire(
         LockState state, String owner, @Nullable Answer answer) {
       if (state.holder().isPresent()) {
-        return told(answer, "held") ? state : null;
+        return responseMatches(answer, "held") ? state : null;
       }
       if (answer == null) {
         // Its token is unknown, but later ones must be above it and so above the last known one.
@@ -406,7 +408,7 @@ public final class Models {
     }
   }
 
-  private enum Queue implements Model<List<String>> {
+  private enum QueueModel implements Model<List<String>> {
     INSTANCE;
 
     @Override
@@ -433,7 +435,7 @@ public final class Models {
           yield List.copyOf(longer);
         }
         case "pop" -> {
-          if (!told(answer, state.isEmpty() ? null : state.getFirst())) {
+          if (!responseMatches(answer, state.isEmpty() ? null : state.getFirst())) {
             yield null;
           }
           yield state.isEmpty() ? state : List.copyOf(state.subList(1, state.size()));

@@ -91,7 +91,7 @@ public final class SessionMonotonic {
             + " had returned "
             + floor.index()
             + "\n\n"
-            + Picture.table(window, Long.MAX_VALUE, List.of(operation));
+            + ViolationDiagram.table(window, Long.MAX_VALUE, List.of(operation));
     return new Verdict.Violated(PROPERTY, window, text);
   }
 }

@@ -67,7 +67,7 @@ public final class StaleReads {
       }
       ofKey.put(effect.index(), after);
     }
-    Told told = new Told(history, shownIsKnown);
+    ObservedIndexes observed = new ObservedIndexes(history, shownIsKnown);
     int checked = 0;
     for (int id = 0; id < history.size(); id++) {
       Operation operation = history.operation(id);
@@ -82,7 +82,7 @@ public final class StaleReads {
             " read a value that does not match the log at index " + operation.index() + ": ";
         return violated(operation, text + model.describe(state));
       }
-      long least = least(operation, consistency, told, slackNanos);
+      long least = least(operation, consistency, observed, slackNanos);
       if (operation.index() < least) {
         String text = " saw index " + operation.index() + ", but must see " + least + " or later";
         return violated(operation, text);
@@ -98,12 +98,12 @@ public final class StaleReads {
   }
 
   private static long least(
-      Operation read, ReadConsistency consistency, Told told, long slackNanos) {
+      Operation read, ReadConsistency consistency, ObservedIndexes observed, long slackNanos) {
     return switch (consistency) {
-      case ReadConsistency.Linearizable linearizable -> told.beforeEvent(read.calledAt());
-      case ReadConsistency.Lease lease -> told.beforeEvent(read.calledAt());
+      case ReadConsistency.Linearizable linearizable -> observed.beforeEvent(read.calledAt());
+      case ReadConsistency.Lease lease -> observed.beforeEvent(read.calledAt());
       case ReadConsistency.Bounded bounded ->
-          told.beforeNanos(read.calledNanos() - bounded.maxStaleness().toNanos() - slackNanos);
+          observed.beforeNanos(read.calledNanos() - bounded.maxStaleness().toNanos() - slackNanos);
       case ReadConsistency.Local local -> local.minIndex();
     };
   }
@@ -113,20 +113,20 @@ public final class StaleReads {
   }
 
   /** The highest index that any client had received, at each point in time. */
-  private static final class Told {
+  private static final class ObservedIndexes {
     private final long[] events;
     private final long[] nanos;
     private final long[] highest;
     private int size;
 
-    Told(History history, boolean shownIsKnown) {
+    ObservedIndexes(History history, boolean shownIsKnown) {
       events = new long[history.size()];
       nanos = new long[history.size()];
       highest = new long[history.size()];
       for (int at = 0; at < history.eventCount(); at++) {
         if ((history.event(at) & 1) == 1) {
           Operation operation = history.operation(history.event(at) >> 1);
-          boolean counts = shownIsKnown || !isShownOnly(operation);
+          boolean counts = shownIsKnown || !isWeakRead(operation);
           if (operation.outcome() == Outcome.OK && operation.index() > 0 && counts) {
             events[size] = at;
             nanos[size] = operation.endedNanos();
@@ -137,7 +137,7 @@ public final class StaleReads {
       }
     }
 
-    private static boolean isShownOnly(Operation operation) {
+    private static boolean isWeakRead(Operation operation) {
       return operation.consistency() instanceof ReadConsistency.Bounded
           || operation.consistency() instanceof ReadConsistency.Local;
     }

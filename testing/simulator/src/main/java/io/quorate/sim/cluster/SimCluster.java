@@ -42,8 +42,8 @@ public final class SimCluster {
   private final SimNetwork network;
   private final @Nullable SimBucket bucket;
   private final Oracle oracle;
-  private final Deployments deployments;
-  private final UnevenSettings settings = new UnevenSettings();
+  private final DeploymentTracker deployments;
+  private final PerNodeSettings settings = new PerNodeSettings();
   private final List<NodeId> members = new ArrayList<>();
   private final TreeMap<NodeId, SimNode> nodes = new TreeMap<>();
   private final TreeSet<NodeId> expendable = new TreeSet<>();
@@ -79,7 +79,7 @@ public final class SimCluster {
                 isMember(from) && isMember(to) ? options.peerLink() : options.clientLink());
     bucket = backend.traits().sharedStore() ? newBucket() : null;
     oracle = new Oracle(world, backend.traits(), disks);
-    deployments = new Deployments(world, this::nodes);
+    deployments = new DeploymentTracker(world, this::nodes);
     oracle.tellBy(protocolInvariants);
     disks.forEach((id, disk) -> nodes.put(id, new SimNode(this, id, disk, newClock(id.value()))));
   }
@@ -130,12 +130,12 @@ public final class SimCluster {
   }
 
   /** Returns the settings that differ between replicas. */
-  public UnevenSettings settings() {
+  public PerNodeSettings settings() {
     return settings;
   }
 
   /** Returns the versions of the state machine that are installed. */
-  public Deployments deployments() {
+  public DeploymentTracker deployments() {
     return deployments;
   }
 
@@ -258,7 +258,7 @@ public final class SimCluster {
     if (expendable.contains(id)) {
       return true;
     }
-    if (expendable.size() >= mayFail()) {
+    if (expendable.size() >= toleratedFailures()) {
       return false;
     }
     for (SimNode node : nodes()) {
@@ -284,11 +284,11 @@ public final class SimCluster {
         without.add(node.id());
       }
     }
-    return without.size() <= mayFail();
+    return without.size() <= toleratedFailures();
   }
 
   /** Returns how many disks may fail. With membership changes, assumes at most three voters. */
-  private int mayFail() {
+  private int toleratedFailures() {
     int ofFounders = (members.size() - 1) / 2;
     return changes ? Math.min(1, ofFounders) : ofFounders;
   }
@@ -327,7 +327,7 @@ public final class SimCluster {
   /** A client that outlives groups: each call goes to the group that is current at that time. */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {
-    return current.get().client(name, clientOptions, new CurrentGroup(current, name));
+    return current.get().client(name, clientOptions, new CurrentClusterDirectory(current, name));
   }
 
   /** Creates a client that knows only the given replicas, or all if the list is empty. */
@@ -337,7 +337,7 @@ public final class SimCluster {
 
   private LogClient client(String name, ClientOptions clientOptions, GatewayDirectory directory) {
     SimClock clock = newClock(name);
-    VirtualHost host = new VirtualHost(world, clock, new ClientMachine(name));
+    SimActorHost host = new SimActorHost(world, clock, new ClientMachine(name));
     return LogClient.start(
         directory,
         clock,
@@ -347,8 +347,8 @@ public final class SimCluster {
   }
 
   /** Sets the listener that is notified when responses to a replica start being delayed. */
-  public void onHoldUp(Consumer<NodeId> told) {
-    heldUp = told;
+  public void onHoldUp(Consumer<NodeId> listener) {
+    heldUp = listener;
   }
 
   /** Notifies the listener that responses to a replica are now delayed. */
@@ -412,7 +412,7 @@ public final class SimCluster {
         node::start);
   }
 
-  private final class ClientMachine implements VirtualHost.Machine {
+  private final class ClientMachine implements SimActorHost.HostMachine {
     private final String name;
     private final SimRandom random;
 

@@ -62,14 +62,14 @@ final class SimConnections implements GatewayDirectory {
   }
 
   /** A call to a replica, given the sink and tag for the response. */
-  private interface Call {
-    void make(ReplicaDoor door, Gateway.ReplySink sink, long tag);
+  private interface RemoteCall {
+    void make(ReplicaDoor handler, Gateway.ReplySink sink, long tag);
   }
 
   private final class Connection implements Gateway {
     private final SimNode node;
     private int connectedTo;
-    private @Nullable ServerCalls end;
+    private @Nullable ServerConnection end;
 
     Connection(SimNode node) {
       this.node = node;
@@ -112,15 +112,15 @@ final class SimConnections implements GatewayDirectory {
         ReplySink sink,
         long tag) {
       byte[] copy = Arrays.copyOfRange(payload, offset, offset + payloadBytes);
-      go(
+      sendRequest(
           64L + payloadBytes,
-          (door, serverSink, serverTag) -> {
+          (handler, serverSink, serverTag) -> {
             Refusal denied = cluster.settings().refusalOfWrite(client, node.id());
             if (denied != null) {
               serverSink.refused(serverTag, denied);
               return;
             }
-            door.submit(
+            handler.submit(
                 openedIn,
                 kind,
                 session,
@@ -138,27 +138,28 @@ final class SimConnections implements GatewayDirectory {
 
     @Override
     public void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag) {
-      go(
+      sendRequest(
           32L + query.length,
-          (door, serverSink, serverTag) -> door.read(consistency, query, serverSink, serverTag),
+          (handler, serverSink, serverTag) ->
+              handler.read(consistency, query, serverSink, serverTag),
           sink,
           tag);
     }
 
     @Override
     public void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
-      go(
+      sendRequest(
           32L + question.length,
-          (door, serverSink, serverTag) -> door.ask(subject, question, serverSink, serverTag),
+          (handler, serverSink, serverTag) -> handler.ask(subject, question, serverSink, serverTag),
           sink,
           tag);
     }
 
     @Override
     public void admin(AdminCommand command, ReplySink sink, long tag) {
-      go(
+      sendRequest(
           32,
-          (door, serverSink, serverTag) -> door.admin(command, serverSink, serverTag),
+          (handler, serverSink, serverTag) -> handler.admin(command, serverSink, serverTag),
           sink,
           tag);
     }
@@ -166,27 +167,27 @@ final class SimConnections implements GatewayDirectory {
     @Override
     public void flush() {}
 
-    private void go(long sizeBytes, Call call, ReplySink sink, long tag) {
+    private void sendRequest(long sizeBytes, RemoteCall call, ReplySink sink, long tag) {
       network.carry(client, node.id().value(), sizeBytes, () -> arrive(call, sink, tag));
     }
 
-    private void arrive(Call call, ReplySink sink, long tag) {
-      boolean there =
-          node.enter(door -> {
-            ServerCalls server = server();
-            call.make(door, server, server.open(sink, tag));
-            door.flush();
+    private void arrive(RemoteCall call, ReplySink sink, long tag) {
+      boolean delivered =
+          node.enter(handler -> {
+            ServerConnection server = server();
+            call.make(handler, server, server.open(sink, tag));
+            handler.flush();
           });
-      if (!there) {
+      if (!delivered) {
         Refusal gone = Refusal.of(RefusalCode.INDETERMINATE, "connection refused by " + node.id());
-        back(32, () -> sink.refused(tag, gone));
+        sendResponse(32, () -> sink.refused(tag, gone));
       }
     }
 
-    private ServerCalls server() {
-      ServerCalls current = end;
+    private ServerConnection server() {
+      ServerConnection current = end;
       if (current == null || connectedTo != node.incarnation()) {
-        current = new ServerCalls(world, node.id().value(), this::back);
+        current = new ServerConnection(world, node.id().value(), this::sendResponse);
         connectedTo = node.incarnation();
         end = current;
         node.connect(current);
@@ -194,7 +195,7 @@ final class SimConnections implements GatewayDirectory {
       return current;
     }
 
-    private void back(long sizeBytes, World.Action arrival) {
+    private void sendResponse(long sizeBytes, World.Action arrival) {
       network.carry(
           node.id().value(),
           client,

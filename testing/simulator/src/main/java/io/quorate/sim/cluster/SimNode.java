@@ -35,8 +35,8 @@ import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
 import io.quorate.sim.oracle.ObservedBackend;
 import io.quorate.sim.oracle.ProtocolInvariant;
-import io.quorate.sim.outside.EffectCalls;
 import io.quorate.sim.outside.Receiver;
+import io.quorate.sim.outside.SimEffectHost;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
@@ -52,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  * A simulated machine. It runs one incarnation of the production {@link Replica} at a time. Its
  * disk and clock survive restarts.
  */
-public final class SimNode implements VirtualHost.Machine {
+public final class SimNode implements SimActorHost.HostMachine {
   private static final long RESTART_MEAN_NANOS = 1_000_000_000;
   private static final long CONNECT_EVERY_NANOS = 200_000_000;
 
@@ -66,14 +66,14 @@ public final class SimNode implements VirtualHost.Machine {
   private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
   private int incarnation;
   private CrashSwitch power = new CrashSwitch();
-  private @Nullable VirtualHost host;
+  private @Nullable SimActorHost host;
   private @Nullable SimTransport transport;
   private @Nullable SimObjectStore store;
   private @Nullable Replica replica;
   private @Nullable ReplicaCore core;
   private @Nullable StateMachine stateMachine;
   private boolean paused;
-  private boolean ioGoesOn;
+  private boolean ioContinues;
   private boolean dead;
   private boolean mayHalt;
   private boolean staysHalted;
@@ -82,7 +82,7 @@ public final class SimNode implements VirtualHost.Machine {
   private boolean rolledBack;
   private boolean gone;
   private @Nullable Membership members;
-  private List<ServerCalls> connections = new ArrayList<>();
+  private List<ServerConnection> connections = new ArrayList<>();
 
   SimNode(SimCluster cluster, NodeId id, SimDisk disk, SimClock clock) {
     this.cluster = cluster;
@@ -155,7 +155,7 @@ public final class SimNode implements VirtualHost.Machine {
   /** Returns the report that an operator would see, or null if the replica is down. */
   public @Nullable ReplicaReport report() {
     Replica running = replica;
-    return running == null ? null : running.door().report();
+    return running == null ? null : running.gateway().report();
   }
 
   /** Returns true if the replica is live and considers itself the leader. */
@@ -187,7 +187,7 @@ public final class SimNode implements VirtualHost.Machine {
     power = new CrashSwitch();
     CrashSwitch ownPower = power;
     SimRandom own = random.child("incarnation/" + incarnation);
-    VirtualHost ownHost = new VirtualHost(world, clock, this);
+    SimActorHost ownHost = new SimActorHost(world, clock, this);
     host = ownHost;
     // A replica with a rolled-back disk would violate the invariants. Its peers must ignore it.
     List<ProtocolInvariant> rules = rolledBack ? List.of() : cluster.protocolInvariants();
@@ -218,8 +218,8 @@ public final class SimNode implements VirtualHost.Machine {
         null,
         incarnation == 1 ? "starts" : "starts again",
         incarnation);
-    Replica.Parts parts =
-        new Replica.Parts(
+    Replica.Components parts =
+        new Replica.Components(
             new Seat(cluster.group(), id, founders, id + ":1", own.child("core")),
             new ObservedBackend(cluster.backend(), watching, made -> core = made),
             machine,
@@ -239,7 +239,7 @@ public final class SimNode implements VirtualHost.Machine {
             cluster.settings().limitsOf(id, cluster.options().limits()),
             cluster.options().sessionLimits(),
             new ConsensusMetrics(),
-            new HaltWatch(this, world, cluster.oracle()),
+            new HaltChecker(this, world, cluster.oracle()),
             effects(ownPower),
             null,
             applyOptions);
@@ -249,7 +249,7 @@ public final class SimNode implements VirtualHost.Machine {
     } catch (StorageFault fault) {
       world.coverage().hit("disk.start refused");
       world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + fault.getMessage(), 0);
-      forget();
+      clearVolatileState();
       if (redeployIfTooOld(String.valueOf(fault.getMessage()))) {
         world.after(1 + random.exponential(RESTART_MEAN_NANOS), this::start);
         return;
@@ -259,7 +259,7 @@ public final class SimNode implements VirtualHost.Machine {
         world.fail(id + " cannot start on an undamaged disk: " + fault.getMessage());
       }
     } catch (SimulatedCrash cut) {
-      forget();
+      clearVolatileState();
       disk.losePower();
     }
   }
@@ -293,14 +293,14 @@ public final class SimNode implements VirtualHost.Machine {
     Receiver called = cluster.receiver();
     int own = incarnation;
     Consumer<Runnable> process =
-        news -> {
+        callback -> {
           if (incarnation == own) {
-            enter(door -> news.run());
+            enter(handler -> callback.run());
           }
         };
     return called == null
         ? EffectHost.NONE
-        : new EffectCalls(id, called, ownPower, world, clock, process);
+        : new SimEffectHost(id, called, ownPower, world, clock, process);
   }
 
   private ObjectStore openStore(CrashSwitch ownPower) {
@@ -336,7 +336,7 @@ public final class SimNode implements VirtualHost.Machine {
    */
   public boolean isAside() {
     Membership known = members;
-    return replica != null && known != null && known.aside() != null;
+    return replica != null && known != null && known.exclusionReason() != null;
   }
 
   /**
@@ -345,7 +345,7 @@ public final class SimNode implements VirtualHost.Machine {
    */
   public boolean hasForgotten() {
     Membership known = members;
-    return known != null && known.hasForgotten();
+    return known != null && known.isMembershipUnconfirmed();
   }
 
   /** Returns what the running replica knows of its group; null if it does not run. */
@@ -423,7 +423,7 @@ public final class SimNode implements VirtualHost.Machine {
     }
     world.coverage().hit("node.crash");
     world.tell(TraceKind.LIFE, id.value(), null, "crashes", 0);
-    forget();
+    clearVolatileState();
   }
 
   /** Breaks all connections. Most peers, chosen at random, are notified. */
@@ -455,12 +455,12 @@ public final class SimNode implements VirtualHost.Machine {
   }
 
   /** Pauses the process. The simulation continues, and a sync in progress may still complete. */
-  public void pause(boolean ioGoesOn) {
+  public void pause(boolean ioContinues) {
     if (replica != null && !paused) {
       paused = true;
-      this.ioGoesOn = ioGoesOn;
+      this.ioContinues = ioContinues;
       world.tell(TraceKind.LIFE, id.value(), null, "freezes", 0);
-      VirtualHost running = host;
+      SimActorHost running = host;
       if (running != null) {
         running.pause(this::isInsideTurn);
       }
@@ -483,7 +483,7 @@ public final class SimNode implements VirtualHost.Machine {
     paused = false;
     world.coverage().hit("node.resumed");
     world.tell(TraceKind.LIFE, id.value(), null, "thaws", 0);
-    VirtualHost running = host;
+    SimActorHost running = host;
     if (running != null) {
       running.resume(() -> random.below(200_000));
     }
@@ -525,9 +525,9 @@ public final class SimNode implements VirtualHost.Machine {
     return tooOld;
   }
 
-  private void forget() {
+  private void clearVolatileState() {
     power.kill();
-    VirtualHost running = host;
+    SimActorHost running = host;
     if (running != null) {
       running.cut();
     }
@@ -539,9 +539,9 @@ public final class SimNode implements VirtualHost.Machine {
     if (ownStore != null) {
       ownStore.abandon();
     }
-    List<ServerCalls> lost = connections;
+    List<ServerConnection> lost = connections;
     connections = new ArrayList<>();
-    lost.forEach(ServerCalls::breakConnection);
+    lost.forEach(ServerConnection::breakConnection);
     host = null;
     transport = null;
     store = null;
@@ -577,7 +577,7 @@ public final class SimNode implements VirtualHost.Machine {
       deferred.add(() -> enter(call));
       return true;
     }
-    guarded(() -> call.accept(running.door()));
+    guarded(() -> call.accept(running.gateway()));
     return true;
   }
 
@@ -588,10 +588,10 @@ public final class SimNode implements VirtualHost.Machine {
 
   /** Submits an admin command and ignores the response. */
   public void order(AdminCommand command) {
-    enter(door -> door.admin(command, new Unheard(), 0));
+    enter(handler -> handler.admin(command, new DiscardingReplySink(), 0));
   }
 
-  private static final class Unheard implements ReplySink {
+  private static final class DiscardingReplySink implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {}
 
@@ -602,7 +602,7 @@ public final class SimNode implements VirtualHost.Machine {
     public void flush() {}
   }
 
-  void connect(ServerCalls connection) {
+  void connect(ServerConnection connection) {
     connections.add(connection);
   }
 
@@ -610,7 +610,10 @@ public final class SimNode implements VirtualHost.Machine {
     if (replica == null) {
       return Long.MAX_VALUE;
     }
-    return connections.stream().mapToLong(ServerCalls::oldestNanos).min().orElse(Long.MAX_VALUE);
+    return connections.stream()
+        .mapToLong(ServerConnection::oldestNanos)
+        .min()
+        .orElse(Long.MAX_VALUE);
   }
 
   int incarnation() {
@@ -623,7 +626,7 @@ public final class SimNode implements VirtualHost.Machine {
     } catch (SimulatedCrash cut) {
       onPowerCut(cut);
     } catch (RuntimeException bug) {
-      world.fail(id + " threw an exception to its caller: " + Thrown.describe(bug));
+      world.fail(id + " threw an exception to its caller: " + ExceptionFormatter.describe(bug));
     }
   }
 
@@ -653,8 +656,8 @@ public final class SimNode implements VirtualHost.Machine {
     if (!paused) {
       return false;
     }
-    if (ioGoesOn && actor.endsWith("-log")) {
-      ioGoesOn = false; // the sync in progress
+    if (ioContinues && actor.endsWith("-log")) {
+      ioContinues = false; // the sync in progress
       return false;
     }
     return true;
@@ -665,7 +668,7 @@ public final class SimNode implements VirtualHost.Machine {
     if (replica != null || host != null) {
       world.coverage().hit("node.crash inside a turn");
       world.tell(TraceKind.LIFE, id.value(), null, "crashes at: " + cut.getMessage(), 0);
-      forget();
+      clearVolatileState();
       disk.losePower();
       cluster.onCrashed(this);
     }
@@ -677,7 +680,7 @@ public final class SimNode implements VirtualHost.Machine {
       world.coverage().hit("node.halted by storage");
       return;
     }
-    world.fail(actor + " failed: " + Thrown.describe(failure));
+    world.fail(actor + " failed: " + ExceptionFormatter.describe(failure));
   }
 
   /** Returns true if the fault schedule allows the replica to halt. */

@@ -27,7 +27,7 @@ public final class SimDisk {
   private static final long RESERVE_BYTES = 20_000;
 
   /** Notified after each write becomes durable. */
-  public interface Observer {
+  public interface WriteObserver {
     /** Called for a durable write, with the entries that it truncated. */
     void onDurable(DurableWrite write, List<Entry> discarded);
   }
@@ -36,9 +36,9 @@ public final class SimDisk {
    * A stored entry: the original, the bytes on disk, and whether the separate header copy is
    * intact.
    */
-  private record Stored(Entry entry, byte[] frame, boolean headerWhole) {
-    static Stored whole(Entry entry) {
-      return new Stored(entry, entry.frame(), true);
+  private record StoredEntry(Entry entry, byte[] frame, boolean headerIntact) {
+    static StoredEntry intact(Entry entry) {
+      return new StoredEntry(entry, entry.frame(), true);
     }
 
     boolean isWhole() {
@@ -59,9 +59,9 @@ public final class SimDisk {
   }
 
   /** The log just before a truncation. */
-  private record BeforeTruncation(LogBase base, List<Stored> log) {}
+  private record PreTruncationState(LogBase base, List<StoredEntry> log) {}
 
-  private final List<Stored> log = new ArrayList<>();
+  private final List<StoredEntry> log = new ArrayList<>();
   private final List<StoredSnapshot> snapshots = new ArrayList<>();
   private byte @Nullable [] hardState;
   private byte @Nullable [] hardStateBefore;
@@ -69,13 +69,13 @@ public final class SimDisk {
   private byte @Nullable [] results;
   private LogBase base = LogBase.EMPTY;
   private final HashSet<ChainHash> lost = new HashSet<>();
-  private @Nullable BeforeTruncation beforeTruncation;
-  private final PendingLoss pendingLoss = new PendingLoss();
+  private @Nullable PreTruncationState beforeTruncation;
+  private final LostTruncationFault pendingLoss = new LostTruncationFault();
   private Memory memory = Memory.WHOLE;
   private long committed;
   private @Nullable SnapshotRef receiving;
   private byte[] received = {};
-  private @Nullable Runnable platter;
+  private @Nullable Runnable undoUnsyncedWrites;
   private boolean syncFails;
   private boolean readFails;
   private boolean full;
@@ -221,8 +221,8 @@ public final class SimDisk {
    * Drops the writes that a failed sync left only in the page cache, and all that depend on them.
    */
   public void losePower() {
-    Runnable back = platter;
-    platter = null;
+    Runnable back = undoUnsyncedWrites;
+    undoUnsyncedWrites = null;
     if (back != null) {
       back.run();
     }
@@ -271,11 +271,11 @@ public final class SimDisk {
     if (entry(slot) == null) {
       return false;
     }
-    Stored stored = at(slot);
+    StoredEntry stored = at(slot);
     byte[] frame = stored.frame().clone();
     int at = Math.floorMod(bit >> 3, frame.length);
     frame[at] ^= (byte) (1 << (bit & 7));
-    set(slot, new Stored(stored.entry(), frame, stored.headerWhole()));
+    set(slot, new StoredEntry(stored.entry(), frame, stored.headerIntact()));
     return true;
   }
 
@@ -284,7 +284,7 @@ public final class SimDisk {
     if (entry(slot) == null) {
       return false;
     }
-    set(slot, new Stored(at(slot).entry(), at(slot).frame(), false));
+    set(slot, new StoredEntry(at(slot).entry(), at(slot).frame(), false));
     return true;
   }
 
@@ -296,19 +296,19 @@ public final class SimDisk {
     if (entry(slot) == null || entry(other) == null) {
       return false;
     }
-    set(slot, new Stored(at(slot).entry(), at(other).frame(), at(slot).headerWhole()));
+    set(slot, new StoredEntry(at(slot).entry(), at(other).frame(), at(slot).headerIntact()));
     return true;
   }
 
   /** Returns true if the entry is in the log, and both it and its header copy are intact. */
   public boolean isWhole(long slot) {
-    return entry(slot) != null && at(slot).isWhole() && at(slot).headerWhole();
+    return entry(slot) != null && at(slot).isWhole() && at(slot).headerIntact();
   }
 
   /** Returns the slots of the corrupt entries. */
   public List<Long> damaged() {
     List<Long> damaged = new ArrayList<>();
-    for (Stored stored : log) {
+    for (StoredEntry stored : log) {
       if (!stored.isWhole()) {
         damaged.add(stored.entry().slot());
       }
@@ -356,12 +356,12 @@ public final class SimDisk {
    * @return false if there is no truncation to undo
    */
   public boolean undoLastTruncation() {
-    BeforeTruncation before = beforeTruncation;
+    PreTruncationState before = beforeTruncation;
     if (before == null) {
       return false;
     }
     beforeTruncation = null;
-    platter = null;
+    undoUnsyncedWrites = null;
     countLogAsLost();
     log.clear();
     log.addAll(before.log());
@@ -400,7 +400,7 @@ public final class SimDisk {
 
   /** Erases the disk. Pending I/O errors and stalls remain. */
   public void wipe() {
-    platter = null;
+    undoUnsyncedWrites = null;
     log.clear();
     snapshots.clear();
     hardState = null;
@@ -442,13 +442,13 @@ public final class SimDisk {
 
   /** Marks the point at which a sync fails. Later writes exist only in the page cache. */
   void leaveInMemory() {
-    List<Stored> logThen = List.copyOf(log);
+    List<StoredEntry> logThen = List.copyOf(log);
     LogBase baseThen = base;
     byte @Nullable [] hardStateThen = hardState;
     Memory memoryThen = memory;
     long committedThen = committed;
-    BeforeTruncation beforeTruncationThen = beforeTruncation;
-    platter =
+    PreTruncationState beforeTruncationThen = beforeTruncation;
+    undoUnsyncedWrites =
         () -> {
           log.clear();
           log.addAll(logThen);
@@ -462,17 +462,17 @@ public final class SimDisk {
 
   /** Rewrites and syncs everything that is readable. */
   void writeAgain() {
-    platter = null;
+    undoUnsyncedWrites = null;
   }
 
   /** Returns true if the disk has lost a truncation, and so must fail the current write. */
   boolean hasLostTruncation() {
-    return pendingLoss.hasStruck();
+    return pendingLoss.hasTriggered();
   }
 
   /** Rolls the log back if a truncation was lost while the last replica ran. */
   void revealLostTruncation() {
-    if (pendingLoss.takeStruck()) {
+    if (pendingLoss.takeTriggered()) {
       undoLastTruncation();
     }
   }
@@ -494,7 +494,7 @@ public final class SimDisk {
   }
 
   /** Returns true if a write fits. On a full disk, deducts it from the reserve. */
-  boolean takeRoom(long bytes) {
+  boolean allocateSpace(long bytes) {
     if (full && bytes > reserveBytes) {
       return false;
     }
@@ -515,16 +515,16 @@ public final class SimDisk {
 
   /** Returns the entry that the header copy identifies, or null if the copy is corrupt. */
   @Nullable Entry header(long slot) {
-    Stored stored = at(slot);
-    return stored.headerWhole() ? stored.entry() : null;
+    StoredEntry stored = at(slot);
+    return stored.headerIntact() ? stored.entry() : null;
   }
 
   /** Rewrites a header copy. */
   void completeHeader(long slot) {
-    set(slot, Stored.whole(at(slot).entry()));
+    set(slot, StoredEntry.intact(at(slot).entry()));
   }
 
-  private void set(long slot, Stored stored) {
+  private void set(long slot, StoredEntry stored) {
     log.set((int) (slot - base.slot() - 1), stored);
   }
 
@@ -544,7 +544,7 @@ public final class SimDisk {
           entry.hash().equals(hashAt(entry.slot())) && entry.slot() > base.slot(),
           "repair of slot %s does not match the original entry",
           entry.slot());
-      set(entry.slot(), Stored.whole(entry));
+      set(entry.slot(), StoredEntry.intact(entry));
     }
     List<Entry> discarded = new ArrayList<>();
     long truncateFrom = write.truncateFrom();
@@ -555,7 +555,7 @@ public final class SimDisk {
           truncateFrom,
           base.slot());
       if (truncateFrom <= lastSlot()) {
-        beforeTruncation = new BeforeTruncation(base, List.copyOf(log));
+        beforeTruncation = new PreTruncationState(base, List.copyOf(log));
         if (write.base() == null) { // otherwise a snapshot replaces the log
           pendingLoss.onTruncation();
         }
@@ -580,7 +580,7 @@ public final class SimDisk {
           "broken hash chain on disk: %s does not follow %s",
           entry,
           before);
-      log.add(Stored.whole(entry));
+      log.add(StoredEntry.intact(entry));
     }
     return discarded;
   }
@@ -605,7 +605,7 @@ public final class SimDisk {
     base = newBase;
   }
 
-  private Stored at(long slot) {
+  private StoredEntry at(long slot) {
     return log.get((int) (slot - base.slot() - 1));
   }
 

@@ -30,16 +30,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SimLogStore implements LogStore {
   /** The reserve below which no entry fits. */
-  private static final long LEAST_BYTES = 1_000;
+  private static final long MIN_FREE_BYTES = 1_000;
 
   private final SimDisk disk;
   private final CrashSwitch crash;
   private final SimRandom random;
-  private final SimDisk.Observer observer;
+  private final SimDisk.WriteObserver observer;
   private boolean recovered;
 
   /** Opens the log for one incarnation of a replica. */
-  public SimLogStore(SimDisk disk, CrashSwitch crash, SimRandom random, SimDisk.Observer observer) {
+  public SimLogStore(
+      SimDisk disk, CrashSwitch crash, SimRandom random, SimDisk.WriteObserver observer) {
     this.disk = disk;
     this.crash = crash;
     this.random = random;
@@ -55,11 +56,11 @@ public final class SimLogStore implements LogStore {
     synchronized (disk) {
       disk.writeAgain();
       disk.revealLostTruncation();
-      return prove(snapshot, tailBytesMax);
+      return verifyAndLoad(snapshot, tailBytesMax);
     }
   }
 
-  private DurableState prove(@Nullable SnapshotRef snapshot, long tailBytesMax) {
+  private DurableState verifyAndLoad(@Nullable SnapshotRef snapshot, long tailBytesMax) {
     long baseSlot = disk.base().slot();
     EpochRuns epochs = new EpochRuns(disk.base());
     List<Entry> configurations = new ArrayList<>();
@@ -68,7 +69,7 @@ public final class SimLogStore implements LogStore {
     List<FaultySlot> faulty = new ArrayList<>();
     LogHead head = LogHead.behind(disk.base(), snapshot);
     for (long slot = baseSlot + 1; slot <= disk.lastSlot(); slot++) {
-      Entry entry = sound(slot);
+      Entry entry = readIfIntact(slot);
       if (entry != null && !entry.parentHash().equals(head.hash())) {
         throw new StorageFault("slot " + slot + " does not chain to the previous entry");
       }
@@ -108,7 +109,7 @@ public final class SimLogStore implements LogStore {
 
   @Override
   public void write(List<DurableWrite> writes) {
-    if (!disk.takeRoom(bytesOf(writes))) {
+    if (!disk.allocateSpace(bytesOf(writes))) {
       throw new NoSpace("simulated: no space left on device");
     }
     int whole = disk.takeSyncFailure() ? random.below(writes.size() + 1) : writes.size();
@@ -142,7 +143,7 @@ public final class SimLogStore implements LogStore {
       return DiskRoom.ENOUGH;
     }
     return new DiskRoom(
-        disk.reserveBytes() < LEAST_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
+        disk.reserveBytes() < MIN_FREE_BYTES ? DiskRoom.Level.NONE : DiskRoom.Level.SCARCE,
         "simulated: the disk is full");
   }
 
@@ -167,7 +168,7 @@ public final class SimLogStore implements LogStore {
         break;
       }
       bytes += size;
-      Entry entry = sound(slot);
+      Entry entry = readIfIntact(slot);
       if (entry == null) {
         throw new DamagedEntries(
             "slot " + slot + " is damaged", List.copyOf(entries), damagedFrom(slot, through));
@@ -179,7 +180,7 @@ public final class SimLogStore implements LogStore {
 
   private List<FaultySlot> damagedFrom(long first, long through) {
     List<FaultySlot> damaged = new ArrayList<>();
-    for (long slot = first; slot <= through && sound(slot) == null; slot++) {
+    for (long slot = first; slot <= through && readIfIntact(slot) == null; slot++) {
       damaged.add(asFaulty(header(slot)));
     }
     return damaged;
@@ -196,7 +197,7 @@ public final class SimLogStore implements LogStore {
   public void close() {}
 
   /** Returns the entry at a slot, or null if it is corrupt. */
-  private @Nullable Entry sound(long slot) {
+  private @Nullable Entry readIfIntact(long slot) {
     try {
       Entry entry = Entry.decode(disk.frame(slot));
       entry.verifyBody();

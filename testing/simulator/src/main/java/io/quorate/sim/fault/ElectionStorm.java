@@ -5,7 +5,7 @@ package io.quorate.sim.fault;
 import io.quorate.api.Role;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.oracle.ToldRole;
+import io.quorate.sim.oracle.RoleChangeEvent;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Causes one election after the other. Each round disrupts the leader, lets {@link
- * ElectionMessages} reorder the election, and brings the old leader back during or after it.
+ * ElectionMessageInterceptor} reorder the election, and brings the old leader back during or after
+ * it.
  *
  * <p>Rounds advance by protocol events, so they fit any protocol and any election timeout. Each
  * storm draws its own rates, because several similar rounds in a row are rare in a uniform mix.
@@ -31,7 +32,7 @@ final class ElectionStorm implements World.Listener {
   /** Elections make adaptive timeouts grow, which slows the storm down. A restart resets them. */
   private static final double RESTART_RATE = 0.3;
 
-  private enum Signal {
+  private enum AwaitedEvent {
     NONE,
     MESSAGE,
     ENTRIES,
@@ -42,25 +43,26 @@ final class ElectionStorm implements World.Listener {
   private final World world;
   private final SimCluster cluster;
   private final SimRandom random;
-  private final Disruptions disruptions;
-  private final ElectionMessages messages;
+  private final LeaderDisruptor disruptions;
+  private final ElectionMessageInterceptor messages;
   private final double shortTermRate;
   private final double lagRate;
   private final double gradualRate;
 
-  private Signal awaited = Signal.NONE;
+  private AwaitedEvent awaited = AwaitedEvent.NONE;
   private long signalsLeft;
   private World.Action next = () -> {};
   private World.@Nullable Timer timeout;
   private boolean stopped;
 
-  ElectionStorm(World world, SimCluster cluster, SimRandom random, Restarts restarts) {
+  ElectionStorm(World world, SimCluster cluster, SimRandom random, NodeRestarter restarts) {
     this.world = world;
     this.cluster = cluster;
     this.random = random;
-    this.disruptions = new Disruptions(world, cluster, random);
+    this.disruptions = new LeaderDisruptor(world, cluster, random);
     this.messages =
-        new ElectionMessages(world, cluster, random, disruptions, restarts, this::onLongHold);
+        new ElectionMessageInterceptor(
+            world, cluster, random, disruptions, restarts, this::onLongHold);
     this.shortTermRate = random.pick(List.of(0.1, 0.5, 0.9));
     this.lagRate = random.pick(List.of(0.0, 0.1, 0.5));
     this.gradualRate = random.pick(List.of(0.0, 0.3, 0.9));
@@ -69,7 +71,7 @@ final class ElectionStorm implements World.Listener {
   void start() {
     world.subscribe(this);
     cluster.network().intercept(messages);
-    await(Signal.NONE, 0, 0, this::startRound);
+    await(AwaitedEvent.NONE, 0, 0, this::startRound);
   }
 
   /** Ends all disruptions and holds. */
@@ -87,15 +89,15 @@ final class ElectionStorm implements World.Listener {
     disruptions.end();
     SimNode leader = cluster.leader();
     if (leader == null) {
-      await(Signal.NEW_LEADER, 1, WAIT_NANOS_MAX, this::letLead);
+      await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::letLead);
       return;
     }
     world.coverage().hit("storm.round");
     if (random.chance(gradualRate)) {
       List<SimNode> followers = new ArrayList<>(disruptions.others(leader));
-      await(Signal.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
+      await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
     } else {
-      disruptions.disrupt(leader, random.pick(List.of(Disruptions.Kind.values())));
+      disruptions.disrupt(leader, random.pick(List.of(LeaderDisruptor.Kind.values())));
       awaitElection(random.chance(0.85));
     }
   }
@@ -110,28 +112,28 @@ final class ElectionStorm implements World.Listener {
     if (followers.isEmpty()) {
       awaitElection(random.chance(0.2)); // A long hold usually prevents the election.
     } else {
-      await(Signal.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
+      await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
     }
   }
 
   private void awaitElection(boolean withLongHold) {
     messages.planRound(withLongHold);
-    await(Signal.NEW_LEADER, 1, WAIT_NANOS_MAX, this::endRoundLate);
+    await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::endRoundLate);
   }
 
   /** The round lasts as long as its long hold, which has its own timeout. */
   private void onLongHold(boolean active) {
     if (active) {
-      await(Signal.END_OF_HOLD, 1, LONG_HOLD_NANOS_MAX, this::endRoundLate);
+      await(AwaitedEvent.END_OF_HOLD, 1, LONG_HOLD_NANOS_MAX, this::endRoundLate);
     } else {
-      signal(Signal.END_OF_HOLD);
+      signal(AwaitedEvent.END_OF_HOLD);
     }
   }
 
   /** Keeps the old leader away during the first steps of the new one. */
   private void endRoundLate() {
     messages.cancelLongHold();
-    await(Signal.MESSAGE, random.logBetween(1, 60), 100 * MILLI, this::endRound);
+    await(AwaitedEvent.MESSAGE, random.logBetween(1, 60), 100 * MILLI, this::endRound);
   }
 
   private void endRound() {
@@ -149,9 +151,9 @@ final class ElectionStorm implements World.Listener {
       disruptions.restartFollowers();
     }
     if (random.chance(shortTermRate)) {
-      await(Signal.MESSAGE, random.logBetween(1, 40), 100 * MILLI, this::startRound);
+      await(AwaitedEvent.MESSAGE, random.logBetween(1, 40), 100 * MILLI, this::startRound);
     } else {
-      await(Signal.NONE, 0, random.logBetween(20 * MILLI, 600 * MILLI), this::startRound);
+      await(AwaitedEvent.NONE, 0, random.logBetween(20 * MILLI, 600 * MILLI), this::startRound);
     }
   }
 
@@ -159,26 +161,26 @@ final class ElectionStorm implements World.Listener {
   public void told(TraceKind kind, String at, Object what) {
     messages.told(kind, at, what);
     if (kind == TraceKind.SEND) {
-      signal(Signal.MESSAGE);
-      if (ElectionMessages.bringsEntries(what)) {
-        signal(Signal.ENTRIES);
+      signal(AwaitedEvent.MESSAGE);
+      if (ElectionMessageInterceptor.bringsEntries(what)) {
+        signal(AwaitedEvent.ENTRIES);
       }
-    } else if (what instanceof ToldRole event && event.change().role() == Role.LEADER) {
-      signal(Signal.NEW_LEADER);
+    } else if (what instanceof RoleChangeEvent event && event.change().role() == Role.LEADER) {
+      signal(AwaitedEvent.NEW_LEADER);
     }
   }
 
   /**
    * Replaces the current wait. Runs {@code then} after {@code count} signals, or at the timeout.
    */
-  private void await(Signal signal, long count, long timeoutNanos, World.Action then) {
+  private void await(AwaitedEvent signal, long count, long timeoutNanos, World.Action then) {
     awaited = signal;
     signalsLeft = count;
     next = then;
     scheduleNext(timeoutNanos);
   }
 
-  private void signal(Signal signal) {
+  private void signal(AwaitedEvent signal) {
     if (signal == awaited && --signalsLeft == 0) {
       scheduleNext(0); // The replica finishes its turn first.
     }

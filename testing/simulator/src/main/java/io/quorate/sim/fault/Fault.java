@@ -31,7 +31,7 @@ public record Fault(
     @Nullable Trigger when,
     String protocol) {
   /** The built-in backends. A script may name them even if they are not on the class path. */
-  private static final Set<String> SHIPPED = Set.of("raft", "vsr", "paxos", "s3");
+  private static final Set<String> BUILT_IN_BACKENDS = Set.of("raft", "vsr", "paxos", "s3");
 
   private static final long DRIFT_PPM_MAX = 250_000;
 
@@ -56,11 +56,11 @@ public record Fault(
     StringBuilder line = new StringBuilder();
     String only = protocol.isEmpty() ? "" : " " + protocol;
     if (when == null) {
-      line.append("at ").append(Times.text(atNanos)).append(only);
+      line.append("at ").append(ScriptDurations.text(atNanos)).append(only);
     } else {
       line.append("when").append(only).append(' ').append(when);
       if (atNanos > 0) {
-        line.append(" after ").append(Times.text(atNanos));
+        line.append(" after ").append(ScriptDurations.text(atNanos));
       }
     }
     line.append(' ').append(kind.word());
@@ -71,12 +71,12 @@ public record Fault(
       line.append(' ').append(other);
     }
     if (kind.takesTime()) {
-      line.append(" by ").append(Times.text(amount));
+      line.append(" by ").append(ScriptDurations.text(amount));
     } else if (kind.takesNumber() && (amount != 0 || !kind.family().equals("message"))) {
       line.append(" by ").append(amount);
     }
     if (forNanos > 0) {
-      line.append(" for ").append(Times.text(forNanos));
+      line.append(" for ").append(ScriptDurations.text(forNanos));
     }
     return line.toString();
   }
@@ -87,30 +87,30 @@ public record Fault(
    * @throws IllegalArgumentException if the line is invalid
    */
   public static Fault parse(String line) {
-    String[] words = Times.joined(line.trim()).split("\\s+");
+    String[] words = ScriptDurations.joined(line.trim()).split("\\s+");
     if (words[0].equalsIgnoreCase("when")) {
       return parseTriggered(words, line);
     }
     if (words.length < 3 || !words[0].equalsIgnoreCase("at")) {
-      throw wrong(line, "at TIME");
+      throw syntaxError(line, "at TIME");
     }
     String protocol = words.length > 3 ? protocol(words[2]) : "";
     int verb = protocol.isEmpty() ? 2 : 3;
     FaultKind kind = kindOf(words[verb], line);
-    return parse(kind, words, verb + 1, line, Times.nanos(words[1]), null).only(protocol);
+    return parse(kind, words, verb + 1, line, ScriptDurations.nanos(words[1]), null).only(protocol);
   }
 
   private static Fault parseTriggered(String[] words, String line) {
     String protocol = words.length > 1 ? protocol(words[1]) : "";
-    Trigger.Read read = Trigger.read(words, protocol.isEmpty() ? 1 : 2, line);
+    Trigger.ParseResult read = Trigger.read(words, protocol.isEmpty() ? 1 : 2, line);
     int next = read.next();
     long atNanos = 0;
     if (next + 1 < words.length && words[next].equalsIgnoreCase("after")) {
-      atNanos = Times.nanos(words[next + 1]);
+      atNanos = ScriptDurations.nanos(words[next + 1]);
       next += 2;
     }
     if (next >= words.length) {
-      throw wrong(line, "when " + read.trigger() + " [after TIME]");
+      throw syntaxError(line, "when " + read.trigger() + " [after TIME]");
     }
     FaultKind kind = kindOf(words[next], line);
     return parse(kind, words, next + 1, line, atNanos, read.trigger()).only(protocol);
@@ -118,7 +118,7 @@ public record Fault(
 
   private static String protocol(String word) {
     String lower = word.toLowerCase(Locale.ROOT);
-    return SHIPPED.contains(lower) || isInstalled(lower) ? lower : "";
+    return BUILT_IN_BACKENDS.contains(lower) || isInstalled(lower) ? lower : "";
   }
 
   private static boolean isInstalled(String backend) {
@@ -134,7 +134,7 @@ public record Fault(
     return new Fault(kind, atNanos, place, other, amount, forNanos, when, backend);
   }
 
-  private static IllegalArgumentException wrong(String line, String begin) {
+  private static IllegalArgumentException syntaxError(String line, String begin) {
     return new IllegalArgumentException(
         "\""
             + line
@@ -156,10 +156,10 @@ public record Fault(
     long duration = 0;
     for (int i = first; i < words.length; i++) {
       if (words[i].equalsIgnoreCase("for") && i + 1 < words.length) {
-        duration = Times.nanos(words[++i]);
+        duration = ScriptDurations.nanos(words[++i]);
       } else if (words[i].equalsIgnoreCase("by") && i + 1 < words.length) {
         i++;
-        amount = kind.takesTime() ? Times.nanos(words[i]) : number(words[i], line);
+        amount = kind.takesTime() ? ScriptDurations.nanos(words[i]) : number(words[i], line);
       } else if (place.equals("-")) {
         place = place(kind, words[i]);
       } else if (other.equals("-")) {

@@ -84,25 +84,25 @@ public final class FaultFamilies {
    *
    * @param meanGapNanos the mean time between two faults
    */
-  public static List<Fault> draw(
+  public static List<Fault> generate(
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
     SimRandom random = seed.child("faults/" + family);
     if (family.equals(UPGRADE)) {
-      return Rollouts.draw(random, nodes, meanGapNanos, untilNanos);
+      return RolloutGenerator.generate(random, nodes, meanGapNanos, untilNanos);
     }
     List<Fault> faults = new ArrayList<>();
     long at = 300_000_000 + random.exponential(meanGapNanos);
     while (at < untilNanos) {
       long whole = at / 1_000_000 * 1_000_000;
       if (family.equals("takeover")) {
-        faults.addAll(Takeovers.draw(random, nodes, whole));
+        faults.addAll(FailoverFaultGenerator.generate(random, nodes, whole));
       } else if (family.equals("election")) {
         long duration = random.between(5_000, 20_000) * 1_000_000;
         long stormSeed = random.between(1, 1 << 30);
         faults.add(fault(FaultKind.ELECTION_STORM, whole, "-", "-", stormSeed, duration));
         at += duration;
       } else {
-        faults.add(one(family, random, nodes, clients, whole));
+        faults.add(generateOne(family, random, nodes, clients, whole));
       }
       if (family.equals("store-deny")) {
         break; // repeated denials would look like data loss
@@ -113,28 +113,34 @@ public final class FaultFamilies {
   }
 
   private static Fault store(String family, SimRandom random, long at, String node) {
-    long shortly = micros(random.logBetween(20_000_000, 3 * SECOND));
+    long shortNanos = micros(random.logBetween(20_000_000, 3 * SECOND));
     long rate = random.logBetween(10, 500);
     return switch (family) {
-      case "store-outage" -> fault(FaultKind.STORE_OUTAGE, at, "-", "-", 0, shortly);
-      case "store-full" -> fault(FaultKind.STORE_FULL, at, "-", "-", 0, shortly * 4);
+      case "store-outage" -> fault(FaultKind.STORE_OUTAGE, at, "-", "-", 0, shortNanos);
+      case "store-full" -> fault(FaultKind.STORE_FULL, at, "-", "-", 0, shortNanos * 4);
       case "store-deny" ->
-          fault(FaultKind.STORE_DENY, at, random.pick(List.of("/root", "/snap/")), "-", 0, shortly);
-      case "store-cut" -> fault(FaultKind.STORE_CUT, at, node, "-", 0, shortly * 2);
+          fault(
+              FaultKind.STORE_DENY,
+              at,
+              random.pick(List.of("/root", "/snap/")),
+              "-",
+              0,
+              shortNanos);
+      case "store-cut" -> fault(FaultKind.STORE_CUT, at, node, "-", 0, shortNanos * 2);
       case "store-slow" -> {
         String keys =
             random.chance(0.3)
                 ? random.pick(List.of("-", "/root", "/log/", "/snap/"))
                 : "p." + random.below(StoreFaults.PARTITIONS);
         long delay = micros(random.logBetween(5_000_000, SECOND));
-        yield fault(FaultKind.STORE_SLOW, at, keys, "-", delay, shortly * 2);
+        yield fault(FaultKind.STORE_SLOW, at, keys, "-", delay, shortNanos * 2);
       }
       case "store-throttle" ->
-          fault(FaultKind.STORE_THROTTLE, at, "-", "-", random.logBetween(1, 100), shortly);
-      case "store-error" -> fault(FaultKind.STORE_ERROR, at, "-", "-", rate, shortly);
-      case "store-lose" -> fault(FaultKind.STORE_LOSE, at, "-", "-", rate, shortly);
-      case "store-late" -> fault(FaultKind.STORE_LATE, at, "-", "-", rate, shortly);
-      case "store-conflict" -> fault(FaultKind.STORE_CONFLICT, at, "-", "-", rate * 2, shortly);
+          fault(FaultKind.STORE_THROTTLE, at, "-", "-", random.logBetween(1, 100), shortNanos);
+      case "store-error" -> fault(FaultKind.STORE_ERROR, at, "-", "-", rate, shortNanos);
+      case "store-lose" -> fault(FaultKind.STORE_LOSE, at, "-", "-", rate, shortNanos);
+      case "store-late" -> fault(FaultKind.STORE_LATE, at, "-", "-", rate, shortNanos);
+      case "store-conflict" -> fault(FaultKind.STORE_CONFLICT, at, "-", "-", rate * 2, shortNanos);
       case "store-hold" ->
           fault(
               FaultKind.STORE_HOLD,
@@ -143,11 +149,12 @@ public final class FaultFamilies {
               "-",
               random.logBetween(1, 8),
               micros(random.logBetween(200_000_000, 20 * SECOND)));
-      default -> fault(FaultKind.WIPE, at, node, "-", 0, shortly);
+      default -> fault(FaultKind.WIPE, at, node, "-", 0, shortNanos);
     };
   }
 
-  private static Fault one(String family, SimRandom random, int nodes, int clients, long at) {
+  private static Fault generateOne(
+      String family, SimRandom random, int nodes, int clients, long at) {
     String node = node(random, nodes);
     if (STORE.contains(family)) {
       return store(family, random, at, node);
@@ -163,31 +170,43 @@ public final class FaultFamilies {
       return fault(kind, at, node, "-", back, 0);
     }
     String other = other(random, nodes, node);
-    long shortly = micros(random.logBetween(1_000_000, 2 * SECOND));
-    long long_ = micros(random.logBetween(50_000_000, 10 * SECOND));
+    long shortNanos = micros(random.logBetween(1_000_000, 2 * SECOND));
+    long longNanos = micros(random.logBetween(50_000_000, 10 * SECOND));
     return switch (family) {
       case "crash" ->
           random.chance(0.5)
-              ? fault(FaultKind.CRASH, at, crowd(random, nodes, node), "-", 0, shortly)
+              ? fault(FaultKind.CRASH, at, nodeSet(random, nodes, node), "-", 0, shortNanos)
               : fault(FaultKind.CRASH_WITHIN, at, node, "-", random.between(1, 30), 0);
-      case "pause" -> fault(FaultKind.PAUSE, at, node, "-", random.below(2), long_);
-      case "partition" -> partition(random, nodes, at, node, other, long_);
+      case "pause" -> fault(FaultKind.PAUSE, at, node, "-", random.below(2), longNanos);
+      case "partition" -> partition(random, nodes, at, node, other, longNanos);
       case "flap" ->
           fault(
-              FaultKind.FLAP, at, node, "-", micros(random.logBetween(10_000_000, SECOND)), long_);
-      case "clog" -> fault(FaultKind.CLOG, at, node, other, 0, long_);
+              FaultKind.FLAP,
+              at,
+              node,
+              "-",
+              micros(random.logBetween(10_000_000, SECOND)),
+              longNanos);
+      case "clog" -> fault(FaultKind.CLOG, at, node, other, 0, longNanos);
       case "slow" ->
-          fault(FaultKind.SLOW, at, node, "-", micros(random.logBetween(1_000_000, SECOND)), long_);
-      case "loss" -> fault(FaultKind.LOSE, at, "-", "-", random.between(10, 600), long_);
-      case "kind" -> fault(FaultKind.DROP_KIND, at, "no." + random.below(20), "-", 0, shortly);
+          fault(
+              FaultKind.SLOW,
+              at,
+              node,
+              "-",
+              micros(random.logBetween(1_000_000, SECOND)),
+              longNanos);
+      case "loss" -> fault(FaultKind.LOSE, at, "-", "-", random.between(10, 600), longNanos);
+      case "kind" -> fault(FaultKind.DROP_KIND, at, "no." + random.below(20), "-", 0, shortNanos);
       case "client" -> {
         String client = "c" + (1 + random.below(Math.max(1, clients)));
-        yield fault(FaultKind.CUT_CLIENT, at, client, node, 0, long_);
+        yield fault(FaultKind.CUT_CLIENT, at, client, node, 0, longNanos);
       }
-      case "disk-stall" -> fault(FaultKind.STALL_DISK, at, node, "-", 0, long_);
+      case "disk-stall" -> fault(FaultKind.STALL_DISK, at, node, "-", 0, longNanos);
       case "disk-error" ->
           switch (random.below(4)) {
-            case 0 -> fault(FaultKind.FILL_DISK, at, crowd(random, nodes, node), "-", 0, long_);
+            case 0 ->
+                fault(FaultKind.FILL_DISK, at, nodeSet(random, nodes, node), "-", 0, longNanos);
             case 1 -> fault(FaultKind.FAIL_READ, at, node, "-", 0, 0);
             default -> fault(FaultKind.FAIL_SYNC, at, node, "-", 0, 0);
           };
@@ -197,9 +216,9 @@ public final class FaultFamilies {
               : fault(FaultKind.ROT_SNAPSHOT, at, node, "-", 0, 0);
       case "disk-tail" -> {
         FaultKind kind = random.chance(0.5) ? FaultKind.LOSE_TAIL : FaultKind.LOSE_MARKER;
-        yield fault(kind, at, node, "-", random.between(1, 10), shortly);
+        yield fault(kind, at, node, "-", random.between(1, 10), shortNanos);
       }
-      case "disk-lost" -> fault(FaultKind.LOSE_DISK, at, node, "-", 0, shortly);
+      case "disk-lost" -> fault(FaultKind.LOSE_DISK, at, node, "-", 0, shortNanos);
       case "old-copy" ->
           fault(
               FaultKind.ROLL_BACK,
@@ -234,7 +253,7 @@ public final class FaultFamilies {
       case 1 -> fault(FaultKind.CUT_ONE_WAY, at, node, other, 0, duration);
       case 2 -> fault(FaultKind.MUTE, at, node, "-", 0, duration);
       case 3 -> fault(FaultKind.DEAFEN, at, node, "-", 0, duration);
-      case 4 -> fault(FaultKind.PARTITION, at, crowd(random, nodes, node), "-", 0, duration);
+      case 4 -> fault(FaultKind.PARTITION, at, nodeSet(random, nodes, node), "-", 0, duration);
       default -> fault(FaultKind.ISOLATE, at, node, "-", 0, duration);
     };
   }
@@ -254,18 +273,18 @@ public final class FaultFamilies {
   }
 
   /** Picks the target replicas: usually one, sometimes several. */
-  private static String crowd(SimRandom random, int nodes, String node) {
+  private static String nodeSet(SimRandom random, int nodes, String node) {
     if (nodes == 1 || random.chance(0.7)) {
       return node;
     }
-    StringJoiner crowd = new StringJoiner("+");
-    crowd.add("n" + (1 + random.below(nodes)));
+    StringJoiner nodeSet = new StringJoiner("+");
+    nodeSet.add("n" + (1 + random.below(nodes)));
     for (int i = 1; i <= nodes; i++) {
-      if (random.chance(0.5) && !crowd.toString().contains("n" + i)) {
-        crowd.add("n" + i);
+      if (random.chance(0.5) && !nodeSet.toString().contains("n" + i)) {
+        nodeSet.add("n" + i);
       }
     }
-    return crowd.toString();
+    return nodeSet.toString();
   }
 
   private static long micros(long nanos) {

@@ -23,22 +23,22 @@ import org.jspecify.annotations.Nullable;
 /** Applies a fault schedule to a cluster. */
 public final class FaultInjector {
   private final World world;
-  private final MemberOperator operator;
+  private final MembershipChanger operator;
   private final SimCluster cluster;
-  private final Triggers triggers;
-  private final ScriptCalls calls;
-  private Strike striking = new Strike("");
+  private final TriggerMonitor triggers;
+  private final ScriptedClient calls;
+  private InjectedFault currentFault = new InjectedFault("");
   private @Nullable ElectionStorm storm;
   private boolean stopped;
   private long injected;
 
   /** Creates an injector for one run. The script's writes and reads go to {@code calls}. */
-  public FaultInjector(World world, SimCluster cluster, ScriptCalls calls) {
+  public FaultInjector(World world, SimCluster cluster, ScriptedClient calls) {
     this.calls = calls;
     this.world = world;
     this.cluster = cluster;
-    this.operator = new MemberOperator(world, cluster);
-    this.triggers = new Triggers(world, cluster, this::strike);
+    this.operator = new MembershipChanger(world, cluster);
+    this.triggers = new TriggerMonitor(world, cluster, this::inject);
   }
 
   /** Schedules the given faults. */
@@ -52,14 +52,14 @@ public final class FaultInjector {
         continue;
       }
       if (trigger == null) {
-        world.at(fault.atNanos(), () -> strike(fault));
+        world.at(fault.atNanos(), () -> inject(fault));
       } else {
         triggers.await(fault, trigger);
       }
     }
   }
 
-  private void strike(Fault fault) {
+  private void inject(Fault fault) {
     if (!stopped) {
       apply(fault);
     }
@@ -86,24 +86,24 @@ public final class FaultInjector {
 
   /** Injects a fault immediately, ignoring its start time. */
   public void apply(Fault fault) {
-    striking = new Strike(fault);
-    carryOut(fault);
-    striking = new Strike(""); // the targets trace any later consequences
+    currentFault = new InjectedFault(fault);
+    execute(fault);
+    currentFault = new InjectedFault(""); // the targets trace any later consequences
   }
 
-  private void carryOut(Fault fault) {
+  private void execute(Fault fault) {
     injected++;
     world.coverage().hit("fault." + fault.kind().word());
-    world.tell(TraceKind.FAULT, "world", null, striking, fault.kind().ordinal());
+    world.tell(TraceKind.FAULT, "world", null, currentFault, fault.kind().ordinal());
     switch (fault.kind()) {
-      case CRASH, CRASH_WITHIN, RESTART, PAUSE -> life(fault);
+      case CRASH, CRASH_WITHIN, RESTART, PAUSE -> applyLifecycleFault(fault);
       case ISOLATE, PARTITION, CUT, CUT_ONE_WAY, MUTE, DEAFEN, CUT_CLIENT -> cut(fault);
-      case DEPLOY -> each(fault.place(), node -> deploy(fault, node));
+      case DEPLOY -> forEachTarget(fault.place(), node -> deploy(fault, node));
       case FLAP -> flap(fault, world.now() + fault.forNanos());
       case CLOG -> {
         Link link = cluster.network().link(name(fault.place()), name(fault.other()));
         link.clog();
-        later(fault, link::unclog);
+        scheduleEnd(fault, link::unclog);
       }
       case HOLD_UP -> {
         String node = name(fault.place());
@@ -117,34 +117,36 @@ public final class FaultInjector {
         String node = name(fault.place());
         List<Link> links = links(node, true, true);
         links.forEach(link -> link.slow(fault.amount()));
-        later(fault, () -> links.forEach(link -> link.slow(-fault.amount())));
+        scheduleEnd(fault, () -> links.forEach(link -> link.slow(-fault.amount())));
       }
       case LOSE -> {
         List<Link> links = allLinks();
         double rate = fault.amount() / 1000.0;
         links.forEach(link -> link.lose(rate));
-        later(fault, () -> links.forEach(link -> link.lose(-rate)));
+        scheduleEnd(fault, () -> links.forEach(link -> link.lose(-rate)));
       }
       case DROP_KIND -> dropKind(fault);
       case DROP -> next(fault, Link.LOST);
       case DELAY -> next(fault, fault.forNanos());
       case STALL_DISK, FAIL_SYNC, FAIL_READ, FILL_DISK, ROT, ROT_SNAPSHOT -> disk(fault);
-      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK -> each(fault.place(), node -> damage(fault, node));
-      case ROT_ENTRY, ROT_HEADER, MISDIRECT -> each(fault.place(), node -> rotEntry(fault, node));
-      case ROLL_BACK -> each(fault.place(), node -> rollBack(fault, node));
-      case STEP_CLOCK -> each(fault.place(), node -> node.clock().step(fault.amount()));
+      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK ->
+          forEachTarget(fault.place(), node -> damage(fault, node));
+      case ROT_ENTRY, ROT_HEADER, MISDIRECT ->
+          forEachTarget(fault.place(), node -> rotEntry(fault, node));
+      case ROLL_BACK -> forEachTarget(fault.place(), node -> rollBack(fault, node));
+      case STEP_CLOCK -> forEachTarget(fault.place(), node -> node.clock().step(fault.amount()));
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
-      case RESET -> each(fault.place(), node -> breakConnections(fault, node));
+      case RESET -> forEachTarget(fault.place(), node -> breakConnections(fault, node));
       case OTHER_GROUP -> {
-        OtherGroup other = new OtherGroup(cluster.members(), new SimRandom(fault.amount()));
-        each(fault.place(), node -> other.connectTo(node, world));
+        ForeignGroup other = new ForeignGroup(cluster.members(), new SimRandom(fault.amount()));
+        forEachTarget(fault.place(), node -> other.connectTo(node, world));
       }
       case WRITE -> calls.write(Long.parseLong(fault.place()));
       case READ -> calls.read();
       case STORE_LOSE_ANSWER -> bucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
       case ELECTION_STORM -> startStorm(fault);
-      case DRIFT -> each(fault.place(), node -> node.clock().setRate(fault.amount()));
+      case DRIFT -> forEachTarget(fault.place(), node -> node.clock().setRate(fault.amount()));
       case STORE_OUTAGE,
           STORE_CUT,
           STORE_SLOW,
@@ -159,11 +161,11 @@ public final class FaultInjector {
           store(fault, bucket(fault));
       case WIPE -> {
         bucket(fault); // never wipe data that exists only on disks
-        each(
+        forEachTarget(
             fault.place(),
             node -> {
               node.wipe();
-              later(fault, node::start);
+              scheduleEnd(fault, node::start);
             });
       }
     }
@@ -173,12 +175,12 @@ public final class FaultInjector {
     if (storm != null) {
       storm.stop();
     }
-    storm = new ElectionStorm(world, cluster, new SimRandom(fault.amount()), new StormRestarts());
+    storm = new ElectionStorm(world, cluster, new SimRandom(fault.amount()), new StormRestarter());
     storm.start();
-    later(fault, storm::stop);
+    scheduleEnd(fault, storm::stop);
   }
 
-  private final class StormRestarts implements Restarts {
+  private final class StormRestarter implements NodeRestarter {
     @Override
     public boolean reserveDisk(SimNode node) {
       return (cluster.oracle().traits().repairs() || cluster.bucket() != null) && expend(node);
@@ -187,7 +189,7 @@ public final class FaultInjector {
     @Override
     public void restart(SimNode node) {
       FaultKind kind = reserveDisk(node) ? FaultKind.LOSE_DISK : FaultKind.CRASH;
-      strike(new Fault(kind, world.now(), node.id().value(), "-", 0, 1_000_000));
+      inject(new Fault(kind, world.now(), node.id().value(), "-", 0, 1_000_000));
     }
   }
 
@@ -217,44 +219,44 @@ public final class FaultInjector {
     switch (fault.kind()) {
       case STORE_OUTAGE -> {
         faults.outageBegins();
-        later(fault, faults::outageEnds);
+        scheduleEnd(fault, faults::outageEnds);
       }
       case STORE_FULL -> {
         faults.fill();
-        later(fault, faults::empty);
+        scheduleEnd(fault, faults::empty);
       }
       case STORE_DENY -> {
         faults.deny(fault.place());
-        later(fault, () -> faults.admit(fault.place()));
+        scheduleEnd(fault, () -> faults.admit(fault.place()));
       }
       case STORE_CUT -> {
         NodeId node = NodeId.of(name(fault.place()));
         faults.cut(node);
-        later(fault, () -> faults.mend(node));
+        scheduleEnd(fault, () -> faults.mend(node));
       }
       case STORE_SLOW -> {
         faults.slow(fault.place(), fault.amount());
-        later(fault, () -> faults.fast(fault.place(), fault.amount()));
+        scheduleEnd(fault, () -> faults.fast(fault.place(), fault.amount()));
       }
       case STORE_THROTTLE -> {
         faults.throttle(fault.amount());
-        later(fault, () -> faults.throttle(0));
+        scheduleEnd(fault, () -> faults.throttle(0));
       }
       case STORE_ERROR -> {
         faults.err(rate);
-        later(fault, () -> faults.err(-rate));
+        scheduleEnd(fault, () -> faults.err(-rate));
       }
       case STORE_LOSE -> {
         faults.lose(rate);
-        later(fault, () -> faults.lose(-rate));
+        scheduleEnd(fault, () -> faults.lose(-rate));
       }
       case STORE_LATE -> {
         faults.delayBeyondTimeout(rate);
-        later(fault, () -> faults.delayBeyondTimeout(-rate));
+        scheduleEnd(fault, () -> faults.delayBeyondTimeout(-rate));
       }
       case STORE_CONFLICT -> {
         faults.conflict(rate);
-        later(fault, () -> faults.conflict(-rate));
+        scheduleEnd(fault, () -> faults.conflict(-rate));
       }
       default -> {
         String kind = fault.place();
@@ -262,12 +264,12 @@ public final class FaultInjector {
             bucket.hold(
                 request -> request.mutates() && (kind.equals("any") || kind.equals(request.word())),
                 (int) Math.max(1, fault.amount()));
-        later(fault, hold::release);
+        scheduleEnd(fault, hold::release);
       }
     }
   }
 
-  private void later(Fault fault, World.Action end) {
+  private void scheduleEnd(Fault fault, World.Action end) {
     if (fault.forNanos() > 0) {
       world.after(
           fault.forNanos(),
@@ -307,15 +309,15 @@ public final class FaultInjector {
     node.crash();
     breakConnections(fault, node);
     cluster.deployments().install(node.id(), (int) fault.amount());
-    later(fault, node::start);
+    scheduleEnd(fault, node::start);
   }
 
-  private void life(Fault fault) {
-    each(
+  private void applyLifecycleFault(Fault fault) {
+    forEachTarget(
         fault.place(),
         node -> {
           if (fault.kind() != FaultKind.RESTART && !node.isUp()) {
-            striking.spares(node.id() + " is not running");
+            currentFault.addSkipReason(node.id() + " is not running");
           }
           switch (fault.kind()) {
             case CRASH -> {
@@ -323,12 +325,12 @@ public final class FaultInjector {
               if (fault.atNanos() / 1_000_000 % 2 == 0) { // otherwise the machine fails silently
                 breakConnections(fault, node);
               }
-              later(fault, node::start);
+              scheduleEnd(fault, node::start);
             }
             case CRASH_WITHIN -> node.crashWithin((int) Math.max(1, fault.amount()));
             case PAUSE -> {
               node.pause(fault.amount() == 1);
-              later(fault, node::resume);
+              scheduleEnd(fault, node::resume);
             }
             default -> node.start();
           }
@@ -350,7 +352,7 @@ public final class FaultInjector {
       }
     }
     links.forEach(Link::cut);
-    later(fault, () -> links.forEach(Link::mend));
+    scheduleEnd(fault, () -> links.forEach(Link::mend));
   }
 
   private void flap(Fault fault, long until) {
@@ -379,7 +381,7 @@ public final class FaultInjector {
   private void dropKind(Fault fault) {
     List<String> seen = cluster.network().kindsSeen();
     if (seen.isEmpty()) {
-      striking.spares("nothing was sent yet");
+      currentFault.addSkipReason("nothing was sent yet");
       return;
     }
     // Schedules are protocol-independent, so a number selects among the message types seen so far.
@@ -389,11 +391,11 @@ public final class FaultInjector {
             : fault.place();
     List<Link> links = allLinks();
     links.forEach(link -> link.dropKind(kind));
-    later(fault, () -> links.forEach(link -> link.passKind(kind)));
+    scheduleEnd(fault, () -> links.forEach(link -> link.passKind(kind)));
   }
 
   private void disk(Fault fault) {
-    each(
+    forEachTarget(
         fault.place(),
         node -> {
           switch (fault.kind()) {
@@ -408,7 +410,7 @@ public final class FaultInjector {
             }
             case FILL_DISK -> { // must not cause a halt
               node.disk().setFull(true);
-              later(fault, () -> node.disk().setFull(false));
+              scheduleEnd(fault, () -> node.disk().setFull(false));
             }
             default -> damage(fault, node);
           }
@@ -418,7 +420,7 @@ public final class FaultInjector {
   private void damage(Fault fault, SimNode node) {
     if (!expend(node)) {
       world.coverage().hit("fault.spared a disk");
-      striking.spares(node.id() + " is skipped: too few intact disks would remain");
+      currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
       return;
     }
     node.expectHalt();
@@ -457,7 +459,7 @@ public final class FaultInjector {
   private void rollBack(Fault fault, SimNode node) {
     if (!expend(node)) {
       world.coverage().hit("fault.spared a disk");
-      striking.spares(node.id() + " is skipped: too few intact disks would remain");
+      currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
       return;
     }
     SimDisk.Copy copy = (fault.amount() == 1 ? new SimDisk() : node.disk()).copy();
@@ -482,7 +484,7 @@ public final class FaultInjector {
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
     if (!hasMajorityQuorums() || !cluster.mayDamage(node.id(), slot) || !disk.isWhole(slot)) {
       world.coverage().hit("fault.spared an entry");
-      striking.spares(node.id() + " is skipped: too few intact copies would remain");
+      currentFault.addSkipReason(node.id() + " is skipped: too few intact copies would remain");
       return;
     }
     switch (fault.kind()) {
@@ -495,7 +497,7 @@ public final class FaultInjector {
     }
   }
 
-  private void each(String place, Consumer<SimNode> work) {
+  private void forEachTarget(String place, Consumer<SimNode> work) {
     for (String part : place.split("\\+")) {
       work.accept(cluster.node(NodeId.of(name(part))));
     }
@@ -508,7 +510,7 @@ public final class FaultInjector {
   private String name(String place) {
     String name = nameNow(place);
     if (!name.equals(place)) {
-      striking.on(name);
+      currentFault.addTarget(name);
     }
     return name;
   }

@@ -11,7 +11,7 @@ import java.util.Objects;
 /** A held frame, the frames that wait behind it, and the events that end the hold. */
 final class HeldMessage {
   /** An event that a hold can wait for. */
-  enum Until {
+  enum ReleaseCondition {
     RECEIVER_RECEIVES("the receiver gets another election message"),
     RECEIVER_SENDS("the receiver sends"),
     RECEIVER_CAMPAIGNS("the receiver campaigns"),
@@ -21,7 +21,7 @@ final class HeldMessage {
 
     private final String text;
 
-    Until(String text) {
+    ReleaseCondition(String text) {
       this.text = text;
     }
 
@@ -36,9 +36,9 @@ final class HeldMessage {
   final ArrayDeque<Frame> frames = new ArrayDeque<>();
 
   /** The events that must still happen, in this order. */
-  final ArrayDeque<Until> awaited = new ArrayDeque<>();
+  final ArrayDeque<ReleaseCondition> awaited = new ArrayDeque<>();
 
-  HeldMessage(NodeId from, NodeId to, Frame frame, List<Until> events) {
+  HeldMessage(NodeId from, NodeId to, Frame frame, List<ReleaseCondition> events) {
     this.from = from;
     this.to = to;
     frames.add(frame);
@@ -53,10 +53,10 @@ final class HeldMessage {
   }
 
   /** Returns true if this event at this replica is the next one that the hold waits for. */
-  boolean awaits(Until event, String at) {
-    NodeId subject = event == Until.SENDER_RECOVERS ? from : to;
+  boolean awaits(ReleaseCondition event, String at) {
+    NodeId subject = event == ReleaseCondition.SENDER_RECOVERS ? from : to;
     return awaited.peekFirst() == event
-        && (event == Until.NEW_LEADER || subject.value().equals(at));
+        && (event == ReleaseCondition.NEW_LEADER || subject.value().equals(at));
   }
 
   @Override

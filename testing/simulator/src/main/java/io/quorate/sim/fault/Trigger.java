@@ -38,14 +38,14 @@ public record Trigger(String who, Deed deed, String message) {
   private static final String ANY_COMMIT = "an entry is committed";
 
   /** A parsed condition and the index of the next word. */
-  record Read(Trigger trigger, int next) {}
+  record ParseResult(Trigger trigger, int next) {}
 
   /** Parses the condition that starts at word {@code at}. */
-  static Read read(String[] words, int at, String line) {
+  static ParseResult read(String[] words, int at, String line) {
     if (at + 4 <= words.length
         && String.join(" ", words[at], words[at + 1], words[at + 2], words[at + 3])
             .equalsIgnoreCase(ANY_COMMIT)) {
-      return new Read(new Trigger("somebody", Deed.COMMITS, ""), at + 4);
+      return new ParseResult(new Trigger("somebody", Deed.COMMITS, ""), at + 4);
     }
     for (Deed deed : Deed.values()) {
       int more = deed == Deed.SENDS ? 3 : 2;
@@ -55,7 +55,7 @@ public record Trigger(String who, Deed deed, String message) {
           break;
         }
         String message = deed == Deed.SENDS ? words[at + 2] : "";
-        return new Read(new Trigger(who, deed, message), at + more);
+        return new ParseResult(new Trigger(who, deed, message), at + more);
       }
     }
     throw new IllegalArgumentException(

@@ -53,7 +53,7 @@ record CommandOutcome(
   }
 
   /** Formats this outcome for a report. */
-  String text(Words words) {
+  String text(ValueFormatters words) {
     return result == null ? String.valueOf(thrown) : words.result().apply(result);
   }
 }

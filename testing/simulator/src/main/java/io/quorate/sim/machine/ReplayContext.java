@@ -56,7 +56,7 @@ final class ReplayContext implements ApplyContext {
   }
 
   /** Creates a context for replaying a command. */
-  static ReplayContext again(Applied applied) {
+  static ReplayContext forReplay(AppliedCommand applied) {
     return new ReplayContext(
         null,
         applied.index(),

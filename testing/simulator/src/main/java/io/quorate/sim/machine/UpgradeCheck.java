@@ -18,8 +18,8 @@ final class UpgradeCheck {
   /** Snapshots are exchanged after each of the first commands, and then at this interval. */
   private static final int SNAPSHOT_INTERVAL = 32;
 
-  private final Upgrade upgrade;
-  private final MachineLog log;
+  private final UpgradeSpec upgrade;
+  private final ExecutionLog log;
   private final StateMachine oldMachine;
   private final StateMachine newMachine;
 
@@ -28,7 +28,7 @@ final class UpgradeCheck {
 
   private boolean nondeterministic;
 
-  UpgradeCheck(Upgrade upgrade, MachineLog log) {
+  UpgradeCheck(UpgradeSpec upgrade, ExecutionLog log) {
     this.upgrade = upgrade;
     this.log = log;
     this.oldMachine = upgrade.oldCode().get();
@@ -37,25 +37,25 @@ final class UpgradeCheck {
   }
 
   /** Returns the first incompatibility, or null. */
-  @Nullable Finding run(List<byte[]> newCommands) {
-    Finding finding = replay(newCommands);
+  @Nullable Diagnosis run(List<byte[]> newCommands) {
+    Diagnosis finding = replay(newCommands);
     return nondeterministic ? null : finding;
   }
 
-  private @Nullable Finding replay(List<byte[]> newCommands) {
-    Map<Long, List<Question>> questions =
-        log.questions().stream().collect(Collectors.groupingBy(Question::index));
-    List<Applied> commands =
+  private @Nullable Diagnosis replay(List<byte[]> newCommands) {
+    Map<Long, List<RecordedQuery>> questions =
+        log.queries().stream().collect(Collectors.groupingBy(RecordedQuery::index));
+    List<AppliedCommand> commands =
         log.commands().stream().filter(each -> each.version() <= upgrade.oldVersion()).toList();
     for (int i = 0; i < commands.size(); i++) {
-      Applied applied = commands.get(i);
-      Finding finding = apply(applied, log.text(applied));
+      AppliedCommand applied = commands.get(i);
+      Diagnosis finding = apply(applied, log.text(applied));
       if (finding == null
           && (i < SNAPSHOT_INTERVAL || i % SNAPSHOT_INTERVAL == 0 || i == commands.size() - 1)) {
         finding = exchangeSnapshots(log.text(applied));
       }
       if (finding == null) {
-        finding = ask(questions.getOrDefault(applied.index(), List.of()));
+        finding = compareQueries(questions.getOrDefault(applied.index(), List.of()));
       }
       if (finding != null) {
         return finding;
@@ -65,19 +65,19 @@ final class UpgradeCheck {
   }
 
   /** Applies those that a leader with the new code would log while the old version is active. */
-  private @Nullable Finding tryNewCommands(List<byte[]> commands, Applied last) {
+  private @Nullable Diagnosis tryNewCommands(List<byte[]> commands, AppliedCommand last) {
     long index = last.index();
     for (byte[] command : commands) {
-      if (Upgrade.decodeFailure(newMachine, command) != null) {
+      if (UpgradeSpec.decodeFailure(newMachine, command) != null) {
         continue;
       }
-      String text = log.words().command().apply(command);
+      String text = log.formatters().command().apply(command);
       int required = newMachine.requiredVersion(command.clone());
-      Finding finding = null;
+      Diagnosis finding = null;
       if (required > upgrade.newVersion()) {
         finding =
-            new Finding(
-                Cause.VERSION_NOT_RAISED,
+            new Diagnosis(
+                DivergenceCause.VERSION_NOT_RAISED,
                 text
                     + " requires version "
                     + required
@@ -87,7 +87,7 @@ final class UpgradeCheck {
         index++;
         finding =
             apply(
-                new Applied(
+                new AppliedCommand(
                     index,
                     last.epoch(),
                     last.timeNanos(),
@@ -105,45 +105,45 @@ final class UpgradeCheck {
     return index == last.index() ? null : exchangeSnapshots("the new commands");
   }
 
-  private @Nullable Finding apply(Applied applied, String text) {
+  private @Nullable Diagnosis apply(AppliedCommand applied, String text) {
     if (!applied.isUpgrade()) {
-      String ofOld = Upgrade.decodeFailure(oldMachine, applied.command());
-      String ofNew = Upgrade.decodeFailure(newMachine, applied.command());
+      String ofOld = UpgradeSpec.decodeFailure(oldMachine, applied.command());
+      String ofNew = UpgradeSpec.decodeFailure(newMachine, applied.command());
       if ((ofOld == null) != (ofNew == null)) {
         return ofOld != null
-            ? new Finding(Cause.NEW_COMMAND, text + ": the old code throws " + ofOld)
-            : new Finding(Cause.OLD_COMMAND, text + ": the new code throws " + ofNew);
+            ? new Diagnosis(DivergenceCause.NEW_COMMAND, text + ": the old code throws " + ofOld)
+            : new Diagnosis(DivergenceCause.OLD_COMMAND, text + ": the new code throws " + ofNew);
       }
     }
-    CommandOutcome ofOld = applied.again(oldMachine).ignoringText();
-    CommandOutcome ofNew = applied.again(newMachine);
-    nondeterministic |= ofOld.difference(applied.again(control)) != null;
+    CommandOutcome ofOld = applied.replayOn(oldMachine).ignoringText();
+    CommandOutcome ofNew = applied.replayOn(newMachine);
+    nondeterministic |= ofOld.difference(applied.replayOn(control)) != null;
     String difference = ofOld.difference(ofNew);
     if (difference == null) {
       return null;
     }
     boolean onlyOldThrew = ofOld.thrown() != null && ofNew.thrown() == null;
-    return new Finding(
-        onlyOldThrew ? Cause.NEW_COMMAND : Cause.CHANGED_RULE,
+    return new Diagnosis(
+        onlyOldThrew ? DivergenceCause.NEW_COMMAND : DivergenceCause.CHANGED_RULE,
         text
             + ": the "
             + difference
             + " differs; the old code gives "
-            + ofOld.text(log.words())
+            + ofOld.text(log.formatters())
             + ", the new code "
-            + ofNew.text(log.words()));
+            + ofNew.text(log.formatters()));
   }
 
-  private @Nullable Finding ask(List<Question> questions) {
-    for (Question question : questions) {
+  private @Nullable Diagnosis compareQueries(List<RecordedQuery> questions) {
+    for (RecordedQuery question : questions) {
       byte[] ofOld = answer(oldMachine, question);
       byte[] ofNew = answer(newMachine, question);
       nondeterministic |= !Arrays.equals(ofOld, answer(control, question));
       if (!Arrays.equals(ofOld, ofNew)) {
-        return new Finding(
-            Cause.CHANGED_RULE,
+        return new Diagnosis(
+            DivergenceCause.CHANGED_RULE,
             "the answer to the query "
-                + log.words().query().apply(question.query())
+                + log.formatters().query().apply(question.query())
                 + " differs after command "
                 + question.index());
       }
@@ -151,7 +151,7 @@ final class UpgradeCheck {
     return null;
   }
 
-  private static byte @Nullable [] answer(StateMachine machine, Question question) {
+  private static byte @Nullable [] answer(StateMachine machine, RecordedQuery question) {
     try {
       return machine.query(question.query().clone(), question);
     } catch (RuntimeException e) {
@@ -160,21 +160,21 @@ final class UpgradeCheck {
   }
 
   /** Compares states as the old code writes them, since the new code may write other bytes. */
-  private @Nullable Finding exchangeSnapshots(String after) {
-    byte[] state = States.of(oldMachine);
+  private @Nullable Diagnosis exchangeSnapshots(String after) {
+    byte[] state = StateSerializer.of(oldMachine);
     nondeterministic |=
-        !Arrays.equals(state, States.of(control))
+        !Arrays.equals(state, StateSerializer.of(control))
             || !Arrays.equals(state, rewrite(upgrade.oldCode(), state));
     String where = "the snapshot after " + after;
     byte[] upgraded;
     try {
       upgraded = rewrite(upgrade.newCode(), state);
     } catch (RuntimeException e) {
-      return new Finding(Cause.OLD_SNAPSHOT, where + ": " + e);
+      return new Diagnosis(DivergenceCause.OLD_SNAPSHOT, where + ": " + e);
     }
     if (newMachine.snapshotVersion() > upgrade.oldVersion()) {
-      return new Finding(
-          Cause.NEW_SNAPSHOT,
+      return new Diagnosis(
+          DivergenceCause.NEW_SNAPSHOT,
           where
               + ": snapshotVersion() is "
               + newMachine.snapshotVersion()
@@ -183,24 +183,25 @@ final class UpgradeCheck {
               + " is active");
     }
     try {
-      boolean sameState = Arrays.equals(state, rewrite(upgrade.oldCode(), States.of(newMachine)));
+      boolean sameState =
+          Arrays.equals(state, rewrite(upgrade.oldCode(), StateSerializer.of(newMachine)));
       boolean survives = Arrays.equals(state, rewrite(upgrade.oldCode(), upgraded));
       if (sameState) {
         return survives
             ? null
-            : new Finding(Cause.OLD_SNAPSHOT, where + " restores a different state");
+            : new Diagnosis(DivergenceCause.OLD_SNAPSHOT, where + " restores a different state");
       }
       return survives
-          ? new Finding(Cause.CHANGED_RULE, "the state differs after " + after)
-          : new Finding(Cause.NEW_SNAPSHOT, where + " restores a different state");
+          ? new Diagnosis(DivergenceCause.CHANGED_RULE, "the state differs after " + after)
+          : new Diagnosis(DivergenceCause.NEW_SNAPSHOT, where + " restores a different state");
     } catch (RuntimeException e) {
-      return new Finding(Cause.NEW_SNAPSHOT, where + ": " + e);
+      return new Diagnosis(DivergenceCause.NEW_SNAPSHOT, where + ": " + e);
     }
   }
 
   private static byte[] rewrite(Supplier<? extends StateMachine> code, byte[] state) {
     StateMachine machine = code.get();
-    States.restore(machine, state);
-    return States.of(machine);
+    StateSerializer.restore(machine, state);
+    return StateSerializer.of(machine);
   }
 }

@@ -5,8 +5,8 @@
  * of divergence.
  *
  * <p>Starting points: {@link io.quorate.sim.machine.TestContext} for unit tests, and {@link
- * io.quorate.sim.machine.Draw} for generating commands in a simulation. Internally, {@code Setup}
- * configures a test and {@code Examination} diagnoses common bugs.
+ * io.quorate.sim.machine.Draw} for generating commands in a simulation. Internally, {@code
+ * MachineTestConfig} configures a test and {@code DivergenceAnalyzer} diagnoses common bugs.
  */
 @NullMarked
 package io.quorate.sim.machine;

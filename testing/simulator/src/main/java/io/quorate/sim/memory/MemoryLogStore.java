@@ -115,7 +115,7 @@ public final class MemoryLogStore implements LogStore {
     }
 
     /** Returns the entry at a slot, or null if it is corrupt. */
-    private @Nullable Entry sound(long slot) {
+    private @Nullable Entry readIfIntact(long slot) {
       byte[] frame = frames.get(slot);
       try {
         Entry entry = Entry.decode(frame == null ? new byte[0] : frame);
@@ -150,7 +150,7 @@ public final class MemoryLogStore implements LogStore {
       List<Entry> configurations = new ArrayList<>();
       LogHead head = LogHead.behind(disk.base, snapshot);
       for (long slot = disk.base.slot() + 1; slot <= disk.lastSlot(); slot++) {
-        Entry entry = disk.sound(slot);
+        Entry entry = disk.readIfIntact(slot);
         if (entry != null && !entry.parentHash().equals(head.hash())) {
           throw new StorageFault("slot " + slot + " does not chain to the previous entry");
         }
@@ -244,7 +244,7 @@ public final class MemoryLogStore implements LogStore {
       }
       long through = Math.min(throughSlot, disk.lastSlot());
       for (long slot = fromSlot; slot <= through; slot++) {
-        Entry entry = disk.sound(slot);
+        Entry entry = disk.readIfIntact(slot);
         if (entry == null) {
           throw new DamagedEntries(
               "slot " + slot + " is damaged", found, damagedFrom(slot, through));
@@ -261,7 +261,7 @@ public final class MemoryLogStore implements LogStore {
 
   private List<FaultySlot> damagedFrom(long first, long through) {
     List<FaultySlot> damaged = new ArrayList<>();
-    for (long slot = first; slot <= through && disk.sound(slot) == null; slot++) {
+    for (long slot = first; slot <= through && disk.readIfIntact(slot) == null; slot++) {
       damaged.add(disk.header(slot).asFaulty());
     }
     return damaged;

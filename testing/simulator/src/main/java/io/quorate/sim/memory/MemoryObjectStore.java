@@ -22,7 +22,7 @@ public final class MemoryObjectStore implements ObjectStore {
 
   /** The objects, shared by the stores that are opened on them. */
   public static final class Bucket {
-    private final TreeMap<String, Stored> objects = new TreeMap<>();
+    private final TreeMap<String, StoredObject> objects = new TreeMap<>();
 
     /** Opens a store on this bucket; several may be open at once. */
     public MemoryObjectStore open() {
@@ -30,14 +30,14 @@ public final class MemoryObjectStore implements ObjectStore {
     }
 
     private synchronized ObjectResult execute(ObjectRequest request, String etag) {
-      Stored there = objects.get(request.key());
+      StoredObject existing = objects.get(request.key());
       return switch (request) {
-        case ObjectRequest.Get get -> read(there, get.unlessEtag());
+        case ObjectRequest.Get get -> read(existing, get.unlessEtag());
         case ObjectRequest.Create create ->
-            there == null
+            existing == null
                 ? write(create.key(), create.bytes(), etag)
                 : new ObjectResult.PreconditionFailed();
-        case ObjectRequest.Replace replace -> replace(there, replace, etag);
+        case ObjectRequest.Replace replace -> replace(existing, replace, etag);
         case ObjectRequest.Put put -> write(put.key(), put.bytes(), etag);
         case ObjectRequest.Delete delete -> {
           objects.remove(delete.key());
@@ -47,27 +47,27 @@ public final class MemoryObjectStore implements ObjectStore {
       };
     }
 
-    private static ObjectResult read(@Nullable Stored there, @Nullable String unlessEtag) {
-      if (there == null) {
+    private static ObjectResult read(@Nullable StoredObject existing, @Nullable String unlessEtag) {
+      if (existing == null) {
         return new ObjectResult.Absent();
       }
-      return there.etag.equals(unlessEtag)
+      return existing.etag.equals(unlessEtag)
           ? new ObjectResult.Unchanged()
-          : new ObjectResult.Found(there.bytes.clone(), there.etag);
+          : new ObjectResult.Found(existing.bytes.clone(), existing.etag);
     }
 
     private ObjectResult replace(
-        @Nullable Stored there, ObjectRequest.Replace replace, String etag) {
-      if (there == null) {
+        @Nullable StoredObject existing, ObjectRequest.Replace replace, String etag) {
+      if (existing == null) {
         return new ObjectResult.Absent();
       }
-      return there.etag.equals(replace.etag())
+      return existing.etag.equals(replace.etag())
           ? write(replace.key(), replace.bytes(), etag)
           : new ObjectResult.PreconditionFailed();
     }
 
     private ObjectResult write(String key, byte[] bytes, String etag) {
-      objects.put(key, new Stored(bytes, etag));
+      objects.put(key, new StoredObject(bytes, etag));
       return new ObjectResult.Stored(etag);
     }
 
@@ -87,7 +87,7 @@ public final class MemoryObjectStore implements ObjectStore {
     }
   }
 
-  private record Stored(byte[] bytes, String etag) {}
+  private record StoredObject(byte[] bytes, String etag) {}
 
   private final Bucket bucket;
   private final ObjectCounters counters = new ObjectCounters();

@@ -61,7 +61,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
   public List<SnapshotRef> list() {
     synchronized (disk) {
       return disk.complete.entrySet().stream()
-          .filter(entry -> isSound(entry.getKey(), entry.getValue()))
+          .filter(entry -> isIntact(entry.getKey(), entry.getValue()))
           .map(Map.Entry::getKey)
           .sorted(Comparator.comparingLong(SnapshotRef::slot))
           .toList();
@@ -99,7 +99,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
   private Optional<byte[]> checked(SnapshotRef snapshot) {
     synchronized (disk) {
       byte[] bytes = disk.complete.get(snapshot);
-      if (bytes != null && !isSound(snapshot, bytes)) {
+      if (bytes != null && !isIntact(snapshot, bytes)) {
         throw new StorageFault(snapshot + " is damaged");
       }
       return Optional.ofNullable(bytes);
@@ -123,7 +123,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
         return longer.length;
       }
       disk.partial.remove(snapshot.id());
-      if (!isSound(snapshot, longer)) {
+      if (!isIntact(snapshot, longer)) {
         return 0;
       }
       disk.complete.put(snapshot, longer);
@@ -133,11 +133,11 @@ public final class MemorySnapshotStore implements SnapshotStore {
 
   @Override
   public void prune(int keep, List<SnapshotRef> pinned) {
-    List<SnapshotRef> sound = list();
+    List<SnapshotRef> intact = list();
     synchronized (disk) {
       disk.partial.clear();
       List<SnapshotRef> kept =
-          new ArrayList<>(sound.subList(Math.max(0, sound.size() - keep), sound.size()));
+          new ArrayList<>(intact.subList(Math.max(0, intact.size() - keep), intact.size()));
       kept.addAll(pinned);
       disk.complete.keySet().retainAll(kept);
     }
@@ -146,7 +146,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
   @Override
   public void close() {}
 
-  private static boolean isSound(SnapshotRef snapshot, byte[] bytes) {
+  private static boolean isIntact(SnapshotRef snapshot, byte[] bytes) {
     return bytes.length == snapshot.sizeBytes()
         && Arrays.equals(Checksums.sha256().digest(bytes), snapshot.sha256());
   }

@@ -17,14 +17,14 @@ public final class Link {
   /** The delay that makes {@link #single} drop the message. */
   public static final long LOST = -1;
 
-  private static final long CROWD_BYTES = 1_000;
+  private static final long CONGESTION_BYTES = 1_000;
 
   /** A pending drop or delay of one future message. */
-  private static final class Single {
+  private static final class MessageFault {
     private int left;
     private final long lateNanos;
 
-    Single(int left, long lateNanos) {
+    MessageFault(int left, long lateNanos) {
       this.left = left;
       this.lateNanos = lateNanos;
     }
@@ -34,14 +34,14 @@ public final class Link {
   private final SimRandom random;
   private final ArrayDeque<World.Action> held = new ArrayDeque<>();
   private final TreeMap<String, Integer> droppedKinds = new TreeMap<>();
-  private final List<Single> singles = new ArrayList<>();
+  private final List<MessageFault> messageFaults = new ArrayList<>();
   private LinkProfile profile;
   private int cuts;
   private int clogs;
   private long extraNanos;
   private double extraLossRate;
   private long lastArrivalNanos;
-  private long bytesOnTheWay;
+  private long bytesInFlight;
 
   Link(World world, SimRandom random, LinkProfile profile) {
     this.world = world;
@@ -92,17 +92,17 @@ public final class Link {
 
   /** Drops or delays the n-th message from now, counting from 1. */
   public void single(int number, long lateNanos) {
-    singles.add(new Single(number, lateNanos));
+    messageFaults.add(new MessageFault(number, lateNanos));
   }
 
   /** Counts a message and returns its extra delay, 0 for none, or {@link #LOST}. */
   long nextIsLate() {
     long late = 0;
-    for (int i = 0; i < singles.size(); i++) {
-      Single each = singles.get(i);
+    for (int i = 0; i < messageFaults.size(); i++) {
+      MessageFault each = messageFaults.get(i);
       if (--each.left == 0) {
         late = late == LOST ? LOST : each.lateNanos;
-        singles.remove(i--);
+        messageFaults.remove(i--);
       }
     }
     return late;
@@ -115,7 +115,7 @@ public final class Link {
     extraNanos = 0;
     extraLossRate = 0;
     droppedKinds.clear();
-    singles.clear();
+    messageFaults.clear();
     profile = profile.withoutFaults();
     release();
   }
@@ -148,11 +148,11 @@ public final class Link {
       at = Math.max(at, lastArrivalNanos + 1);
       lastArrivalNanos = at;
     }
-    bytesOnTheWay += sizeBytes;
+    bytesInFlight += sizeBytes;
     world.at(
         at,
         () -> {
-          bytesOnTheWay -= sizeBytes;
+          bytesInFlight -= sizeBytes;
           arrive(arrival);
         });
   }
@@ -171,8 +171,8 @@ public final class Link {
    * Returns true if enough bytes are in flight for small messages to overtake them. The threshold
    * is low, because simulations send little data.
    */
-  boolean isCrowded() {
-    return bytesOnTheWay > CROWD_BYTES;
+  boolean isCongested() {
+    return bytesInFlight > CONGESTION_BYTES;
   }
 
   void carryAgain(long sizeBytes, World.Action arrival) {

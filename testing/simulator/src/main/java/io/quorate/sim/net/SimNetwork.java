@@ -127,8 +127,8 @@ public final class SimNetwork {
   }
 
   /** Returns true if the link is congested, so that eligible messages overtake others. */
-  boolean isCrowded(NodeId from, NodeId to) {
-    return link(from.value(), to.value()).isCrowded();
+  boolean isCongested(NodeId from, NodeId to) {
+    return link(from.value(), to.value()).isCongested();
   }
 
   /** Sends a frame from one replica to another. */

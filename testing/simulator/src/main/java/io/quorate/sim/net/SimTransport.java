@@ -38,7 +38,7 @@ public final class SimTransport implements Transport {
   private final CrashSwitch crash;
   private final Watcher watcher;
   private @Nullable Listener listener;
-  private final Set<SimTransport> met = new HashSet<>();
+  private final Set<SimTransport> connected = new HashSet<>();
   private @Nullable Set<NodeId> known;
   private boolean closed;
 
@@ -93,11 +93,12 @@ public final class SimTransport implements Transport {
       return;
     }
     crash.call("send to " + to);
-    boolean crowded = network.isCrowded(self, to);
+    boolean congested = network.isCongested(self, to);
     List<ProtocolMessage> ahead =
-        crowded ? messages.stream().filter(ProtocolMessage::mayOvertake).toList() : List.of();
+        congested ? messages.stream().filter(ProtocolMessage::mayOvertake).toList() : List.of();
     send(to, ahead, true);
-    send(to, crowded ? messages.stream().filter(m -> !m.mayOvertake()).toList() : messages, false);
+    send(
+        to, congested ? messages.stream().filter(m -> !m.mayOvertake()).toList() : messages, false);
   }
 
   private void send(NodeId to, List<ProtocolMessage> messages, boolean ahead) {
@@ -118,7 +119,7 @@ public final class SimTransport implements Transport {
 
   @Override
   public void members(List<Member> members) {
-    met.removeIf(other -> members.stream().noneMatch(m -> m.node().equals(other.self)));
+    connected.removeIf(other -> members.stream().noneMatch(m -> m.node().equals(other.self)));
     if (known != null) {
       knowsOnly(members.stream().map(Member::node).toList());
     }
@@ -127,7 +128,10 @@ public final class SimTransport implements Transport {
   /** Hands an arriving frame to the replica. */
   public void deliver(NodeId from, SimNetwork.Frame frame) {
     Listener to = listener;
-    if (closed || to == null || !isConnected(frame.sender()) || !meets(from, frame.sender(), to)) {
+    if (closed
+        || to == null
+        || !isConnected(frame.sender())
+        || !handshakeWith(from, frame.sender(), to)) {
       return;
     }
     for (int i = 0; i < frame.messages().size(); i++) {
@@ -154,13 +158,13 @@ public final class SimTransport implements Transport {
    */
   public boolean connect(NodeId peer, @Nullable SimTransport other) {
     Listener own = listener;
-    if (other != null && !other.met.contains(this)) {
-      met.remove(other); // the peer has disconnected
+    if (other != null && !other.connected.contains(this)) {
+      connected.remove(other); // the peer has disconnected
     }
-    if (other == null || own == null || !meets(peer, other, own)) {
+    if (other == null || own == null || !handshakeWith(peer, other, own)) {
       return false;
     }
-    other.met.add(this);
+    other.connected.add(this);
     return true;
   }
 
@@ -168,8 +172,8 @@ public final class SimTransport implements Transport {
    * Performs the handshake before the first message, like a real connection. If the sender has
    * closed since, only its half of the handshake is delivered.
    */
-  private boolean meets(NodeId from, @Nullable SimTransport sender, Listener own) {
-    if (sender == null || met.contains(sender)) {
+  private boolean handshakeWith(NodeId from, @Nullable SimTransport sender, Listener own) {
+    if (sender == null || connected.contains(sender)) {
       return true;
     }
     Listener other = sender.listener;
@@ -188,7 +192,7 @@ public final class SimTransport implements Transport {
       world.tell(TraceKind.DROP, self.value(), from.value(), refused, 0);
       return false;
     }
-    met.add(sender);
+    connected.add(sender);
     return true;
   }
 

@@ -36,7 +36,7 @@ public final class SimBucket {
   private final SimRandom random;
   private final StoreFaults faults = new StoreFaults();
   private final TreeMap<String, byte[]> objects = new TreeMap<>();
-  private final TreeMap<String, Integer> writersUnderWay = new TreeMap<>();
+  private final TreeMap<String, Integer> writesInFlight = new TreeMap<>();
   private final List<Hold> holds = new ArrayList<>();
   private final List<BucketInvariant> watchers = new ArrayList<>();
   private long requests;
@@ -82,7 +82,7 @@ public final class SimBucket {
 
   /** Returns true if a write to this key was sent, and has been neither executed nor abandoned. */
   public boolean writeUnderWay(String key) {
-    return writersUnderWay.containsKey(key);
+    return writesInFlight.containsKey(key);
   }
 
   /** Returns the number of requests sent so far. */
@@ -135,9 +135,10 @@ public final class SimBucket {
       NodeId node, int incarnation, ObjectRequest request, ObjectStore.Listener listener) {
     SimRequest sent = new SimRequest(++requests, node, incarnation, request, listener);
     if (sent.mutates()) {
-      writersUnderWay.merge(sent.key(), 1, Integer::sum);
+      writesInFlight.merge(sent.key(), 1, Integer::sum);
     }
-    world.tell(TraceKind.STORE, node.value(), null, new Shown(sent, "", null), sent.id());
+    world.tell(
+        TraceKind.STORE, node.value(), null, new RequestDescription(sent, "", null), sent.id());
     guarded(() -> watchers.forEach(watcher -> watcher.onSent(sent)));
     return sent;
   }
@@ -155,15 +156,16 @@ public final class SimBucket {
   /** Executes a request and returns its response without sending it. */
   ObjectResult execute(SimRequest sent) {
     boolean late = sent.answered();
-    boolean met = sent.mutates() && writersUnderWay.getOrDefault(sent.key(), 0) > (late ? 0 : 1);
+    boolean concurrent =
+        sent.mutates() && writesInFlight.getOrDefault(sent.key(), 0) > (late ? 0 : 1);
     settle(sent);
     byte[] before = objects.get(sent.key());
     ObjectResult result;
     double conflicts = options.conflictRate() + faults.conflictRate();
-    if (met && random.chance(conflicts)) {
+    if (concurrent && random.chance(conflicts)) {
       result = new ObjectResult.Conflict();
     } else {
-      result = carryOut(sent.request(), before);
+      result = applyRequest(sent.request(), before);
     }
     Execution done = new Execution(sent, before, objects.get(sent.key()), result);
     count(done, late);
@@ -176,7 +178,7 @@ public final class SimBucket {
   }
 
   private Object executed(SimRequest sent, ObjectResult result) {
-    Shown shown = new Shown(sent, " -> ", result);
+    RequestDescription shown = new RequestDescription(sent, " -> ", result);
     return sent.answerIsLost() || sent.answered()
         ? new Object() {
           @Override
@@ -196,19 +198,24 @@ public final class SimBucket {
   void answer(SimRequest sent, ObjectResult result) {
     settle(sent);
     if (sent.takeAnswer()) {
-      world.tell(TraceKind.STORE, sent.node().value(), "store", new Shown(sent, " -> ", result), 0);
-      sent.tell(result);
+      world.tell(
+          TraceKind.STORE,
+          sent.node().value(),
+          "store",
+          new RequestDescription(sent, " -> ", result),
+          0);
+      sent.notifyListener(result);
     }
   }
 
   /** Stops counting a request as in flight, although it may still be executed. */
   void settle(SimRequest sent) {
     if (sent.mutates() && !sent.executed() && !sent.answered()) {
-      writersUnderWay.computeIfPresent(sent.key(), (k, count) -> count == 1 ? null : count - 1);
+      writesInFlight.computeIfPresent(sent.key(), (k, count) -> count == 1 ? null : count - 1);
     }
   }
 
-  private ObjectResult carryOut(ObjectRequest request, byte @Nullable [] before) {
+  private ObjectResult applyRequest(ObjectRequest request, byte @Nullable [] before) {
     String key = request.key();
     return switch (request) {
       case ObjectRequest.Get get -> read(get, before);
@@ -314,12 +321,12 @@ public final class SimBucket {
   }
 
   /** A lazily formatted trace line. */
-  private final class Shown {
+  private final class RequestDescription {
     private final SimRequest request;
     private final String link;
     private final @Nullable ObjectResult result;
 
-    Shown(SimRequest request, String link, @Nullable ObjectResult result) {
+    RequestDescription(SimRequest request, String link, @Nullable ObjectResult result) {
       this.request = request;
       this.link = link;
       this.result = result;

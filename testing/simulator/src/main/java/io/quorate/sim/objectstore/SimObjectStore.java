@@ -32,7 +32,7 @@ public final class SimObjectStore implements ObjectStore {
   private final ObjectCounters counters = new ObjectCounters();
   private final List<SimRequest> waiting = new ArrayList<>();
   private boolean closed;
-  private boolean gone;
+  private boolean abandoned;
 
   SimObjectStore(
       World world,
@@ -68,7 +68,7 @@ public final class SimObjectStore implements ObjectStore {
   }
 
   private void done(ObjectRequest request, Listener listener, ObjectResult result) {
-    if (gone) {
+    if (abandoned) {
       return;
     }
     counters.count(request, result);
@@ -92,14 +92,14 @@ public final class SimObjectStore implements ObjectStore {
   /** Drops all further responses after a crash. Requests already sent remain in flight. */
   public void abandon() {
     closed = true;
-    gone = true;
+    abandoned = true;
   }
 
   /** Schedules the execution and the response of a request, if any. */
   private void plan(SimRequest sent, long timeoutNanos) {
     StoreFaults faults = bucket.faults();
-    long up = wayNanos() + faults.delayNanos(sent.key());
-    long down = wayNanos();
+    long up = oneWayLatencyNanos() + faults.delayNanos(sent.key());
+    long down = oneWayLatencyNanos();
     if (random.chance(bucket.options().tailRate())) {
       up += random.exponential(bucket.options().tailMeanNanos());
     }
@@ -157,7 +157,7 @@ public final class SimObjectStore implements ObjectStore {
     }
   }
 
-  private long wayNanos() {
+  private long oneWayLatencyNanos() {
     StoreOptions options = bucket.options();
     return options.leastNanos() / 2 + random.exponential(options.meanNanos());
   }

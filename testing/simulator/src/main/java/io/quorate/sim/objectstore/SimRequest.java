@@ -108,7 +108,7 @@ public final class SimRequest {
     return first;
   }
 
-  void tell(ObjectResult result) {
+  void notifyListener(ObjectResult result) {
     listener.onDone(result);
   }
 

@@ -21,18 +21,18 @@ public final class StoreFaults {
    *
    * @param keys a substring of the keys, {@code p.3} for the fourth partition, or "-" for all
    */
-  private record Slow(String keys, long delayNanos) {
+  private record LatencyRule(String keys, long delayNanos) {
     boolean concerns(String key) {
       return keys.equals("-") || key.contains(keys) || keys.equals(partition(key));
     }
   }
 
   private final TreeMap<NodeId, Integer> cut = new TreeMap<>();
-  private final List<Slow> slow = new ArrayList<>();
+  private final List<LatencyRule> slow = new ArrayList<>();
   private final List<String> denied = new ArrayList<>();
   private int answersToLose;
   private int outages;
-  private int fillings;
+  private int fullFaults;
   private double errorRate;
   private double lostRate;
   private double lateRate;
@@ -60,16 +60,16 @@ public final class StoreFaults {
 
   /** Makes the store full until a matching {@link #empty}. */
   public void fill() {
-    fillings++;
+    fullFaults++;
   }
 
   /** Undoes one call of {@code fill}. */
   public void empty() {
-    fillings = Math.max(0, fillings - 1);
+    fullFaults = Math.max(0, fullFaults - 1);
   }
 
   boolean full() {
-    return fillings > 0;
+    return fullFaults > 0;
   }
 
   /** Disconnects a replica from the store until a matching {@link #mend}. */
@@ -86,12 +86,12 @@ public final class StoreFaults {
    * Delays requests for some keys: a substring, a partition such as {@code p.3}, or "-" for all.
    */
   public void slow(String keys, long delayNanos) {
-    slow.add(new Slow(keys, delayNanos));
+    slow.add(new LatencyRule(keys, delayNanos));
   }
 
   /** Undoes one call of {@link #slow}. */
   public void fast(String keys, long delayNanos) {
-    slow.remove(new Slow(keys, delayNanos));
+    slow.remove(new LatencyRule(keys, delayNanos));
   }
 
   /** Makes reads return "not found" for keys that contain the given string. */
@@ -154,7 +154,7 @@ public final class StoreFaults {
     denied.clear();
     answersToLose = 0;
     outages = 0;
-    fillings = 0;
+    fullFaults = 0;
     errorRate = 0;
     lostRate = 0;
     lateRate = 0;
@@ -168,7 +168,7 @@ public final class StoreFaults {
 
   long delayNanos(String key) {
     long delay = 0;
-    for (Slow each : slow) {
+    for (LatencyRule each : slow) {
       if (each.concerns(key)) {
         delay += each.delayNanos();
       }

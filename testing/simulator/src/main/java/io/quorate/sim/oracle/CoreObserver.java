@@ -74,24 +74,24 @@ public final class CoreObserver {
     }
   }
 
-  void configured(Configuration inForce) {
-    if (inForce.isJoint()) {
+  void configured(Configuration active) {
+    if (active.isJoint()) {
       world.coverage().hit("members.joint");
     }
-    if (!stepped && isChanging(inForce)) {
+    if (!stepped && isChanging(active)) {
       world.coverage().hit("members.restart in a change");
     }
-    world.tell(TraceKind.LIFE, node.value(), null, "members: " + inForce, 0);
-    configured = inForce;
-    members = inForce;
+    world.tell(TraceKind.LIFE, node.value(), null, "members: " + active, 0);
+    configured = active;
+    members = active;
   }
 
-  private static boolean isChanging(Configuration inForce) {
-    return isJoining(inForce) || inForce.voters().stream().anyMatch(n -> !inForce.staysVoter(n));
+  private static boolean isChanging(Configuration active) {
+    return isJoining(active) || active.voters().stream().anyMatch(n -> !active.staysVoter(n));
   }
 
-  private static boolean isJoining(Configuration inForce) {
-    return inForce.members().stream()
+  private static boolean isJoining(Configuration active) {
+    return active.members().stream()
         .anyMatch(member -> member.part() == Part.JOINING || member.part() == Part.ENTERING);
   }
 
@@ -102,7 +102,7 @@ public final class CoreObserver {
     }
   }
 
-  private void endsToLead() {
+  private void onStepDown() {
     if (members.isVoter(node) && !members.staysVoter(node)) {
       world.coverage().hit("members.leader leaves");
     }
@@ -195,7 +195,7 @@ public final class CoreObserver {
     }
     epoch = change.epoch();
     if (leads && change.role() != Role.LEADER) {
-      endsToLead();
+      onStepDown();
     }
     leads = change.role() == Role.LEADER;
     // Mask terms and names, or every change would get its own counter.
@@ -254,11 +254,11 @@ public final class CoreObserver {
       configured = null;
     }
     if (++steps % STATUS_EVERY == 0) {
-      look(core);
+      checkStatus(core);
     }
   }
 
-  private void look(ReplicaCore core) {
+  private void checkStatus(ReplicaCore core) {
     ReplicaStatus status = core.status();
     ReplicaStatus before = lastStatus;
     lastStatus = status;

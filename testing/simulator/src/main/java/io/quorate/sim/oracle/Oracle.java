@@ -44,7 +44,7 @@ public final class Oracle {
 
   private final World world;
   private final Traits traits;
-  private List<? extends ProtocolInvariant> words = List.of();
+  private List<? extends ProtocolInvariant> describers = List.of();
   private final SortedMap<NodeId, SimDisk> disks;
   private final List<Entry> committed = new ArrayList<>();
   private final List<Long> committedIn = new ArrayList<>();
@@ -89,7 +89,7 @@ public final class Oracle {
 
   /** Sets the invariants that format trace lines in the protocol's terminology. */
   public void tellBy(List<? extends ProtocolInvariant> protocol) {
-    words = protocol;
+    describers = protocol;
   }
 
   /** Records the configuration that a replica now uses. */
@@ -114,13 +114,13 @@ public final class Oracle {
   }
 
   /** Sets the listener for new leaders. */
-  public void onTakeover(Consumer<NodeId> told) {
-    takeovers = told;
+  public void onTakeover(Consumer<NodeId> listener) {
+    takeovers = listener;
   }
 
   /** Sets the listener for entries that record the outcome of an effect. */
-  public void onSettlement(BiConsumer<Entry, Settlement> told) {
-    settlements = told;
+  public void onSettlement(BiConsumer<Entry, Settlement> listener) {
+    settlements = listener;
   }
 
   /** Returns the expected properties of the protocol. */
@@ -306,7 +306,12 @@ public final class Oracle {
 
   /** Records and checks a role change. */
   void onRole(NodeId node, RoleChange change, LogView log) {
-    world.tell(TraceKind.ROLE, node.value(), null, new ToldRole(change, words), change.epoch());
+    world.tell(
+        TraceKind.ROLE,
+        node.value(),
+        null,
+        new RoleChangeEvent(change, describers),
+        change.epoch());
     if (!node.equals(change.leader()) || change.role() != Role.LEADER) {
       return;
     }
@@ -431,7 +436,7 @@ public final class Oracle {
   }
 
   private @Nullable String record(byte[] hardState) {
-    return words.isEmpty() ? null : words.getFirst().describe(hardState);
+    return describers.isEmpty() ? null : describers.getFirst().describe(hardState);
   }
 
   private Object describe(DurableWrite write) {

@@ -43,16 +43,16 @@ public final class Receiver {
   }
 
   /** Receives the outcome of a call, unless the response is lost. */
-  interface Caller {
+  interface ResponseCallback {
     /** Reports success. The response may be null. */
     void done(byte @Nullable [] answer);
 
     /** Reports failure. The effect may still have been executed. */
-    void failed(String trouble, boolean forGood);
+    void failed(String trouble, boolean permanent);
   }
 
   /** The outcome of a call. */
-  private enum Fate {
+  private enum CallOutcome {
     DONE,
     DONE_UNHEARD,
     DONE_CALLED_FAILED,
@@ -70,14 +70,14 @@ public final class Receiver {
   }
 
   /** One line of the ledger: a call that arrived. */
-  private record Line(String key, long epoch, int number, long nanos, Fate result) {}
+  private record CallRecord(String key, long epoch, int number, long nanos, CallOutcome result) {}
 
   private final World world;
   private final Watcher watcher;
   private final SimRandom random;
   private final Map<String, EffectOptions> types = new TreeMap<>();
   private final Map<String, Function<byte[], byte @Nullable []>> answers = new TreeMap<>();
-  private final List<Line> ledger = new ArrayList<>();
+  private final List<CallRecord> ledger = new ArrayList<>();
   private final Set<String> done = new HashSet<>();
   private final long meanNanos;
   private double trouble;
@@ -150,46 +150,49 @@ public final class Receiver {
     return ledger.toString();
   }
 
-  void call(NodeId from, String type, byte[] payload, Attempt attempt, Caller caller) {
+  void call(NodeId from, String type, byte[] payload, Attempt attempt, ResponseCallback caller) {
     world.coverage().hit("effect.attempted");
     world.tell(TraceKind.EFFECT, from.value(), null, attempt, attempt.number());
     watcher.onAttempt(from, type, payload, attempt);
-    Fate fate = refuses ? Fate.REFUSED : draw();
+    CallOutcome outcome = refuses ? CallOutcome.REFUSED : draw();
     long mean = trouble == 0 ? PROMPT_NANOS : meanNanos;
     long thereNanos = random.exponential(mean);
     long backNanos = random.exponential(mean);
-    if (!fate.arrives()) {
+    if (!outcome.arrives()) {
       world.coverage().hit("effect.call lost");
       return;
     }
     world.after(
         thereNanos,
         () -> {
-          arrive(attempt, fate);
-          if (fate != Fate.DONE_UNHEARD) {
-            world.after(backNanos, () -> answer(type, payload, fate, caller));
+          arrive(attempt, outcome);
+          if (outcome != CallOutcome.DONE_UNHEARD) {
+            world.after(backNanos, () -> answer(type, payload, outcome, caller));
           }
         });
   }
 
-  private Fate draw() {
-    return random.chance(trouble) ? random.pick(Arrays.asList(Fate.values())) : Fate.DONE;
+  private CallOutcome draw() {
+    return random.chance(trouble)
+        ? random.pick(Arrays.asList(CallOutcome.values()))
+        : CallOutcome.DONE;
   }
 
-  private void arrive(Attempt attempt, Fate fate) {
-    Line line = new Line(attempt.key(), attempt.epoch(), attempt.number(), world.now(), fate);
+  private void arrive(Attempt attempt, CallOutcome outcome) {
+    CallRecord line =
+        new CallRecord(attempt.key(), attempt.epoch(), attempt.number(), world.now(), outcome);
     ledger.add(line);
-    world.tell(TraceKind.EFFECT, "receiver", null, line, fate.ordinal());
-    if (fate.isDone() && !done.add(attempt.key())) {
+    world.tell(TraceKind.EFFECT, "receiver", null, line, outcome.ordinal());
+    if (outcome.isDone() && !done.add(attempt.key())) {
       world.coverage().hit("effect.repeated");
     }
   }
 
-  private void answer(String type, byte[] payload, Fate fate, Caller caller) {
-    if (fate == Fate.DONE) {
+  private void answer(String type, byte[] payload, CallOutcome outcome, ResponseCallback caller) {
+    if (outcome == CallOutcome.DONE) {
       caller.done(Objects.requireNonNull(answers.get(type)).apply(payload));
     } else {
-      caller.failed("the receiver says " + fate, fate == Fate.REFUSED_FOR_GOOD);
+      caller.failed("the receiver says " + outcome, outcome == CallOutcome.REFUSED_FOR_GOOD);
     }
   }
 

@@ -16,10 +16,10 @@ import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.outside.Receiver;
 import io.quorate.sim.trace.TraceLine;
 import io.quorate.sim.trace.TraceLog;
-import io.quorate.sim.workload.Errands;
 import io.quorate.sim.workload.KvClient;
 import io.quorate.sim.workload.KvClient.Pending;
-import io.quorate.sim.workload.Workload;
+import io.quorate.sim.workload.KvWorkload;
+import io.quorate.sim.workload.TimerAndEffectChecker;
 import io.quorate.sim.workload.WorkloadOptions;
 import io.quorate.sim.world.World;
 import java.io.IOException;
@@ -57,7 +57,7 @@ public final class Scenario {
 
   private final World world;
   private final SimCluster cluster;
-  private final Workload workload;
+  private final KvWorkload workload;
   private final FaultInjector injector;
   private final TreeMap<Integer, KvClient> clients = new TreeMap<>();
 
@@ -65,7 +65,7 @@ public final class Scenario {
     world = new World(builder.seed, 5_000_000, new TraceLog(TRACE_FILE != null));
     EffectOptions effects = builder.effects;
     workload =
-        new Workload(world, WorkloadOptions.CALM.withClients(0).withErrands(effects != null));
+        new KvWorkload(world, WorkloadOptions.CALM.withClients(0).withErrands(effects != null));
     cluster =
         new SimCluster(
             world,
@@ -165,8 +165,8 @@ public final class Scenario {
     return errands().receiver();
   }
 
-  private Errands errands() {
-    Errands errands = workload.errands();
+  private TimerAndEffectChecker errands() {
+    TimerAndEffectChecker errands = workload.effectChecker();
     if (errands == null) {
       throw new IllegalStateException(
           "effects are not enabled in this scenario; call Builder.effects()");
@@ -349,7 +349,7 @@ public final class Scenario {
   /** Heals the group, waits for the replicas to converge, and checks all operations. */
   public void check() {
     heal();
-    if (workload.errands() != null) {
+    if (workload.effectChecker() != null) {
       until(() -> errands().waiting() == null, BOUND, "every effect is done or a dead letter");
     }
     untilEqual();

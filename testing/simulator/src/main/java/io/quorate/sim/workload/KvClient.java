@@ -10,7 +10,7 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.sim.workload.KvCommand.Op;
-import io.quorate.sim.workload.Operation.Verdict;
+import io.quorate.sim.workload.Operation.Status;
 import io.quorate.sim.world.World;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -58,27 +58,27 @@ public final class KvClient {
 
     /** Returns true if the operation has completed, successfully or not. */
     public boolean isDone() {
-      return operation.verdict != Verdict.OPEN;
+      return operation.status != Status.OPEN;
     }
 
     /** Returns true if the operation took effect and its result is known. */
     public boolean succeeded() {
-      return operation.verdict == Verdict.DONE;
+      return operation.status == Status.DONE;
     }
 
     /** Returns true if it is unknown whether the operation took effect. */
     public boolean isIndeterminate() {
-      return operation.verdict == Verdict.UNKNOWN;
+      return operation.status == Status.UNKNOWN;
     }
 
     /** Returns true if the operation was refused and is known to have had no effect. */
     public boolean isRefused() {
-      return operation.verdict == Verdict.REFUSED;
+      return operation.status == Status.REFUSED;
     }
 
     /** Returns the value read, or the previous value for a put; 0 if absent or unknown. */
     public long value() {
-      KvAnswer answer = operation.answer;
+      KvResult answer = operation.answer;
       return answer == null ? 0 : answer.value();
     }
 
@@ -105,15 +105,15 @@ public final class KvClient {
 
   /** Schedules a timer, replacing any timer with the same name. */
   public Pending schedule(int timer, Duration after) {
-    return write(beside(Errand.timer(timer, Math.toIntExact(after.toMillis()))));
+    return write(commandWith(EffectChain.timer(timer, Math.toIntExact(after.toMillis()))));
   }
 
   /** Emits an effect with the given ordering key. */
   public Pending emit(int line) {
-    return write(beside(Errand.effect(line)));
+    return write(commandWith(EffectChain.effect(line)));
   }
 
-  private KvCommand beside(Errand errand) {
+  private KvCommand commandWith(EffectChain errand) {
     return new KvCommand(Op.PUT, nextId(), true, 0, serial, 0, 0, errand);
   }
 
@@ -125,10 +125,10 @@ public final class KvClient {
   /** Reads a key with the given consistency. */
   public Pending get(int key, ReadConsistency consistency) {
     Operation operation = open(nextId(), null, consistency, key, 0);
-    log.read(SimKv.queryOf(key), consistency)
+    log.read(SimKvStateMachine.queryOf(key), consistency)
         .whenComplete((bytes, failure) -> {
           if (bytes != null) {
-            KvAnswer answer = KvAnswer.decode(bytes);
+            KvResult answer = KvResult.decode(bytes);
             ledger.done(operation, answer.index(), answer);
           } else {
             refused(operation, failure);
@@ -145,7 +145,7 @@ public final class KvClient {
         .thenCompose(in -> in.submit(command.encode()))
         .whenComplete((receipt, failure) -> {
           if (receipt != null) {
-            ledger.done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
+            ledger.done(operation, receipt.index(), KvResult.decode(receipt.result()));
           } else {
             refused(operation, failure);
           }

@@ -5,7 +5,7 @@ package io.quorate.sim.workload;
 import io.quorate.core.log.Bytes;
 
 /**
- * A command for {@link SimKv}.
+ * A command for {@link SimKvStateMachine}.
  *
  * @param id the operation ID, which is unique in the run, stable across retries, and identifies the
  *     client
@@ -15,19 +15,19 @@ import io.quorate.core.log.Bytes;
  * @param b value to set by a compare-and-set; for a put, the only epoch in which it may be applied,
  *     or 0 for any
  * @param padding number of extra bytes, to vary the size
- * @param errand the command's timers and effects
+ * @param chain the command's timers and effects
  */
 record KvCommand(
-    Op op, long id, boolean once, int key, long a, long b, int padding, Errand errand) {
+    Op op, long id, boolean once, int key, long a, long b, int padding, EffectChain chain) {
   static final int HEAD_BYTES = 40;
 
   /** Creates a command without timers or effects. */
   KvCommand(Op op, long id, boolean once, int key, long a, long b, int padding) {
-    this(op, id, once, key, a, b, padding, Errand.NONE);
+    this(op, id, once, key, a, b, padding, EffectChain.NONE);
   }
 
   /** Returns a copy with the given timers and effects. */
-  KvCommand with(Errand more) {
+  KvCommand with(EffectChain more) {
     return new KvCommand(op, id, once, key, a, b, padding, more);
   }
 
@@ -49,7 +49,7 @@ record KvCommand(
     Bytes.putLong(bytes, 16, a);
     Bytes.putLong(bytes, 24, b);
     Bytes.putInt(bytes, 32, padding);
-    errand.encode(bytes, 2, 36);
+    chain.encode(bytes, 2, 36);
     return bytes;
   }
 
@@ -62,6 +62,6 @@ record KvCommand(
         Bytes.getLong(bytes, 16),
         Bytes.getLong(bytes, 24),
         Bytes.getInt(bytes, 32),
-        Errand.decode(bytes, 2, 36));
+        EffectChain.decode(bytes, 2, 36));
   }
 }

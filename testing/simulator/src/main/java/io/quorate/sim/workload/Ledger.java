@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * order. Given the log, this checks linearizability in linear time. At the end, the checkers in
  * {@code sim.check} verify the same history independently.
  */
-public final class Ledger implements SimKv.Watcher {
+public final class Ledger implements SimKvStateMachine.ApplyListener {
   private static final Linearizability.Limits SEARCH =
       new Linearizability.Limits(300_000, Duration.ofHours(1)); // bounded by steps, not time
 
@@ -47,14 +47,14 @@ public final class Ledger implements SimKv.Watcher {
   /** The slack under the {@code drift} family, whose clocks run slow by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
-  private record Applied(long id, KvAnswer answer) {}
+  private record AppliedOperation(long id, KvResult answer) {}
 
-  private record Known(long nanos, long index) {}
+  private record ObservedIndex(long nanos, long index) {}
 
   private final World world;
   private final Oracle oracle;
   private final List<Operation> operations = new ArrayList<>();
-  private final Map<Long, Applied> effects = new HashMap<>();
+  private final Map<Long, AppliedOperation> effects = new HashMap<>();
   private final Map<Long, Long> indexOfOnce = new HashMap<>();
 
   /** The first index of each command that may be applied more than once. */
@@ -62,7 +62,7 @@ public final class Ledger implements SimKv.Watcher {
 
   private final PublishedEvents events = new PublishedEvents();
   private final Map<Integer, TreeMap<Long, Long>> valuesByKey = new TreeMap<>();
-  private final List<Known> known = new ArrayList<>();
+  private final List<ObservedIndex> known = new ArrayList<>();
   private long knownIndex;
   private long applied;
   private boolean undecided;
@@ -73,7 +73,7 @@ public final class Ledger implements SimKv.Watcher {
   public Ledger(World world, Oracle oracle) {
     this.world = world;
     this.oracle = oracle;
-    known.add(new Known(0, 0));
+    known.add(new ObservedIndex(0, 0));
   }
 
   /** Returns all operations in invocation order. */
@@ -93,7 +93,7 @@ public final class Ledger implements SimKv.Watcher {
   /** Returns the number of operations that completed with a result. */
   public long completed() {
     return operations.stream()
-        .filter(operation -> operation.verdict == Operation.Verdict.DONE)
+        .filter(operation -> operation.status == Operation.Status.DONE)
         .count();
   }
 
@@ -125,13 +125,13 @@ public final class Ledger implements SimKv.Watcher {
       int client = (int) (operation.id >>> 32);
       operation.historyId = history.call(client, call, operation.consistency, world.now());
     }
-    world.tell(TraceKind.CALL, operation.client, null, operation.asked(), operation.id);
+    world.tell(TraceKind.CALL, operation.client, null, operation.lazyDescription(), operation.id);
   }
 
   /** Records how the future of a command ended. */
   void ended(Operation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
-      done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
+      done(operation, receipt.index(), KvResult.decode(receipt.result()));
     } else {
       ConsensusException why = SimClient.unwrap(failure);
       refused(operation, why.outcome(), why.getClass().getSimpleName());
@@ -139,8 +139,8 @@ public final class Ledger implements SimKv.Watcher {
   }
 
   /** Records and checks a successful response. */
-  void done(Operation operation, long index, KvAnswer answer) {
-    operation.verdict = Operation.Verdict.DONE;
+  void done(Operation operation, long index, KvResult answer) {
+    operation.status = Operation.Status.DONE;
     operation.endedNanos = world.now();
     operation.index = index;
     operation.answer = answer;
@@ -156,7 +156,7 @@ public final class Ledger implements SimKv.Watcher {
     }
     if (index > knownIndex && makesKnown(operation)) {
       knownIndex = index;
-      known.add(new Known(world.now(), index));
+      known.add(new ObservedIndex(world.now(), index));
     }
   }
 
@@ -170,12 +170,12 @@ public final class Ledger implements SimKv.Watcher {
   /** Records and checks an error response. */
   void refused(Operation operation, Outcome outcome, String why) {
     operation.refused(outcome, world.now());
-    if (operation.historyId >= 0 && operation.verdict == Operation.Verdict.REFUSED) {
+    if (operation.historyId >= 0 && operation.status == Operation.Status.REFUSED) {
       history.fail(operation.historyId, why, world.now());
     } else if (operation.historyId >= 0) {
       history.info(operation.historyId, why, world.now());
     }
-    world.coverage().hit("operation." + operation.verdict + " " + why);
+    world.coverage().hit("operation." + operation.status + " " + why);
     world.tell(TraceKind.REPLY, operation.client, null, operation + " " + why, outcome.ordinal());
     if (operation.command != null) {
       checkOutcome(operation);
@@ -188,8 +188,8 @@ public final class Ledger implements SimKv.Watcher {
         : consistency.getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 
-  private void checkWrite(Operation operation, KvAnswer answer) {
-    Applied effect = effects.get(operation.index);
+  private void checkWrite(Operation operation, KvResult answer) {
+    AppliedOperation effect = effects.get(operation.index);
     KvCommand command = operation.command;
     if (effect == null || effect.id() != operation.id) {
       world.fail(
@@ -210,7 +210,7 @@ public final class Ledger implements SimKv.Watcher {
     }
   }
 
-  private void checkRead(Operation operation, KvAnswer answer) {
+  private void checkRead(Operation operation, KvResult answer) {
     TreeMap<Long, Long> values = valuesByKey.get(operation.key);
     Map.Entry<Long, Long> entry = values == null ? null : values.floorEntry(answer.index());
     long value = entry == null ? 0 : entry.getValue();
@@ -242,12 +242,12 @@ public final class Ledger implements SimKv.Watcher {
 
   @Override
   public void onApplied(
-      NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated) {
+      NodeId node, long index, KvCommand command, KvResult answer, long digest, boolean repeated) {
     oracle.onState(node, index, digest);
     if (repeated) {
       world.fail("applied twice: operation " + command.id() + " again at index " + index);
     }
-    if (effects.putIfAbsent(index, new Applied(command.id(), answer)) != null) {
+    if (effects.putIfAbsent(index, new AppliedOperation(command.id(), answer)) != null) {
       return;
     }
     applied++;
@@ -340,7 +340,7 @@ public final class Ledger implements SimKv.Watcher {
   /** Checks the reported outcome of a command against the log: when reported, and at the end. */
   private void checkOutcome(Operation operation) {
     Long index = indexOfOnce.getOrDefault(operation.id, firstIndexOfPlain.get(operation.id));
-    switch (operation.verdict) {
+    switch (operation.status) {
       case REFUSED -> {
         if (index != null) {
           world.fail(operation + " was reported as not applied, but took effect at index " + index);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Operation {
   /** The outcome of an operation. */
-  enum Verdict {
+  enum Status {
     /** Still pending. */
     OPEN,
     /** Completed with a result. */
@@ -48,10 +48,10 @@ final class Operation {
   /** Whether it repeats the ticket of another operation, and so has the same id and effect. */
   boolean repetition;
 
-  Verdict verdict = Verdict.OPEN;
+  Status status = Status.OPEN;
   long endedNanos;
   long index;
-  @Nullable KvAnswer answer;
+  @Nullable KvResult answer;
 
   Operation(
       String client,
@@ -85,11 +85,11 @@ final class Operation {
 
   void refused(Outcome outcome, long nanos) {
     endedNanos = nanos;
-    verdict =
+    status =
         switch (outcome) {
-          case APPLIED -> Verdict.DONE_WITHOUT_RESULT;
-          case NOT_APPLIED -> Verdict.REFUSED;
-          case INDETERMINATE -> Verdict.UNKNOWN;
+          case APPLIED -> Status.DONE_WITHOUT_RESULT;
+          case NOT_APPLIED -> Status.REFUSED;
+          case INDETERMINATE -> Status.UNKNOWN;
         };
   }
 
@@ -116,7 +116,7 @@ final class Operation {
   }
 
   /** Returns the response in the format of the key-value model. */
-  @Nullable String modelAnswer(KvAnswer given) {
+  @Nullable String modelAnswer(KvResult given) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
     return switch (op) {
@@ -128,16 +128,16 @@ final class Operation {
   }
 
   /** Returns a lazily formatted description of the request, without its outcome. */
-  Object asked() {
+  Object lazyDescription() {
     return new Object() {
       @Override
       public String toString() {
-        return question();
+        return describeRequest();
       }
     };
   }
 
-  private String question() {
+  private String describeRequest() {
     KvCommand written = command;
     String what =
         written == null
@@ -152,11 +152,11 @@ final class Operation {
 
   @Override
   public String toString() {
-    KvAnswer found = answer;
+    KvResult found = answer;
     String end =
         found == null
-            ? verdict.name()
+            ? status.name()
             : (found.ok() ? "" : "mismatch, ") + found.value() + " at index " + index;
-    return question() + " = " + end;
+    return describeRequest() + " = " + end;
   }
 }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SimClient {
   /** Fraction of commands that use timers or effects. */
-  private static final double ERRANDS_RATE = 0.15;
+  private static final double EFFECT_CHAIN_RATE = 0.15;
 
   /** Fractions of commands that use a ticket or an epoch, if these are enabled. */
   private static final double TICKET_RATE = 0.15;
@@ -39,10 +39,10 @@ final class SimClient {
   private final Ledger ledger;
   private final WorkloadOptions options;
   private final SimRandom random;
-  private final @Nullable Errands errands;
-  private final SimRandom errandsDrawn;
-  private final @Nullable Standby standby;
-  private final SimRandom callsDrawn;
+  private final @Nullable TimerAndEffectChecker effectChecker;
+  private final SimRandom effectRandom;
+  private final @Nullable StandbyClient standby;
+  private final SimRandom callRandom;
   private @Nullable Session session;
   private boolean opening;
 
@@ -57,8 +57,8 @@ final class SimClient {
   private long lastEpoch;
   private long lastSeen;
   private boolean stopped;
-  private boolean proving;
-  private boolean proved;
+  private boolean checkingLiveness;
+  private boolean recovered;
 
   SimClient(
       World world,
@@ -66,8 +66,8 @@ final class SimClient {
       ReplicatedLog log,
       Ledger ledger,
       WorkloadOptions options,
-      @Nullable Errands errands,
-      @Nullable Standby standby) {
+      @Nullable TimerAndEffectChecker effectChecker,
+      @Nullable StandbyClient standby) {
     this.world = world;
     this.name = "c" + number;
     this.number = number;
@@ -75,10 +75,10 @@ final class SimClient {
     this.ledger = ledger;
     this.options = options;
     this.random = world.random("workload/" + name);
-    this.errands = errands;
-    this.errandsDrawn = world.random("errands/" + name);
+    this.effectChecker = effectChecker;
+    this.effectRandom = world.random("errands/" + name);
     this.standby = standby;
-    this.callsDrawn = world.random("advanced/" + name);
+    this.callRandom = world.random("advanced/" + name);
   }
 
   void start() {
@@ -91,14 +91,14 @@ final class SimClient {
   }
 
   /** Checks liveness by submitting commands until one is acknowledged. */
-  void prove() {
-    proving = true;
+  void startLivenessCheck() {
+    checkingLiveness = true;
     act();
   }
 
-  /** Returns true if {@link #prove} has succeeded. */
-  boolean hasProved() {
-    return proved;
+  /** Returns true if {@link #startLivenessCheck} has succeeded. */
+  boolean hasRecovered() {
+    return recovered;
   }
 
   /** Returns the number of pending calls. */
@@ -111,26 +111,26 @@ final class SimClient {
   }
 
   private void act() {
-    boolean proof = proving && !proved;
-    if (stopped && !proof) {
+    boolean probe = checkingLiveness && !recovered;
+    if (stopped && !probe) {
       return;
     }
     if (session == null) {
       openSession();
-    } else if (proof || inFlight < options.inFlightMax()) {
-      if (!proof && random.chance(options.sessionEndRate())) {
+    } else if (probe || inFlight < options.inFlightMax()) {
+      if (!probe && random.chance(options.sessionEndRate())) {
         endSession();
-      } else if (!proof && random.chance(options.readRate())) {
+      } else if (!probe && random.chance(options.readRate())) {
         read();
-      } else if (!proof && random.chance(options.plainRate())) {
+      } else if (!probe && random.chance(options.plainRate())) {
         plain();
-      } else if (!proof && options.advanced() && lastEpoch > 0 && callsDrawn.chance(EPOCH_RATE)) {
+      } else if (!probe && options.advanced() && lastEpoch > 0 && callRandom.chance(EPOCH_RATE)) {
         underEpoch();
       } else {
-        write(session, proof);
+        write(session, probe);
       }
     }
-    if (!proof) {
+    if (!probe) {
       think();
     }
   }
@@ -152,7 +152,7 @@ final class SimClient {
             session = opened;
             aliveNanos = calledNanos;
           }
-          if (proving && !proved) {
+          if (checkingLiveness && !recovered) {
             world.after(20_000_000, this::act);
           }
         });
@@ -171,37 +171,40 @@ final class SimClient {
     return ((long) number << 32) | ++serial;
   }
 
-  private KvCommand drawWithErrand(long id) {
+  private KvCommand drawWithEffectChain(long id) {
     KvCommand command = draw(id);
-    boolean more = errands != null && errandsDrawn.chance(ERRANDS_RATE) && errands.hasRoom();
-    return more ? command.with(Errand.draw(errandsDrawn)) : command;
+    boolean more =
+        effectChecker != null
+            && effectRandom.chance(EFFECT_CHAIN_RATE)
+            && effectChecker.hasCapacity();
+    return more ? command.with(EffectChain.draw(effectRandom)) : command;
   }
 
   private KvCommand draw(long id) {
     int key = random.below(options.keys());
     int padding = options.paddingMax() == 0 ? 0 : random.below(options.paddingMax());
     long value = id & 0xffff_ffffL | (long) number << 40;
-    int dice = random.below(100);
-    if (dice < 45) {
+    int roll = random.below(100);
+    if (roll < 45) {
       return new KvCommand(KvCommand.Op.PUT, id, true, key, value, 0, padding);
     }
-    if (dice < 55) {
+    if (roll < 55) {
       return new KvCommand(KvCommand.Op.GET, id, true, key, 0, 0, padding);
     }
-    if (dice < 75) {
+    if (roll < 75) {
       return new KvCommand(KvCommand.Op.ADD, id, true, key, 1, 0, padding);
     }
-    if (dice < 98) {
+    if (roll < 98) {
       long expected = random.chance(0.3) ? 0 : lastSeen;
       return new KvCommand(KvCommand.Op.CAS, id, true, key, expected, value, padding);
     }
     return new KvCommand(KvCommand.Op.FAIL, id, true, key, 0, 0, padding);
   }
 
-  private void write(Session in, boolean proof) {
+  private void write(Session in, boolean probe) {
     long id = nextId();
     KvCommand command =
-        proof ? new KvCommand(KvCommand.Op.PUT, id, true, 0, id, 0, 0) : drawWithErrand(id);
+        probe ? new KvCommand(KvCommand.Op.PUT, id, true, 0, id, 0, 0) : drawWithEffectChain(id);
     Operation operation =
         new Operation(
             name,
@@ -216,10 +219,10 @@ final class SimClient {
             ledger.knownIndex());
     ledger.call(operation);
     inFlight++;
-    Standby keeper = standby;
+    StandbyClient standbyClient = standby;
     CompletableFuture<Receipt> answer =
-        keeper != null && !proof && callsDrawn.chance(TICKET_RATE)
-            ? in.submitRepeatable(command.encode(), ticket -> keeper.keep(operation, ticket))
+        standbyClient != null && !probe && callRandom.chance(TICKET_RATE)
+            ? in.submitRepeatable(command.encode(), ticket -> standbyClient.keep(operation, ticket))
             : in.submit(command.encode());
     answer.whenComplete((receipt, failure) -> onWritten(operation, in, receipt, failure));
   }
@@ -228,12 +231,12 @@ final class SimClient {
       Operation operation, Session in, @Nullable Receipt receipt, @Nullable Throwable failure) {
     inFlight--;
     if (receipt != null) {
-      KvAnswer answer = KvAnswer.decode(receipt.result());
+      KvResult answer = KvResult.decode(receipt.result());
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
       lastEpoch = receipt.epoch();
       ledger.done(operation, receipt.index(), answer);
-      proved |= proving;
+      recovered |= checkingLiveness;
       if (in.equals(session)) {
         aliveNanos = Math.max(aliveNanos, operation.calledNanos);
       }
@@ -243,12 +246,12 @@ final class SimClient {
       if (why instanceof SessionExpired
           || (why.outcome() == Outcome.INDETERMINATE && random.chance(0.3))) {
         if (in.equals(session)) {
-          checkSilence(why);
+          checkPrematureExpiry(why);
           session = null;
         }
       }
     }
-    if (proving && !proved) {
+    if (checkingLiveness && !recovered) {
       world.after(5_000_000, this::act);
     }
   }
@@ -257,7 +260,7 @@ final class SimClient {
    * Checks that a session expires only after inactivity, regardless of clock steps. Consensus time
    * runs fast to catch up after an outage, but never enough to halve the expiry time.
    */
-  private void checkSilence(ConsensusException why) {
+  private void checkPrematureExpiry(ConsensusException why) {
     long silentNanos = world.now() - aliveNanos;
     if (why instanceof SessionExpired && silentNanos < options.sessionExpiry().toNanos() / 2) {
       world.fail(
@@ -281,7 +284,7 @@ final class SimClient {
     world.coverage().hit("submitted.under an epoch");
     long id = nextId();
     long epoch = lastEpoch;
-    int key = callsDrawn.below(options.keys());
+    int key = callRandom.below(options.keys());
     withoutSession(
         new KvCommand(KvCommand.Op.PUT, id, true, key, id, epoch, 0),
         bytes -> log.submitAs(epoch, bytes));
@@ -330,11 +333,12 @@ final class SimClient {
     inFlight++;
     CompletableFuture<byte[]> answer =
         log.read(
-            SimKv.queryOf(key), consistency == null ? ReadConsistency.LINEARIZABLE : consistency);
+            SimKvStateMachine.queryOf(key),
+            consistency == null ? ReadConsistency.LINEARIZABLE : consistency);
     answer.whenComplete((bytes, failure) -> {
       inFlight--;
       if (bytes != null) {
-        KvAnswer decoded = KvAnswer.decode(bytes);
+        KvResult decoded = KvResult.decode(bytes);
         lastSeen = decoded.value();
         ledger.done(operation, decoded.index(), decoded);
       } else {
@@ -345,14 +349,14 @@ final class SimClient {
   }
 
   private ReadConsistency consistency() {
-    int dice = random.below(100);
-    if (dice < 60) {
+    int roll = random.below(100);
+    if (roll < 60) {
       return ReadConsistency.LINEARIZABLE;
     }
-    if (dice < 75) {
+    if (roll < 75) {
       return ReadConsistency.local(random.chance(0.5) ? lastIndex : 0);
     }
-    if (dice < 90 || !options.leaseReads()) {
+    if (roll < 90 || !options.leaseReads()) {
       return ReadConsistency.bounded(Duration.ofMillis(random.between(50, 5_000)));
     }
     return ReadConsistency.LEASE;

@@ -3,7 +3,7 @@
 /**
  * SPI: Simulated clients, their state machine and the checks of their responses.
  *
- * <p>Starting points: {@link io.quorate.sim.workload.Workload}, and {@link
+ * <p>Starting points: {@link io.quorate.sim.workload.KvWorkload}, and {@link
  * io.quorate.sim.workload.Ledger} for the checks.
  */
 @NullMarked

@@ -13,8 +13,8 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
-import io.quorate.sim.toy.FixedLeader;
-import io.quorate.sim.toy.FixedLeader.Flaw;
+import io.quorate.sim.toy.FixedLeaderBackend;
+import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
 import java.io.DataInputStream;
@@ -31,22 +31,22 @@ final class DivergenceTest {
   private static final int COMMANDS = 600; // one log entry each, enough for two digest checks
 
   /** The output through which a state machine exposes its state. */
-  private enum Shows {
+  private enum StateVisibility {
     RESULTS,
     DIGEST,
     NOTHING
   }
 
   /** A counter that can be configured to count one command twice, so that it diverges. */
-  private static final class Count implements StateMachine {
+  private static final class CounterMachine implements StateMachine {
     private final long countTwice;
-    private final Shows shows;
+    private final StateVisibility visibility;
     private final int version;
     private long value;
 
-    Count(long countTwice, Shows shows, int version) {
+    CounterMachine(long countTwice, StateVisibility visibility, int version) {
       this.countTwice = countTwice;
-      this.shows = shows;
+      this.visibility = visibility;
       this.version = version;
     }
 
@@ -58,7 +58,7 @@ final class DivergenceTest {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
       value += context.index() == countTwice ? 2 : 1;
-      return shows == Shows.RESULTS ? state() : new byte[0];
+      return visibility == StateVisibility.RESULTS ? state() : new byte[0];
     }
 
     @Override
@@ -68,7 +68,7 @@ final class DivergenceTest {
 
     @Override
     public byte @Nullable [] digest() {
-      return shows == Shows.DIGEST ? state() : null;
+      return visibility == StateVisibility.DIGEST ? state() : null;
     }
 
     @Override
@@ -87,18 +87,18 @@ final class DivergenceTest {
     }
   }
 
-  private interface Machines {
+  private interface MachineFactory {
     StateMachine of(NodeId node);
   }
 
   /** Runs the commands and returns the finished simulation. */
-  private static World run(Machines machines) {
+  private static World run(MachineFactory machines) {
     World world = new World(1, 20_000_000, new TraceLog(false));
     SimCluster cluster =
         new SimCluster(
             world,
             ClusterOptions.calm(3),
-            SimBackend.of("toy", random -> new FixedLeader(Flaw.NONE)),
+            SimBackend.of("toy", random -> new FixedLeaderBackend(InjectedBug.NONE)),
             machines::of);
     cluster.start();
     try (ReplicatedLog client = cluster.client("c1", ClientOptions.DEFAULT)) {
@@ -113,44 +113,44 @@ final class DivergenceTest {
   }
 
   /** Returns a machine that counts command 300 twice on n2. */
-  private static StateMachine count(NodeId node, Shows shows, int versionOfN2) {
+  private static StateMachine count(NodeId node, StateVisibility visibility, int versionOfN2) {
     boolean differs = node.value().equals("n2");
-    return new Count(differs ? 300 : 0, shows, differs ? versionOfN2 : 1);
+    return new CounterMachine(differs ? 300 : 0, visibility, differs ? versionOfN2 : 1);
   }
 
   @Test
   void replicasThatAgreeKeepRunning() {
-    assertThat(run(node -> new Count(0, Shows.DIGEST, 1)).failure()).isNull();
+    assertThat(run(node -> new CounterMachine(0, StateVisibility.DIGEST, 1)).failure()).isNull();
   }
 
   @Test
   void aDifferentResultHaltsTheReplicaAndNamesTheCommand() {
-    assertThat(run(node -> count(node, Shows.RESULTS, 1)).failure())
+    assertThat(run(node -> count(node, StateVisibility.RESULTS, 1)).failure())
         .startsWith("n2 halted")
         .contains("the result of command 300 differs from that on n1 and n3");
   }
 
   @Test
   void resultsOfAnotherVersionAreComparedToo() {
-    assertThat(run(node -> count(node, Shows.RESULTS, 2)).failure())
+    assertThat(run(node -> count(node, StateVisibility.RESULTS, 2)).failure())
         .startsWith("n2 halted")
         .contains("the result of command 300 differs");
   }
 
   @Test
   void aDifferentDigestHaltsTheReplica() {
-    assertThat(run(node -> count(node, Shows.DIGEST, 1)).failure())
+    assertThat(run(node -> count(node, StateVisibility.DIGEST, 1)).failure())
         .startsWith("n2 halted")
         .contains("the state digest after command");
   }
 
   @Test
-  void aDifferenceThatShowsNowhereIsNotDetected() {
-    assertThat(run(node -> count(node, Shows.NOTHING, 1)).failure()).isNull();
+  void unobservableDivergenceIsNotDetected() {
+    assertThat(run(node -> count(node, StateVisibility.NOTHING, 1)).failure()).isNull();
   }
 
   @Test // a new version may compute its digest differently
   void digestsOfAnotherVersionAreNotCompared() {
-    assertThat(run(node -> count(node, Shows.DIGEST, 2)).failure()).isNull();
+    assertThat(run(node -> count(node, StateVisibility.DIGEST, 2)).failure()).isNull();
   }
 }

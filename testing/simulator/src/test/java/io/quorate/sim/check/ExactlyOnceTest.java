@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class ExactlyOnceTest {
 
   private static History history() {
-    return new Histories()
+    return new HistoryBuilder()
         .call(1, "put", "x", "1")
         .ok(1, null, 4)
         .call(2, "put", "x", "2")
@@ -21,7 +21,7 @@ final class ExactlyOnceTest {
         .read(1, ReadConsistency.LINEARIZABLE, "x")
         .ok(1, "1", 4)
         .call(4, "put", "x", "5")
-        .done();
+        .build();
   }
 
   @Test
@@ -32,41 +32,41 @@ final class ExactlyOnceTest {
   }
 
   @Test
-  void aSecondEffectIsFound() {
+  void detectsDuplicateApplication() {
     var twice = List.of(new Effect(0, 4), new Effect(2, 5), new Effect(2, 9));
     assertViolated(ExactlyOnce.check(history(), twice), "twice, at 5 and 9");
   }
 
   @Test
-  void aSecondEffectOfAnAcknowledgedCommandIsFound() {
+  void detectsDuplicateOfAcknowledgedCommand() {
     var twice = List.of(new Effect(0, 4), new Effect(0, 6));
     assertViolated(ExactlyOnce.check(history(), twice), "twice");
   }
 
   @Test
-  void anAcknowledgedCommandWithoutEffectIsFound() {
+  void detectsAcknowledgedCommandThatWasNotApplied() {
     assertViolated(ExactlyOnce.check(history(), List.of()), "never took effect");
   }
 
   @Test
-  void aRefusedCommandWithEffectIsFound() {
+  void detectsRejectedCommandThatWasApplied() {
     var refused = List.of(new Effect(0, 4), new Effect(1, 5));
     assertViolated(ExactlyOnce.check(history(), refused), "reported as not applied");
   }
 
   @Test
-  void anotherIndexThanToldIsFound() {
+  void detectsWrongIndex() {
     assertViolated(ExactlyOnce.check(history(), List.of(new Effect(0, 7))), "returned index 4");
   }
 
   @Test
-  void aReadInTheLogIsFound() {
+  void detectsReadInTheLog() {
     var read = List.of(new Effect(0, 4), new Effect(3, 5));
     assertViolated(ExactlyOnce.check(history(), read), "is a read");
   }
 
   @Test
-  void lostWritesAreFound() {
+  void detectsLostWrites() {
     assertThat(NoLostWrites.check(history(), id -> id == 0).passed()).isTrue();
     assertThat(NoLostWrites.check(history(), id -> true).passed()).isTrue();
     assertViolated(

@@ -38,7 +38,7 @@ final class HistoryTest {
   }
 
   @Test
-  void operationsAreAsRecorded() {
+  void returnsRecordedOperations() {
     Operation put = sample().operation(0);
     assertThat(put.outcome()).isEqualTo(Outcome.INFO);
     assertThat(put.endedAt()).isEqualTo(Long.MAX_VALUE);
@@ -61,8 +61,8 @@ final class HistoryTest {
   }
 
   @Test
-  void whatIsDumpedIsLoaded(@TempDir Path folder) throws IOException {
-    Path file = folder.resolve("history.ndjson");
+  void dumpAndLoadRoundTrip(@TempDir Path directory) throws IOException {
+    Path file = directory.resolve("history.ndjson");
     sample().dump(file);
 
     assertThat(History.load(file).operations()).isEqualTo(sample().operations());
@@ -70,7 +70,7 @@ final class HistoryTest {
   }
 
   @Test
-  void linesThatAreNoEventsAreRefused() {
+  void rejectsMalformedLines() {
     for (String line :
         List.of(
             "{",
@@ -85,7 +85,7 @@ final class HistoryTest {
   }
 
   @Test
-  void aPrefixForgetsTheEndsAfterIt() throws IOException {
+  void prefixOmitsLaterCompletions() throws IOException {
     History prefix = sample().prefix(4);
 
     assertThat(prefix.size()).isEqualTo(3);
@@ -97,14 +97,14 @@ final class HistoryTest {
   }
 
   @Test
-  void anOperationEndsOnce() {
+  void rejectsSecondCompletion() {
     History history = sample();
     assertThatThrownBy(() -> history.info(1, "again", 80))
         .hasMessageContaining("has already completed");
   }
 
   @Test
-  void severalThreadsMayRecord() {
+  void supportsConcurrentRecording() {
     History history = new History();
     AtomicLong clock = new AtomicLong();
     AtomicLong counter = new AtomicLong();

@@ -68,13 +68,13 @@ final class LinearizabilityCrossCheckTest {
             });
   }
 
-  private static <S> void compare(Model<S> model, RandomHistories.Calls calls) {
+  private static <S> void compare(Model<S> model, RandomHistoryGenerator.CallGenerator calls) {
     int good = 0;
     int bad = 0;
     for (int seed = 0; seed < HISTORIES; seed++) {
       Random random = new Random(seed);
       History history =
-          new RandomHistories(seed)
+          new RandomHistoryGenerator(seed)
               .run(
                   model,
                   calls,
@@ -82,7 +82,7 @@ final class LinearizabilityCrossCheckTest {
                   2 + random.nextInt(OPERATIONS_MAX - 1),
                   seed % 3 * 0.2,
                   seed % 2 * 0.25);
-      boolean expected = BruteForce.isLinearizable(history, model);
+      boolean expected = BruteForceChecker.isLinearizable(history, model);
       if (seed % 2 == 0) {
         assertThat(expected).as("generator, seed %s", seed).isTrue();
       }

@@ -51,7 +51,7 @@ final class LinearizabilityLoadTest {
   }
 
   @Test
-  void aWrongReadAmongManyClientsIsFound() {
+  void detectsInvalidReadAmongManyClients() {
     History history = run(7, 5000, 1, 64, 0.002, true);
     long now = history.operation(history.size() - 1).calledNanos() + 1_000_000;
     int wrong = history.call(0, Call.of("get", "k0"), now);
@@ -65,7 +65,7 @@ final class LinearizabilityLoadTest {
 
   /** Appends that no read has observed can be in any order, so one read does not fix the order. */
   @Test
-  void aWrongReadAmongFiftyClientsThatAppendIsFound() {
+  void detectsInvalidReadAmongFiftyAppendingClients() {
     for (long seed = 1; seed <= 3; seed++) {
       History history = appends(seed, 1_000, 20, 50);
 
@@ -80,7 +80,7 @@ final class LinearizabilityLoadTest {
   }
 
   @Test
-  void aViolationIsToldWhenNoTimeIsLeftToMakeItSmaller() {
+  void reportsViolationWhenShrinkingTimesOut() {
     History history = appends(1, 100, 2, 5);
 
     Verdict inTime =
@@ -94,10 +94,10 @@ final class LinearizabilityLoadTest {
 
     assertThat(inTime.text()).contains("first violation when #");
     assertThat(late).isInstanceOf(Verdict.Violated.class);
-    assertThat(wrongOnce(late)).isGreaterThan(wrongOnce(inTime));
+    assertThat(firstViolationId(late)).isGreaterThan(firstViolationId(inTime));
   }
 
-  private static int wrongOnce(Verdict verdict) {
+  private static int firstViolationId(Verdict verdict) {
     String rest = verdict.text().replaceAll("(?s).*?first violation when #", "");
     return Integer.parseInt(rest.substring(0, rest.indexOf(' ')));
   }
@@ -167,11 +167,11 @@ final class LinearizabilityLoadTest {
     long now = 0;
     while (history.size() < operations || !waiting.isEmpty() || !answered.isEmpty()) {
       now += 500;
-      int dice = random.nextInt(3);
-      if (dice == 0 && freeCount > 0 && history.size() < operations) {
+      int roll = random.nextInt(3);
+      if (roll == 0 && freeCount > 0 && history.size() < operations) {
         freeCount--;
         waiting.add(history.call(free[freeCount], call(random, keys, history.size()), now));
-      } else if (dice == 1 && !waiting.isEmpty()) {
+      } else if (roll == 1 && !waiting.isEmpty()) {
         int id = waiting.remove(/* index */ random.nextInt(waiting.size()));
         Call call = history.operation(id).call();
         Models.Value before = state.getOrDefault(call.key(), Models.Value.ABSENT);
@@ -180,7 +180,7 @@ final class LinearizabilityLoadTest {
         state.put(call.key(), after);
         index++;
         answered.add(new Object[] {id, answer, index});
-      } else if (dice == 2 && !answered.isEmpty()) {
+      } else if (roll == 2 && !answered.isEmpty()) {
         Object[] first = answered.remove(/* index */ random.nextInt(Math.min(4, answered.size())));
         int id = (Integer) first[0];
         int client = history.operation(id).client();

@@ -17,46 +17,46 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void aStaleReadIsFound() {
+  void detectsStaleRead() {
     var h =
-        new Histories()
-            .did(1, "put", "x", null, "1")
-            .did(1, "put", "x", null, "2")
-            .did(2, "get", "x", "1");
+        new HistoryBuilder()
+            .completed(1, "put", "x", null, "1")
+            .completed(1, "put", "x", null, "2")
+            .completed(2, "get", "x", "1");
     assertViolated(h, KV);
   }
 
   @Test
-  void anUnwrittenValueIsFound() {
-    assertViolated(new Histories().did(1, "get", "x", "7"), KV);
+  void detectsValueThatWasNeverWritten() {
+    assertViolated(new HistoryBuilder().completed(1, "get", "x", "7"), KV);
   }
 
   @Test
-  void aLostWriteIsFound() {
-    var h = new Histories().did(1, "put", "x", null, "1").did(2, "get", "x", null);
+  void detectsLostWrite() {
+    var h = new HistoryBuilder().completed(1, "put", "x", null, "1").completed(2, "get", "x", null);
     assertViolated(h, KV);
   }
 
   @Test
-  void readsThatGoBackAreFound() {
+  void detectsNonMonotonicReads() {
     var h =
-        new Histories()
-            .did(1, "put", "x", null, "1")
+        new HistoryBuilder()
+            .completed(1, "put", "x", null, "1")
             .call(1, "put", "x", "2")
-            .did(2, "get", "x", "2")
-            .did(3, "get", "x", "1")
+            .completed(2, "get", "x", "2")
+            .completed(3, "get", "x", "1")
             .ok(1, null);
     assertViolated(h, KV);
   }
 
   @Test
-  void aReadBesideAWriteMaySeeEither() {
+  void concurrentReadMaySeeOldOrNewValue() {
     for (String seen : new String[] {"1", "2"}) {
       var h =
-          new Histories()
-              .did(1, "put", "x", null, "1")
+          new HistoryBuilder()
+              .completed(1, "put", "x", null, "1")
               .call(1, "put", "x", "2")
-              .did(2, "get", "x", seen)
+              .completed(2, "get", "x", seen)
               .ok(1, null);
       assertPassed(h, KV);
     }
@@ -64,76 +64,77 @@ final class LinearizabilityTest {
 
   @Test
   void aFailedOperationMustNotHaveTakenEffect() {
-    var h = new Histories().call(1, "put", "x", "1").fail(1).did(2, "get", "x", "1");
+    var h = new HistoryBuilder().call(1, "put", "x", "1").fail(1).completed(2, "get", "x", "1");
     assertViolated(h, KV);
-    var clean = new Histories().call(1, "put", "x", "1").fail(1).did(2, "get", "x", null);
+    var clean =
+        new HistoryBuilder().call(1, "put", "x", "1").fail(1).completed(2, "get", "x", null);
     assertPassed(clean, KV);
   }
 
   @Test
   void anIndeterminateOperationMayTakeEffectLate() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .info(1)
-            .did(2, "get", "x", null)
-            .did(2, "put", "x", null, "2")
-            .did(3, "get", "x", "2")
-            .did(3, "get", "x", "1")
-            .did(2, "get", "x", "1");
+            .completed(2, "get", "x", null)
+            .completed(2, "put", "x", null, "2")
+            .completed(3, "get", "x", "2")
+            .completed(3, "get", "x", "1")
+            .completed(2, "get", "x", "1");
     assertPassed(h, KV);
   }
 
   @Test
   void anIndeterminateOperationTakesEffectOnce() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .info(1)
-            .did(2, "get", "x", "1")
-            .did(2, "put", "x", null, "2")
-            .did(3, "get", "x", "2")
-            .did(3, "get", "x", "1");
+            .completed(2, "get", "x", "1")
+            .completed(2, "put", "x", null, "2")
+            .completed(3, "get", "x", "2")
+            .completed(3, "get", "x", "1");
     assertViolated(h, KV);
   }
 
   @Test
   void anIndeterminateOperationMayNeverTakeEffect() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "incr", "x", "5")
             .info(1)
-            .did(2, "incr", "x", "1", "1")
-            .did(2, "get", "x", "1");
+            .completed(2, "incr", "x", "1", "1")
+            .completed(2, "get", "x", "1");
     assertPassed(h, KV);
   }
 
   @Test
-  void anOperationWithoutAnEndIsIndeterminate() {
-    var h = new Histories().call(1, "put", "x", "1").did(2, "get", "x", "1");
+  void incompleteOperationIsIndeterminate() {
+    var h = new HistoryBuilder().call(1, "put", "x", "1").completed(2, "get", "x", "1");
     assertPassed(h, KV);
   }
 
   @Test
-  void noEffectComesBeforeItsCall() {
-    var h = new Histories().did(2, "get", "x", "1").call(1, "put", "x", "1").info(1);
+  void operationCannotTakeEffectBeforeInvocation() {
+    var h = new HistoryBuilder().completed(2, "get", "x", "1").call(1, "put", "x", "1").info(1);
     assertViolated(h, KV);
   }
 
   @Test
-  void ofTwoConcurrentSwapsOneWins() {
+  void onlyOneConcurrentCasSucceeds() {
     var h =
-        new Histories()
-            .did(1, "put", "x", null, "0")
+        new HistoryBuilder()
+            .completed(1, "put", "x", null, "0")
             .call(1, "cas", "x", "0", "1")
             .call(2, "cas", "x", "0", "2")
             .ok(1, "false")
             .ok(2, "true")
-            .did(3, "get", "x", "2");
+            .completed(3, "get", "x", "2");
     assertPassed(h, KV);
     var both =
-        new Histories()
-            .did(1, "put", "x", null, "0")
+        new HistoryBuilder()
+            .completed(1, "put", "x", null, "0")
             .call(1, "cas", "x", "0", "1")
             .call(2, "cas", "x", "0", "2")
             .ok(1, "true")
@@ -142,61 +143,61 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void aChainOfSwapsMayRunAgainstTheOrderOfCalls() {
-    var h = new Histories().did(9, "put", "x", null, "0");
+  void casChainMayLinearizeInReverseInvocationOrder() {
+    var h = new HistoryBuilder().completed(9, "put", "x", null, "0");
     for (int i = 7; i >= 0; i--) {
       h.call(i, "cas", "x", String.valueOf(i), String.valueOf(i + 1));
     }
     for (int i = 7; i >= 0; i--) {
       h.ok(i, "true");
     }
-    assertPassed(h.did(9, "get", "x", "8"), KV);
+    assertPassed(h.completed(9, "get", "x", "8"), KV);
   }
 
   @Test
   void anIndeterminateSwapMayExplainALaterOne() {
     var h =
-        new Histories()
-            .did(1, "put", "x", null, "0")
+        new HistoryBuilder()
+            .completed(1, "put", "x", null, "0")
             .call(1, "cas", "x", "0", "1")
             .info(1)
-            .did(2, "cas", "x", "true", "1", "2");
+            .completed(2, "cas", "x", "true", "1", "2");
     assertPassed(h, KV);
   }
 
   @Test
-  void twoIndeterminateWritesMayBeNeededInTurn() {
+  void indeterminateWritesMayApplyInEitherOrder() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .info(1)
             .call(2, "put", "x", "2")
             .info(2)
-            .did(3, "get", "x", "2")
-            .did(3, "get", "x", "1");
+            .completed(3, "get", "x", "2")
+            .completed(3, "get", "x", "1");
     assertPassed(h, KV);
-    assertViolated(h.did(3, "get", "x", "2"), KV);
+    assertViolated(h.completed(3, "get", "x", "2"), KV);
   }
 
   @Test
   void keysDoNotInfluenceEachOther() {
-    var h = new Histories();
+    var h = new HistoryBuilder();
     for (int i = 0; i < 100; i++) {
-      h.did(1, "put", "k" + i, null, "v" + i);
+      h.completed(1, "put", "k" + i, null, "v" + i);
     }
     for (int i = 0; i < 100; i++) {
-      h.did(2, "get", "k" + i, "v" + i);
+      h.completed(2, "get", "k" + i, "v" + i);
     }
     assertPassed(h, KV);
-    assertViolated(h.did(2, "get", "k50", "v51"), KV);
+    assertViolated(h.completed(2, "get", "k50", "v51"), KV);
   }
 
   @Test
-  void readsThatMayBeStaleTakeNoPart() {
+  void ignoresReadsThatMayBeStale() {
     var h =
-        new Histories()
-            .did(1, "put", "x", null, "1")
-            .did(1, "put", "x", null, "2")
+        new HistoryBuilder()
+            .completed(1, "put", "x", null, "1")
+            .completed(1, "put", "x", null, "2")
             .read(2, ReadConsistency.local(0), "x")
             .ok(2, "1")
             .read(2, ReadConsistency.bounded(Duration.ofSeconds(1)), "x")
@@ -208,7 +209,7 @@ final class LinearizabilityTest {
   @Test
   void aWrongIndexIsOnlyAHint() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .call(2, "put", "x", "2")
             .ok(1, null, 9)
@@ -219,9 +220,9 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void indexesThatExplainEverythingNeedNoSearch() {
+  void skipsSearchWhenIndexesGiveValidOrder() {
     var limits = new Linearizability.Limits(1, Duration.ofMinutes(1));
-    var h = new Histories();
+    var h = new HistoryBuilder();
     for (int client = 0; client < 30; client++) {
       h.call(client, "append", "x", "v" + client);
     }
@@ -231,7 +232,7 @@ final class LinearizabilityTest {
       list.append(client == 29 ? "" : " ").append("v").append(client);
     }
     h.info(0).call(40, "read", "x").ok(40, list + " v0", 30);
-    History history = h.done();
+    History history = h.build();
 
     Verdict unhinted = Linearizability.check(history, Models.listAppend(), limits);
     assertThat(unhinted).isInstanceOf(Verdict.Undecided.class);
@@ -241,10 +242,10 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void wrongHintsExplainNothing() {
+  void wrongHintsDoNotHideViolation() {
     for (long index : new long[] {1, 2, 3, 9}) {
       History history =
-          new Histories()
+          new HistoryBuilder()
               .call(1, "put", "x", "1")
               .info(1)
               .read(2, ReadConsistency.LINEARIZABLE, "x")
@@ -253,25 +254,25 @@ final class LinearizabilityTest {
               .ok(3, null, 3)
               .read(2, ReadConsistency.LINEARIZABLE, "x")
               .ok(2, null, 4)
-              .done();
+              .build();
       history.hint(0, index);
       assertThat(Linearizability.check(history, KV)).isInstanceOf(Verdict.Violated.class);
     }
   }
 
   @Test
-  void limitsEndTheSearchUndecided() {
-    var h = new Histories();
+  void returnsUndecidedAtSearchLimit() {
+    var h = new HistoryBuilder();
     for (int client = 0; client < 24; client++) {
       h.call(client, "append", "x", "v" + client);
     }
     for (int client = 0; client < 24; client++) {
       h.ok(client, null);
     }
-    h.did(1, "read", "x", "impossible value");
+    h.completed(1, "read", "x", "impossible value");
     var limits = new Linearizability.Limits(2000, Duration.ofMinutes(1));
 
-    Verdict verdict = Linearizability.check(h.done(), Models.listAppend(), limits);
+    Verdict verdict = Linearizability.check(h.build(), Models.listAppend(), limits);
 
     assertThat(verdict).isInstanceOf(Verdict.Undecided.class);
     assertThat(verdict.passed()).isFalse();
@@ -279,15 +280,15 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void thePictureShowsTheSmallestFailingWindow() {
-    var h = new Histories();
+  void diagramShowsSmallestFailingWindow() {
+    var h = new HistoryBuilder();
     for (int i = 0; i < 200; i++) {
-      h.did(i % 3, "put", "x", null, "old" + i).did(4, "get", "x", "old" + i);
+      h.completed(i % 3, "put", "x", null, "old" + i).completed(4, "get", "x", "old" + i);
     }
-    h.call(1, "put", "x", "new").did(2, "get", "x", "new").did(3, "get", "x", "old199");
-    h.ok(1, null).did(1, "put", "x", null, "later").did(2, "get", "x", "later");
+    h.call(1, "put", "x", "new").completed(2, "get", "x", "new").completed(3, "get", "x", "old199");
+    h.ok(1, null).completed(1, "put", "x", null, "later").completed(2, "get", "x", "later");
 
-    Verdict verdict = Linearizability.check(h.done(), KV, Linearizability.Limits.DEFAULT, false);
+    Verdict verdict = Linearizability.check(h.build(), KV, Linearizability.Limits.DEFAULT, false);
 
     assertThat(verdict).isInstanceOf(Verdict.Violated.class);
     assertThat(verdict.text())
@@ -304,14 +305,16 @@ final class LinearizabilityTest {
   }
 
   @Test
-  void aContradictionOfTwoValuesIsToldByItself() {
-    var h = new Histories();
+  void reportsOrderingConflictBetweenTwoValues() {
+    var h = new HistoryBuilder();
     for (int i = 0; i < 200; i++) {
-      h.did(i % 3, "put", "x", null, "old" + i);
+      h.completed(i % 3, "put", "x", null, "old" + i);
     }
-    h.did(1, "put", "x", null, "new").did(2, "get", "x", "new").did(3, "get", "x", "old199");
+    h.completed(1, "put", "x", null, "new")
+        .completed(2, "get", "x", "new")
+        .completed(3, "get", "x", "old199");
 
-    Verdict verdict = Linearizability.check(h.done(), KV);
+    Verdict verdict = Linearizability.check(h.build(), KV);
 
     assertThat(verdict.text())
         .contains("value old199 must come before new")
@@ -320,12 +323,13 @@ final class LinearizabilityTest {
     assertThat(((Verdict.Violated) verdict).window()).hasSizeLessThan(6);
   }
 
-  private static void assertPassed(Histories histories, Model<?> model) {
-    Verdict verdict = Linearizability.check(histories.done(), model);
+  private static void assertPassed(HistoryBuilder histories, Model<?> model) {
+    Verdict verdict = Linearizability.check(histories.build(), model);
     assertThat(verdict.passed()).as(verdict.text()).isTrue();
   }
 
-  private static void assertViolated(Histories histories, Model<?> model) {
-    assertThat(Linearizability.check(histories.done(), model)).isInstanceOf(Verdict.Violated.class);
+  private static void assertViolated(HistoryBuilder histories, Model<?> model) {
+    assertThat(Linearizability.check(histories.build(), model))
+        .isInstanceOf(Verdict.Violated.class);
   }
 }

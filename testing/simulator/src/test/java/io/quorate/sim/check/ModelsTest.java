@@ -10,138 +10,143 @@ import org.junit.jupiter.api.Test;
 final class ModelsTest {
 
   @Test
-  void keyValueFollowsItsRules() {
+  void keyValueSemantics() {
     var h =
-        new Histories()
-            .did(1, "create", "k", "true", "a")
-            .did(1, "create", "k", "false", "b")
-            .did(1, "delete", "k", "true")
-            .did(1, "delete", "k", "false")
-            .did(1, "delete", "k", null)
-            .did(1, "cas", "k", "false", "", "z")
-            .did(1, "incr", "k", "2", "2")
-            .did(1, "incr", "k", "-1", "-3")
-            .did(1, "put", "k", null, "text")
-            .did(1, "incr", "k", "error", "1")
-            .did(1, "get", "k", "text");
+        new HistoryBuilder()
+            .completed(1, "create", "k", "true", "a")
+            .completed(1, "create", "k", "false", "b")
+            .completed(1, "delete", "k", "true")
+            .completed(1, "delete", "k", "false")
+            .completed(1, "delete", "k", null)
+            .completed(1, "cas", "k", "false", "", "z")
+            .completed(1, "incr", "k", "2", "2")
+            .completed(1, "incr", "k", "-1", "-3")
+            .completed(1, "put", "k", null, "text")
+            .completed(1, "incr", "k", "error", "1")
+            .completed(1, "get", "k", "text");
     assertPassed(h, Models.keyValue());
-    assertViolated(new Histories().did(1, "delete", "k", "true"), Models.keyValue());
-    assertViolated(new Histories().did(1, "incr", "k", "2", "1"), Models.keyValue());
+    assertViolated(new HistoryBuilder().completed(1, "delete", "k", "true"), Models.keyValue());
+    assertViolated(new HistoryBuilder().completed(1, "incr", "k", "2", "1"), Models.keyValue());
   }
 
   @Test
-  void anIncrementAppliedTwiceIsFound() {
+  void detectsDuplicateIncrement() {
     var h =
-        new Histories()
-            .did(1, "incr", "k", "1", "1")
+        new HistoryBuilder()
+            .completed(1, "incr", "k", "1", "1")
             .call(2, "incr", "k", "1")
             .info(2)
-            .did(1, "incr", "k", "4", "1");
+            .completed(1, "incr", "k", "4", "1");
     assertViolated(h, Models.keyValue());
   }
 
   @Test
-  void registerFollowsItsRules() {
+  void registerSemantics() {
     Model<String> model = Models.register("0");
     assertPassed(
-        new Histories()
-            .did(1, "read", "r", "0")
-            .did(1, "cas", "r", "true", "0", "5")
-            .did(1, "cas", "r", "false", "0", "6")
-            .did(1, "write", "r", null, "7")
-            .did(1, "read", "r", "7"),
+        new HistoryBuilder()
+            .completed(1, "read", "r", "0")
+            .completed(1, "cas", "r", "true", "0", "5")
+            .completed(1, "cas", "r", "false", "0", "6")
+            .completed(1, "write", "r", null, "7")
+            .completed(1, "read", "r", "7"),
         model);
-    assertViolated(new Histories().did(1, "read", "r", "1"), model);
+    assertViolated(new HistoryBuilder().completed(1, "read", "r", "1"), model);
   }
 
   @Test
-  void counterFollowsItsRules() {
+  void counterSemantics() {
     assertPassed(
-        new Histories()
-            .did(1, "add", "c", "3", "3")
-            .did(1, "add", "c", null, "4")
-            .did(1, "read", "c", "7"),
+        new HistoryBuilder()
+            .completed(1, "add", "c", "3", "3")
+            .completed(1, "add", "c", null, "4")
+            .completed(1, "read", "c", "7"),
         Models.counter());
     assertViolated(
-        new Histories().did(1, "add", "c", null, "3").did(1, "read", "c", "0"), Models.counter());
+        new HistoryBuilder().completed(1, "add", "c", null, "3").completed(1, "read", "c", "0"),
+        Models.counter());
   }
 
   @Test
   void listsKeepTheOrderOfAppends() {
     var begin =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "append", "l", "a")
             .call(2, "append", "l", "b")
             .ok(1, null)
             .ok(2, "1")
-            .did(3, "read", "l", "b a");
+            .completed(3, "read", "l", "b a");
     assertPassed(begin, Models.listAppend());
-    assertViolated(begin.did(3, "read", "l", "a b"), Models.listAppend());
+    assertViolated(begin.completed(3, "read", "l", "a b"), Models.listAppend());
   }
 
   @Test
-  void twoHoldersOfALockAreFound() {
-    var h = new Histories().did(1, "acquire", "l", "5", "me").did(2, "acquire", "l", "6", "you");
+  void detectsTwoLockHolders() {
+    var h =
+        new HistoryBuilder()
+            .completed(1, "acquire", "l", "5", "me")
+            .completed(2, "acquire", "l", "6", "you");
     assertViolated(h, Models.lock());
     assertPassed(
-        new Histories()
-            .did(1, "acquire", "l", "5", "me")
-            .did(2, "acquire", "l", "held", "you")
-            .did(2, "release", "l", "false", "you")
-            .did(1, "holder", "l", "me")
-            .did(1, "release", "l", "true", "me")
-            .did(1, "holder", "l", null)
-            .did(2, "acquire", "l", "9", "you"),
+        new HistoryBuilder()
+            .completed(1, "acquire", "l", "5", "me")
+            .completed(2, "acquire", "l", "held", "you")
+            .completed(2, "release", "l", "false", "you")
+            .completed(1, "holder", "l", "me")
+            .completed(1, "release", "l", "true", "me")
+            .completed(1, "holder", "l", null)
+            .completed(2, "acquire", "l", "9", "you"),
         Models.lock());
   }
 
   @Test
-  void aFencingTokenThatGoesBackIsFound() {
+  void detectsDecreasingFencingToken() {
     var h =
-        new Histories()
-            .did(1, "acquire", "l", "5", "me")
-            .did(1, "release", "l", "true", "me")
-            .did(2, "acquire", "l", "4", "you");
+        new HistoryBuilder()
+            .completed(1, "acquire", "l", "5", "me")
+            .completed(1, "release", "l", "true", "me")
+            .completed(2, "acquire", "l", "4", "you");
     assertViolated(h, Models.lock());
   }
 
   @Test
-  void anUnknownAcquireMayHoldTheLock() {
+  void indeterminateAcquireMayHoldTheLock() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "acquire", "l", "me")
             .info(1)
-            .did(2, "acquire", "l", "held", "you")
-            .did(1, "release", "l", "true", "me")
-            .did(2, "acquire", "l", "3", "you");
+            .completed(2, "acquire", "l", "held", "you")
+            .completed(1, "release", "l", "true", "me")
+            .completed(2, "acquire", "l", "3", "you");
     assertPassed(h, Models.lock());
   }
 
   @Test
   void queuesAreFirstInFirstOut() {
     var h =
-        new Histories()
-            .did(1, "pop", "q", null)
-            .did(1, "push", "q", null, "a")
-            .did(1, "push", "q", null, "b")
-            .did(2, "pop", "q", "a");
+        new HistoryBuilder()
+            .completed(1, "pop", "q", null)
+            .completed(1, "push", "q", null, "a")
+            .completed(1, "push", "q", null, "b")
+            .completed(2, "pop", "q", "a");
     assertPassed(h, Models.queue());
-    assertViolated(h.did(2, "pop", "q", "a"), Models.queue());
+    assertViolated(h.completed(2, "pop", "q", "a"), Models.queue());
   }
 
   @Test
   void unknownFunctionsAreRefused() {
-    var h = new Histories().did(1, "explode", "k", null);
-    assertThatThrownBy(() -> Linearizability.check(h.done(), Models.keyValue()))
+    var h = new HistoryBuilder().completed(1, "explode", "k", null);
+    assertThatThrownBy(() -> Linearizability.check(h.build(), Models.keyValue()))
         .hasMessageContaining("explode");
   }
 
-  private static void assertPassed(Histories histories, Model<?> model) {
-    Verdict verdict = Linearizability.check(histories.done(), model);
+  private static void assertPassed(HistoryBuilder histories, Model<?> model) {
+    Verdict verdict = Linearizability.check(histories.build(), model);
     assertThat(verdict.passed()).as(verdict.text()).isTrue();
   }
 
-  private static void assertViolated(Histories histories, Model<?> model) {
-    assertThat(Linearizability.check(histories.done(), model)).isInstanceOf(Verdict.Violated.class);
+  private static void assertViolated(HistoryBuilder histories, Model<?> model) {
+    assertThat(Linearizability.check(histories.build(), model))
+        .isInstanceOf(Verdict.Violated.class);
   }
 }

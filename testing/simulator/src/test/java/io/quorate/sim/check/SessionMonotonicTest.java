@@ -12,31 +12,31 @@ import org.junit.jupiter.api.Test;
 final class SessionMonotonicTest {
 
   @Test
-  void indexesMayStayForReadsAndGrow() {
+  void acceptsNonDecreasingIndexes() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .ok(1, null, 4)
             .read(1, ReadConsistency.local(4), "x")
             .ok(1, "1", 4)
             .call(1, "put", "x", "2")
             .ok(1, null, 5);
-    assertThat(SessionMonotonic.check(h.done()).passed()).isTrue();
+    assertThat(SessionMonotonic.check(h.build()).passed()).isTrue();
   }
 
   @Test
-  void clientsDoNotBindEachOther() {
+  void clientsAreCheckedIndependently() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .ok(1, null, 4)
             .read(2, ReadConsistency.local(0), "x")
             .ok(2, null, 2);
-    assertThat(SessionMonotonic.check(h.done()).passed()).isTrue();
+    assertThat(SessionMonotonic.check(h.build()).passed()).isTrue();
   }
 
   @Test
-  void whatWasCalledBeforeTheAnswerIsNotBound() {
+  void concurrentOperationMayReturnLowerIndex() {
     History history = new History();
     int slow = history.call(1, Call.of("get", "x"), ReadConsistency.LINEARIZABLE, 1);
     int put = history.call(1, Call.of("put", "x", "1"), 2);
@@ -46,9 +46,9 @@ final class SessionMonotonicTest {
   }
 
   @Test
-  void aReadThatGoesBackIsFound() {
+  void detectsNonMonotonicRead() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .ok(1, null, 4)
             .read(1, ReadConsistency.local(0), "x")
@@ -57,35 +57,35 @@ final class SessionMonotonicTest {
   }
 
   @Test
-  void clientsThatPassWhatTheyLikeAreHeldToThat() {
+  void staleReadsOnlyNeedTheRequestedIndex() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .ok(1, null, 4)
             .read(1, ReadConsistency.local(2), "x")
             .ok(1, null, 3)
             .read(1, ReadConsistency.bounded(Duration.ofSeconds(1)), "x")
             .ok(1, null, 1);
-    assertThat(SessionMonotonic.check(h.done(), Tokens.AS_PASSED).passed()).isTrue();
+    assertThat(SessionMonotonic.check(h.build(), Tokens.AS_PASSED).passed()).isTrue();
   }
 
   @Test
-  void whatAStaleReadSawBindsTheNextCommandAndLinearizableRead() {
+  void staleReadSetsLowerBoundForLaterOperations() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .read(1, ReadConsistency.local(0), "x")
             .ok(1, null, 9)
             .read(1, ReadConsistency.LINEARIZABLE, "x")
             .ok(1, null, 8);
-    assertThat(SessionMonotonic.check(h.done(), Tokens.UNBINDING).passed()).isTrue();
-    Verdict verdict = SessionMonotonic.check(h.done(), Tokens.AS_PASSED);
+    assertThat(SessionMonotonic.check(h.build(), Tokens.UNBINDING).passed()).isTrue();
+    Verdict verdict = SessionMonotonic.check(h.build(), Tokens.AS_PASSED);
     assertThat(verdict.text()).contains("returned index 8");
   }
 
   @Test
-  void aCommandAtAnOldIndexIsFound() {
+  void detectsCommandAtOldIndex() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .ok(1, null, 4)
             .call(1, "put", "x", "1")
@@ -94,13 +94,13 @@ final class SessionMonotonicTest {
   }
 
   @Test
-  void aReadBelowWhatItAskedForIsFound() {
-    var h = new Histories().read(1, ReadConsistency.local(9), "x").ok(1, null, 8);
+  void detectsReadBelowRequestedIndex() {
+    var h = new HistoryBuilder().read(1, ReadConsistency.local(9), "x").ok(1, null, 8);
     assertViolated(h, "saw index 8");
   }
 
-  private static void assertViolated(Histories histories, String text) {
-    Verdict verdict = SessionMonotonic.check(histories.done());
+  private static void assertViolated(HistoryBuilder histories, String text) {
+    Verdict verdict = SessionMonotonic.check(histories.build());
     assertThat(verdict).isInstanceOf(Verdict.Violated.class);
     assertThat(verdict.text()).contains(text);
   }

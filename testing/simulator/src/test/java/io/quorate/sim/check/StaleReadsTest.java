@@ -14,8 +14,8 @@ final class StaleReadsTest {
   private static final List<Effect> EFFECTS = List.of(new Effect(0, 3), new Effect(1, 7));
 
   /** Returns a history that writes 1 at index 3 and 2 at index 7, and ends after 4 microseconds. */
-  private static Histories begin() {
-    return new Histories()
+  private static HistoryBuilder begin() {
+    return new HistoryBuilder()
         .call(1, "put", "x", "1")
         .ok(1, null, 3)
         .call(1, "put", "x", "2")
@@ -31,7 +31,7 @@ final class StaleReadsTest {
   }
 
   @Test
-  void aReadThatIsNoPrefixIsFound() {
+  void detectsReadThatMatchesNoPrefix() {
     assertViolated(
         begin().read(2, ReadConsistency.local(0), "x").ok(2, "2", 6),
         "does not match the log at index 6");
@@ -40,22 +40,22 @@ final class StaleReadsTest {
   }
 
   @Test
-  void aLocalReadKeepsToItsIndex() {
+  void localReadMustReachRequestedIndex() {
     assertViolated(begin().read(2, ReadConsistency.local(7), "x").ok(2, "1", 6), "must see 7");
   }
 
   @Test
   void aBoundedReadMayBeOldWithinItsBound() {
     assertPassed(begin().read(2, BOUNDED, "x").ok(2, "1", 5));
-    assertPassed(begin().pass(5_000).read(2, BOUNDED, "x").ok(2, null, 0));
+    assertPassed(begin().advance(5_000).read(2, BOUNDED, "x").ok(2, null, 0));
   }
 
   @Test
-  void aBoundedReadBeyondItsBoundIsFound() {
-    assertViolated(begin().pass(10_000).read(2, BOUNDED, "x").ok(2, "1", 5), "must see 7");
+  void detectsReadBeyondStalenessBound() {
+    assertViolated(begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5), "must see 7");
     Verdict withSlack =
         StaleReads.check(
-            begin().pass(10_000).read(2, BOUNDED, "x").ok(2, "1", 5).done(),
+            begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5).build(),
             Models.keyValue(),
             EFFECTS,
             5_000);
@@ -63,7 +63,7 @@ final class StaleReadsTest {
   }
 
   @Test
-  void aLinearizableReadSeesWhatWasToldBefore() {
+  void linearizableReadSeesAcknowledgedWrites() {
     for (ReadConsistency fresh :
         new ReadConsistency[] {ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE}) {
       assertPassed(begin().read(2, fresh, "x").ok(2, "2", 7));
@@ -73,9 +73,9 @@ final class StaleReadsTest {
   }
 
   @Test
-  void whatIsToldDuringAReadDoesNotBindIt() {
+  void readMayMissConcurrentWrite() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .ok(1, null, 3)
             .call(1, "put", "x", "2")
@@ -86,8 +86,8 @@ final class StaleReadsTest {
   }
 
   @Test
-  void aWrongAnswerOfACommandIsFound() {
-    var h = new Histories().call(1, "put", "x", "1").ok(1, null, 3);
+  void detectsWrongCommandResult() {
+    var h = new HistoryBuilder().call(1, "put", "x", "1").ok(1, null, 3);
     h.call(1, "cas", "x", "5", "6").ok(1, "true", 7);
     assertViolated(h, "a result that does not match the log");
   }
@@ -95,7 +95,7 @@ final class StaleReadsTest {
   @Test
   void anIndeterminateCommandIsSeenOnceItTookEffect() {
     var h =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .info(1)
             .call(2, "put", "x", "2")
@@ -108,9 +108,9 @@ final class StaleReadsTest {
   }
 
   @Test // on an object store without a read barrier, followers can be ahead of the leader
-  void whatOnlyLocalReadsHaveShownNeedNotBeKnownEverywhere() {
+  void linearizableReadMayLagBehindLocalReadsIfAllowed() {
     History history =
-        new Histories()
+        new HistoryBuilder()
             .call(1, "put", "x", "1")
             .info(1)
             .call(2, "put", "x", "2")
@@ -119,20 +119,20 @@ final class StaleReadsTest {
             .ok(3, "2", 8)
             .read(3, ReadConsistency.LINEARIZABLE, "x")
             .ok(3, "1", 3)
-            .done();
+            .build();
     assertThat(StaleReads.check(history, Models.keyValue(), EFFECTS, 0, false))
         .isInstanceOf(Verdict.Passed.class);
     assertThat(StaleReads.check(history, Models.keyValue(), EFFECTS, 0, true))
         .isInstanceOf(Verdict.Violated.class);
   }
 
-  private static void assertPassed(Histories histories) {
-    Verdict verdict = StaleReads.check(histories.done(), Models.keyValue(), EFFECTS, 0);
+  private static void assertPassed(HistoryBuilder histories) {
+    Verdict verdict = StaleReads.check(histories.build(), Models.keyValue(), EFFECTS, 0);
     assertThat(verdict.passed()).as(verdict.text()).isTrue();
   }
 
-  private static void assertViolated(Histories histories, String text) {
-    Verdict verdict = StaleReads.check(histories.done(), Models.keyValue(), EFFECTS, 0);
+  private static void assertViolated(HistoryBuilder histories, String text) {
+    Verdict verdict = StaleReads.check(histories.build(), Models.keyValue(), EFFECTS, 0);
     assertThat(verdict).isInstanceOf(Verdict.Violated.class);
     assertThat(verdict.text()).contains(text);
   }

@@ -16,7 +16,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.Numbering;
+import io.quorate.core.log.RecoveryNumbering;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -25,7 +25,7 @@ import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
-import io.quorate.core.recovery.ForcedStart;
+import io.quorate.core.recovery.ForcedRecovery;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
@@ -38,7 +38,7 @@ class ForcedStartTest {
   private static final NodeId SELF = NodeId.of("n1");
   private static final List<NodeId> THREE = List.of(SELF, NodeId.of("n2"), NodeId.of("n3"));
   private static final long NOW = 1_800_000_000;
-  private static final long FLOOR = NOW * Numbering.PER_SECOND;
+  private static final long FLOOR = NOW * RecoveryNumbering.PER_SECOND;
 
   /** Implements only the method that the first release had. */
   private static final Backend BACKEND =
@@ -77,8 +77,8 @@ class ForcedStartTest {
     return Membership.read(disk.members(), SELF, THREE, 0);
   }
 
-  private ForcedStart plan() throws Backend.CannotRecover {
-    return ForcedStart.plan(BACKEND, SELF, members(), log(), snapshots, NOW);
+  private ForcedRecovery plan() throws Backend.CannotRecover {
+    return ForcedRecovery.plan(BACKEND, SELF, members(), log(), snapshots, NOW);
   }
 
   private void append(CommandKind kind, long session, boolean committed) {
@@ -102,7 +102,7 @@ class ForcedStartTest {
     append(CommandKind.SESSION, 2, false);
     append(CommandKind.OPEN_SESSION, 0, false);
 
-    plan().carryOut(1);
+    plan().execute(1);
 
     List<String> commands = new ArrayList<>();
     for (Slab.Cursor cursor = new Slab.Cursor().reset(entry(5)); cursor.advance(); ) {
@@ -116,9 +116,10 @@ class ForcedStartTest {
   @Test
   void anInterruptedRecoveryCanBeRepeatedAndAFinishedOneCannot() throws Backend.CannotRecover {
     append(CommandKind.PLAIN, 0, true);
-    members().goOnAlone(head.configure(2, Configuration.ofVoters(List.of(SELF)).encode()), 1);
+    members()
+        .forceSingleMember(head.configure(2, Configuration.ofVoters(List.of(SELF)).encode()), 1);
 
-    plan().carryOut(1);
+    plan().execute(1);
 
     assertThat(entry(2).firstIndex()).isEqualTo(FLOOR + 1);
     assertThatThrownBy(this::plan).hasMessageContaining("is already the only member");
@@ -132,7 +133,7 @@ class ForcedStartTest {
         snapshots.save(
             new SnapshotRef("later", 50, 2, hash, 70, 80, new byte[0], 0, new byte[0]), out -> {});
 
-    plan().carryOut(1);
+    plan().execute(1);
 
     assertThat(disk.base()).isEqualTo(received.base());
     assertThat(entry(51).kind()).isEqualTo(EntryKind.CONFIGURATION);

@@ -21,7 +21,7 @@ final class TestContextTest {
    * Schedules TEXT twice, a minute apart, for the command "remind TEXT". Any other command is
    * recorded, emitted as an effect and published as an event.
    */
-  private static final class Reminders implements StateMachine {
+  private static final class ReminderMachine implements StateMachine {
     private final List<String> notes = new ArrayList<>();
 
     @Override
@@ -49,10 +49,10 @@ final class TestContextTest {
   }
 
   private final TestContext context = new TestContext();
-  private final Reminders reminders = new Reminders();
+  private final ReminderMachine reminders = new ReminderMachine();
 
   @Test
-  void timersAreAppliedInTheirOrderEachAtItsTime() {
+  void timersFireInOrderAtTheirDueTime() {
     context.apply(reminders, "remind tea".getBytes(UTF_8));
     context.pass(reminders, Duration.ofSeconds(90));
     assertThat(reminders.notes).containsExactly("tea at 2026-01-01T00:01:00Z as 3");
@@ -63,14 +63,14 @@ final class TestContextTest {
   }
 
   @Test
-  void whatWasAskedForIsThereToBeLookedAt() {
+  void exposesEffectsAndEvents() {
     context.apply(reminders, "tea".getBytes(UTF_8));
     assertThat(context.effects()).singleElement().extracting(Effect::type).isEqualTo("mail");
     assertThat(context.events()).containsExactly("tea".getBytes(UTF_8));
   }
 
   @Test
-  void chanceIsTheSameForTheSameCommand() {
+  void randomIsDeterministicPerCommand() {
     long first = context.next().random().nextLong();
     assertThat(new TestContext().next().random().nextLong()).isEqualTo(first);
     assertThat(context.next().random().nextLong()).isNotEqualTo(first);

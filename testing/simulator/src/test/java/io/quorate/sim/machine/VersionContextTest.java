@@ -68,7 +68,7 @@ final class VersionContextTest {
 
   @Test
   void aStateIsRestoredWithTheVersionOfItsFormat() {
-    States.restore(machine, States.of(machine));
+    StateSerializer.restore(machine, StateSerializer.of(machine));
     assertThat(calls).containsExactly("restore 2");
   }
 }

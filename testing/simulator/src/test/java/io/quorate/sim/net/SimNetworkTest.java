@@ -47,7 +47,7 @@ final class SimNetworkTest {
   }
 
   @Test
-  void anUnorderedLinkRepeatsAndReorders() {
+  void unorderedLinkDuplicatesAndReorders() {
     SimNetwork network = network(new LinkProfile(1_000, 1_000_000, 0, 0, 0, 0.5, false, 0));
     for (int i = 0; i < 200; i++) {
       network.send(A, B, frame("m" + i));
@@ -60,17 +60,17 @@ final class SimNetworkTest {
   }
 
   @Test
-  void whatMayOvertakeArrivesBeforeWhatIsLarge() {
+  void priorityMessageOvertakesLargeMessage() {
     SimNetwork network = network(new LinkProfile(1_000, 0, 0, 0, 0, 0, true, 1_000));
-    assertThat(network.isCrowded(A, B)).isFalse();
+    assertThat(network.isCongested(A, B)).isFalse();
     network.send(A, B, frame("x".repeat(2_000)));
-    assertThat(network.isCrowded(A, B)).isTrue();
+    assertThat(network.isCongested(A, B)).isTrue();
     network.send(A, B, frame("sign"), true);
     world.runUntil(1_000_000_000);
     assertThat(arrived).containsExactly("sign");
     world.runUntil(3_000_000_000L);
     assertThat(arrived).hasSize(2);
-    assertThat(network.isCrowded(A, B)).isFalse();
+    assertThat(network.isCongested(A, B)).isFalse();
   }
 
   @Test
@@ -89,7 +89,7 @@ final class SimNetworkTest {
   }
 
   @Test
-  void aCloggedLinkHoldsBackWhatThenComesAtOnce() {
+  void cloggedLinkBuffersMessagesUntilUnclogged() {
     SimNetwork network = network(LinkProfile.CALM);
     network.link("a", "b").clog();
     network.send(A, B, frame("x"));
@@ -102,7 +102,7 @@ final class SimNetworkTest {
   }
 
   @Test
-  void oneKindOfMessageIsLostOutOfItsFrame() {
+  void dropsOnlyTheSelectedMessageType() {
     SimNetwork network = network(LinkProfile.CALM);
     network.link("a", "b").dropKind("ack");
     network.send(A, B, frame("put", "ack", "put"));

@@ -52,7 +52,7 @@ final class SimObjectStoreTest {
     return answers;
   }
 
-  private ObjectResult ask(ObjectRequest request) {
+  private ObjectResult sendAndWait(ObjectRequest request) {
     List<ObjectResult> answers = send(request);
     world.runUntil(() -> !answers.isEmpty(), world.now() + 10 * SECOND);
     assertThat(answers).hasSize(1);
@@ -70,13 +70,14 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void etagsAreHashesOfTheContentSoThatAMissingNonceShows() {
-    Stored first = (Stored) ask(new Put("root", bytes("a")));
-    Stored second = (Stored) ask(new Put("root", bytes("b")));
-    Stored third = (Stored) ask(new Put("root", bytes("a")));
+  void etagsAreContentHashes() {
+    Stored first = (Stored) sendAndWait(new Put("root", bytes("a")));
+    Stored second = (Stored) sendAndWait(new Put("root", bytes("b")));
+    Stored third = (Stored) sendAndWait(new Put("root", bytes("a")));
     assertThat(third.etag()).isEqualTo(first.etag()).isNotEqualTo(second.etag());
     // ABA problem: a compare-and-set with the first ETag misses the two writes in between.
-    assertThat(ask(new Replace("root", bytes("c"), first.etag()))).isInstanceOf(Stored.class);
+    assertThat(sendAndWait(new Replace("root", bytes("c"), first.etag())))
+        .isInstanceOf(Stored.class);
   }
 
   @Test
@@ -85,7 +86,7 @@ final class SimObjectStoreTest {
     List<ObjectResult> late = send(new Create("slot", bytes("late")));
     run(2 * SECOND);
     assertThat(late).singleElement().isInstanceOf(Unclear.class);
-    assertThat(ask(new Get("slot", null))).isEqualTo(new Absent());
+    assertThat(sendAndWait(new Get("slot", null))).isEqualTo(new Absent());
 
     hold.release();
     assertThat(stored("slot")).isEqualTo("late");
@@ -96,7 +97,7 @@ final class SimObjectStoreTest {
 
   @Test
   void countsRequestsAndTracksAWriteUntilItIsExecutedOrAbandoned() {
-    ask(new Put("executed", bytes("a")));
+    sendAndWait(new Put("executed", bytes("a")));
     assertThat(bucket.writeUnderWay("executed")).isFalse();
 
     bucket.holdNext(request -> true);
@@ -109,10 +110,10 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void aHeldWriteDecidesNothingBeforeItIsReleased() {
+  void heldWriteHasNoEffectUntilReleased() {
     Hold hold = bucket.holdNext(request -> request.word().equals("create"));
     List<ObjectResult> held = send(new Create("slot", bytes("data")));
-    assertThat(ask(new Create("slot", bytes("seal")))).isInstanceOf(Stored.class);
+    assertThat(sendAndWait(new Create("slot", bytes("seal")))).isInstanceOf(Stored.class);
     hold.release();
     run(SECOND / 10);
     assertThat(held).containsExactly(new PreconditionFailed());
@@ -120,7 +121,7 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void anAdversaryMayExecuteAndSayOtherwise() {
+  void heldRequestsCanExecuteOrFailWithUnknownOutcome() {
     Hold executed = bucket.holdNext(request -> request.key().equals("one"));
     Hold failed = bucket.holdNext(request -> request.key().equals("two"));
     Hold silent = bucket.holdNext(request -> request.key().equals("three"));
@@ -144,7 +145,7 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void whatAnIncarnationSentIsExecutedAfterItsEndAndAnswersNobody() {
+  void requestFromCrashedReplicaExecutesWithoutResponse() {
     List<ObjectResult> answers = send(new Create("slot", bytes("zombie")));
     store.abandon();
     run(2 * SECOND);
@@ -164,18 +165,18 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void errorsLeaveOpenWhetherTheRequestWasExecuted() {
+  void failedRequestMayHaveBeenExecuted() {
     bucket.faults().err(1);
     Set<String> seen = new HashSet<>();
     for (int i = 0; i < 40; i++) {
-      assertThat(ask(new Create("slot" + i, bytes("x")))).isInstanceOf(Unclear.class);
+      assertThat(sendAndWait(new Create("slot" + i, bytes("x")))).isInstanceOf(Unclear.class);
       seen.add(stored("slot" + i));
     }
     assertThat(seen).containsExactlyInAnyOrder("x", "nothing");
   }
 
   @Test
-  void aThrottledStoreAnswersSoManyRequestsASecond() {
+  void throttlingLimitsRequestRate() {
     bucket.faults().throttle(10);
     run(SECOND);
     List<List<ObjectResult>> asked = new ArrayList<>();
@@ -191,20 +192,20 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void writesThatMeetMayBeToldOfAConflict() {
+  void concurrentWritesMayConflict() {
     bucket.faults().conflict(1);
     List<ObjectResult> one = send(new Create("slot", bytes("1")));
     List<ObjectResult> two = send(new Create("slot", bytes("2")));
     run(SECOND);
     List<ObjectResult> both = List.of(one.getFirst(), two.getFirst());
     assertThat(both).contains(new Conflict()).anyMatch(Stored.class::isInstance);
-    assertThat(ask(new Create("other", bytes("1")))).isInstanceOf(Stored.class);
+    assertThat(sendAndWait(new Create("other", bytes("1")))).isInstanceOf(Stored.class);
   }
 
   @Test
   void aReplicaThatIsCutOffDoesNotReachTheStoreAndOthersDo() {
     bucket.faults().cut(N1);
-    assertThat(ask(new Get("nothing", null))).isInstanceOf(Unclear.class);
+    assertThat(sendAndWait(new Get("nothing", null))).isInstanceOf(Unclear.class);
     List<ObjectResult> other = new ArrayList<>();
     bucket
         .open(NodeId.of("n2"), 1, new CrashSwitch())
@@ -212,18 +213,18 @@ final class SimObjectStoreTest {
     run(SECOND / 10);
     assertThat(other).containsExactly(new Absent());
     bucket.faults().mend(N1);
-    assertThat(ask(new Get("nothing", null))).isEqualTo(new Absent());
+    assertThat(sendAndWait(new Get("nothing", null))).isEqualTo(new Absent());
   }
 
   @Test
   void aStoreMayHideAbsenceBehind403() {
     bucket = new SimBucket(world, StoreOptions.CALM.hidingAbsence());
     store = bucket.open(N1, 1, new CrashSwitch());
-    assertThat(ask(new Get("nothing", null))).isInstanceOf(Refused.class);
+    assertThat(sendAndWait(new Get("nothing", null))).isInstanceOf(Refused.class);
   }
 
   @Test
-  void whoeverHealsLetsGoOfWhatIsHeld() {
+  void healReleasesHeldRequests() {
     bucket.hold(SimRequest::mutates, 2);
     bucket.faults().outageBegins();
     send(new Create("one", bytes("1")));
@@ -232,11 +233,11 @@ final class SimObjectStoreTest {
     bucket.heal();
     run(SECOND);
     assertThat(stored("one") + stored("two")).isEqualTo("12");
-    assertThat(ask(new Delete("one"))).isEqualTo(new ObjectResult.Deleted());
+    assertThat(sendAndWait(new Delete("one"))).isEqualTo(new ObjectResult.Deleted());
   }
 
   @Test
-  void bytesThatChangeUnderARequestFailTheRun() {
+  void modifyingInFlightRequestFailsTheRun() {
     byte[] frozen = bytes("frozen");
     send(new Create("slot", frozen));
     frozen[0] = 'x';
@@ -245,15 +246,15 @@ final class SimObjectStoreTest {
   }
 
   @Test
-  void aBrokenRuleAboutWhatIsStoredFailsTheRun() {
-    bucket.watch(new NoSecret());
-    assertThat(ask(new Create("slot", bytes("fine")))).isInstanceOf(Stored.class);
+  void bucketInvariantViolationFailsTheRun() {
+    bucket.watch(new NoSecretInvariant());
+    assertThat(sendAndWait(new Create("slot", bytes("fine")))).isInstanceOf(Stored.class);
     send(new Create("other", bytes("secret")));
     world.runUntil(world.now() + SECOND);
     assertThat(world.failure()).isEqualTo("store: a secret at other, where there was nothing");
   }
 
-  private static final class NoSecret implements BucketInvariant {
+  private static final class NoSecretInvariant implements BucketInvariant {
     @Override
     public void attach(World world, SimBucket bucket) {}
 

@@ -38,7 +38,7 @@ final class LedgerTest {
   }
 
   @Test
-  void aHistoryThatHoldsPasses() {
+  void validHistoryPasses() {
     put(1, "k1", "5", 4, 10);
     read(2, "k2", ReadConsistency.local(3), 3, 20);
     read(2, "k2", ReadConsistency.bounded(Duration.ofSeconds(5)), 0, 30);
@@ -68,7 +68,7 @@ final class LedgerTest {
   }
 
   @Test
-  void aClientThatIsToldAnEarlierIndexFailsTheRun() {
+  void decreasingIndexFailsTheRun() {
     put(1, "k1", "5", 4, 10);
     put(1, "k2", "6", 3, 20); // linearizable (different key), but violates session order
 
@@ -79,7 +79,7 @@ final class LedgerTest {
   }
 
   @Test
-  void aSearchWithoutVerdictFailsTheRunAndSaysSo() {
+  void undecidedSearchFailsTheRun() {
     for (int client = 0; client < 8; client++) {
       history.call(client, Call.of("incr", "k1", "1"), 10);
     }

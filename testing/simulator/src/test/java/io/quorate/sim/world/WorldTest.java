@@ -14,7 +14,7 @@ final class WorldTest {
   private final World world = new World(1, 1_000, new TraceLog(false));
 
   @Test
-  void eventsRunInOrderOfTimeThenOfPlanning() {
+  void eventsRunInTimeThenSchedulingOrder() {
     List<String> ran = new ArrayList<>();
     world.at(20, () -> ran.add("c"));
     world.at(10, () -> ran.add("a"));
@@ -27,14 +27,14 @@ final class WorldTest {
   }
 
   @Test
-  void idleHoursCostNothing() {
+  void idleTimeGeneratesNoEvents() {
     world.at(3_600_000_000_000L, () -> {});
     world.runUntil(7_200_000_000_000L);
     assertThat(world.events()).isEqualTo(1);
   }
 
   @Test
-  void aRunWithoutEndFails() {
+  void exceedingEventLimitFailsTheRun() {
     endless();
     world.runUntil(Long.MAX_VALUE);
     assertThat(world.failure()).contains("did not finish within 1000 events");
@@ -74,7 +74,7 @@ final class WorldTest {
   }
 
   @Test
-  void aClockShowsADeadlineNotBeforeItsTime() {
+  void deadlineConversionStaysWithinDrift() {
     SimRandom random = new SimRandom(3);
     for (int i = 0; i < 200; i++) {
       SimClock clock = new SimClock(world, random.below(1_000_000), 0, random.between(-500, 500));

@@ -1,0 +1,111 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.api.cbor;
+
+import java.lang.reflect.RecordComponent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Builds the format of a type and, recursively, of its components. */
+final class FormatFactory {
+  private static final String SUPPORTED_TYPES =
+      "components may be primitives, String, byte[], enums, BigInteger, BigDecimal, UUID, Instant,"
+          + " Duration, LocalDate, Optional, List, Set, Map, records, and sealed interfaces of"
+          + " records";
+
+  private final Map<ResolvedType, Format> cache = new HashMap<>();
+
+  Format of(ResolvedType use) {
+    Format known = cache.get(use);
+    if (known != null) {
+      return known;
+    }
+    Class<?> type = use.type();
+    Format scalar = ScalarFormats.of(type);
+    if (scalar != null) {
+      return scalar;
+    }
+    if (type.isEnum()) {
+      return new EnumFormat(type);
+    }
+    if (type.isRecord()) {
+      return record(use);
+    }
+    if (type.isInterface() && type.isSealed()) {
+      return sealed(use);
+    }
+    if (type.equals(Optional.class)) {
+      return new OptionalFormat(argument(use, 0));
+    }
+    if (type.equals(List.class)) {
+      return new ListFormat(argument(use, 0));
+    }
+    if (type.equals(Set.class)) {
+      return new SetFormat(argument(use, 0));
+    }
+    if (type.equals(Map.class)) {
+      return new MapFormat(argument(use, 0), argument(use, 1));
+    }
+    throw new IllegalArgumentException("unsupported type " + use + "; " + SUPPORTED_TYPES);
+  }
+
+  private Format argument(ResolvedType use, int which) {
+    if (use.arguments().isEmpty()) {
+      throw new IllegalArgumentException(
+          "raw type " + use + " is not supported. Add its type arguments");
+    }
+    return of(use.arguments().get(which));
+  }
+
+  private RecordFormat record(ResolvedType use) {
+    RecordFormat format = new RecordFormat(use.type());
+    cache.put(use, format); // register first, because the type may be recursive
+    List<RecordFormat.Component> parts = new ArrayList<>();
+    for (RecordComponent component : use.type().getRecordComponents()) {
+      String path = use.type().getSimpleName() + "." + component.getName();
+      try {
+        Format part = of(ResolvedType.of(component.getGenericType(), use.variables()));
+        parts.add(new RecordFormat.Component(path, RecordFormat.accessor(component), part));
+      } catch (ComponentException e) {
+        throw e;
+      } catch (IllegalArgumentException e) {
+        throw new ComponentException(path, e);
+      }
+    }
+    format.setComponents(parts);
+    return format;
+  }
+
+  private Format sealed(ResolvedType use) {
+    SealedFormat format = new SealedFormat(use.type());
+    cache.put(use, format);
+    for (Class<?> kind : subtypes(use.type())) {
+      if (!kind.isRecord() || kind.getTypeParameters().length > 0) {
+        throw new IllegalArgumentException(
+            kind.getSimpleName()
+                + ", a subtype of "
+                + use
+                + ", must be a record without type parameters");
+      }
+      format.add(kind, (RecordFormat) of(ResolvedType.of(kind)));
+    }
+    return format;
+  }
+
+  private static Set<Class<?>> subtypes(Class<?> sealed) {
+    Set<Class<?>> subtypes = new LinkedHashSet<>();
+    for (Class<?> kind : sealed.getPermittedSubclasses()) {
+      if (kind.isInterface() && kind.isSealed()) {
+        subtypes.addAll(subtypes(kind));
+      } else {
+        subtypes.add(kind);
+      }
+    }
+    return subtypes;
+  }
+}

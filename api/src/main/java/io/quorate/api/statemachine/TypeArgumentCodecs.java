@@ -1,0 +1,88 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.api.statemachine;
+
+import io.quorate.api.cbor.ResolvedType;
+
+/** Derives the default codec for one type argument of {@code TypedStateMachine<C, R, Q>}. */
+final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
+  static final TypeArgumentCodecs COMMANDS = new TypeArgumentCodecs(0, "commands", false);
+  static final TypeArgumentCodecs RESULTS = new TypeArgumentCodecs(1, "results", true);
+  static final TypeArgumentCodecs QUERIES = new TypeArgumentCodecs(2, "queries", false);
+
+  /** Whether a class overrides {@code query(byte[])}, in which case the override must be called. */
+  private static final ClassValue<Boolean> OVERRIDES_UNTYPED_QUERY =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> machine) {
+          // A generated subclass overrides every method that has an interceptor.
+          return overrides(StateMachineNames.userClass(machine), "query", byte[].class);
+        }
+      };
+
+  /** Whether a class overrides {@code apply}, and so may accept commands in other formats. */
+  static final ClassValue<Boolean> ACCEPTS_ANY_BYTES =
+      new ClassValue<>() {
+        @Override
+        protected Boolean computeValue(Class<?> machine) {
+          Class<?> written = StateMachineNames.userClass(machine);
+          return overrides(written, "apply", byte[].class, ApplyContext.class)
+              && !overrides(written, "requiredVersionTyped", Object.class);
+        }
+      };
+
+  private final int position;
+  private final String method;
+  private final boolean lenient;
+
+  private TypeArgumentCodecs(int position, String method, boolean lenient) {
+    this.position = position;
+    this.method = method;
+    this.lenient = lenient;
+  }
+
+  static boolean overridesUntypedQuery(Class<?> machine) {
+    return OVERRIDES_UNTYPED_QUERY.get(machine);
+  }
+
+  /** Returns whether a class replaces the default codec for this type argument. */
+  boolean isOverriddenIn(Class<?> machine) {
+    return overrides(machine, method);
+  }
+
+  private static boolean overrides(Class<?> machine, String method, Class<?>... parameters) {
+    try {
+      return !machine
+          .getMethod(method, parameters)
+          .getDeclaringClass()
+          .equals(TypedStateMachine.class);
+    } catch (NoSuchMethodException e) {
+      throw new IllegalStateException(e); // every typed state machine has it
+    }
+  }
+
+  /** Returns the cached codec for a state machine class. */
+  @SuppressWarnings("unchecked") // the compiler has checked that this type argument is T
+  <T> Codec<T> codec(Class<?> machine) {
+    return (Codec<T>) get(machine);
+  }
+
+  @Override
+  protected Codec<?> computeValue(Class<?> machine) {
+    try {
+      ResolvedType use = ResolvedType.of(machine).as(TypedStateMachine.class);
+      if (use == null || use.arguments().isEmpty()) {
+        throw new IllegalArgumentException("the class has no type arguments");
+      }
+      return new CborCodec<>(use.arguments().get(position), lenient);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(
+          machine.getName()
+              + " must implement "
+              + method
+              + "(), because no default codec is available: "
+              + e.getMessage(),
+          e);
+    }
+  }
+}

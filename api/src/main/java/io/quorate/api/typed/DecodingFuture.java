@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.api.typed;
+
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+
+/**
+ * A future that completes with the decoded value of a source future. Unlike {@link #thenApply}, it
+ * propagates cancellation to the source and does not wrap exceptions. Blocking calls wait directly
+ * on the source, which is faster.
+ *
+ * @param <S> the source type
+ * @param <T> the decoded type
+ */
+final class DecodingFuture<S, T> extends CompletableFuture<T> {
+  private final CompletableFuture<S> source;
+
+  private DecodingFuture(CompletableFuture<S> source) {
+    this.source = source;
+  }
+
+  static <S, T> CompletableFuture<T> of(CompletableFuture<S> source, Function<S, T> decode) {
+    DecodingFuture<S, T> decoded = new DecodingFuture<>(source);
+    CompletableFuture<S> unused =
+        source.whenComplete((value, failure) -> {
+          if (failure != null) {
+            decoded.completeExceptionally(failure);
+            return;
+          }
+          try {
+            decoded.complete(decode.apply(value));
+          } catch (Throwable e) {
+            decoded.completeExceptionally(e);
+          }
+        });
+    // After cancel or orTimeout, the source is no longer needed.
+    CompletableFuture<T> unusedToo = decoded.whenComplete((value, failure) -> source.cancel(false));
+    return decoded;
+  }
+
+  @Override
+  public T join() {
+    if (!isDone()) {
+      try {
+        S unused = source.join();
+      } catch (CompletionException | CancellationException e) {
+        // The call below throws the same failure.
+      }
+    }
+    return super.join();
+  }
+
+  @Override
+  public T get() throws InterruptedException, ExecutionException {
+    if (!isDone()) {
+      try {
+        S unused = source.get();
+      } catch (ExecutionException | CancellationException e) {
+        // The call below throws the same failure.
+      }
+    }
+    return super.get();
+  }
+
+  @Override
+  public T get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    long end = System.nanoTime() + unit.toNanos(timeout);
+    if (!isDone()) {
+      try {
+        S unused = source.get(timeout, unit);
+      } catch (ExecutionException | CancellationException e) {
+        // The call below throws the same failure.
+      }
+    }
+    return super.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);
+  }
+}

@@ -1,0 +1,52 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.Follower;
+import io.quorate.paxos.message.PaxosMessage.Accepted;
+import java.util.TreeSet;
+
+/** The slots that another acceptor has accepted in the leader's ballot. */
+final class AcceptorProgress extends Follower {
+  private final TreeSet<Long> beyond = new TreeSet<>();
+  private long through;
+
+  AcceptorProgress(NodeId node, Now now) {
+    super(node, now);
+  }
+
+  @Override
+  public long match() {
+    return through;
+  }
+
+  @Override
+  protected String status(long lastSlot) {
+    return snapshot() != null ? "snapshot" : "accept";
+  }
+
+  void accepted(Accepted response) {
+    through = Math.max(through, response.through());
+    echoed(response.round());
+    beyond.addAll(response.beyond());
+    beyond.headSet(through, true).clear();
+  }
+
+  /** Returns true if the acceptor has accepted this slot. */
+  boolean has(long slot) {
+    return slot <= through || beyond.contains(slot);
+  }
+
+  /** Returns true if the acceptor has accepted slots after a gap. */
+  boolean hasGaps() {
+    return !beyond.isEmpty();
+  }
+
+  /** Discards the acceptor's votes after its disk has lost entries. */
+  void reset() {
+    through = 0;
+    beyond.clear();
+  }
+}

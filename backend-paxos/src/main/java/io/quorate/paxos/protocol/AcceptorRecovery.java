@@ -1,0 +1,143 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.core.log.Memory;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Trace;
+import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
+import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.protocol.log.PaxosLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Recovers an acceptor that has lost accepted entries or promises. It asks the leader for its last
+ * slot, and makes promises again once its own log is durable up to that slot. This covers every
+ * entry decided with a lost vote. If promises were lost, it must also learn the highest ballot of
+ * every other possible proposer, and does not acknowledge proposals or heartbeats until it has
+ * recovered.
+ *
+ * <p>Rule: Promise only with a whole memory. Rule: Ask twice after a lost disk.
+ */
+final class AcceptorRecovery {
+  private final PaxosLog log;
+  private final SoftState state;
+  private final long nonce;
+  private final long retryNanos;
+
+  /** Members that have answered at least once. */
+  private final TreeSet<NodeId> answered = new TreeSet<>();
+
+  /** Members that have answered a request sent after the last addition to {@code answered}. */
+  private final TreeSet<NodeId> confirmed = new TreeSet<>();
+
+  private long nextRequestNanos = Long.MIN_VALUE;
+  private long goalBallot;
+  private long goal;
+
+  /**
+   * Creates the recovery state for one start of the replica.
+   *
+   * @param nonce a random value, so that replies from before this start are ignored
+   */
+  AcceptorRecovery(PaxosLog log, SoftState state, long nonce, long retryNanos) {
+    this.log = log;
+    this.state = state;
+    this.nonce = nonce;
+    this.retryNanos = retryNanos;
+  }
+
+  /**
+   * Returns true if this replica must withhold acknowledgements because it may have lost promises.
+   */
+  boolean withholdsAcks() {
+    return log.memory() == Memory.PROMISES_LOST;
+  }
+
+  /**
+   * Returns the possible proposers that have not reported their ballots yet. A member that is
+   * joining or leaving here may be a voter according to its own log, and hold a lost promise.
+   */
+  private List<NodeId> pendingPeers() {
+    List<NodeId> pendingPeers = new ArrayList<>();
+    for (Member member : log.activeConfigurations().widest().members()) {
+      if (member.part() != Part.LEARNER) {
+        pendingPeers.add(member.node());
+      }
+    }
+    pendingPeers.remove(state.self());
+    pendingPeers.removeAll(confirmed);
+    return withholdsAcks() ? pendingPeers : List.of();
+  }
+
+  /** On a heartbeat, sends recovery requests to the replicas whose replies are still needed. */
+  void onLeader(NodeId leader, Now now, Effects out) {
+    if (state.isIntact() || now.monotonicNanos() < nextRequestNanos) {
+      return;
+    }
+    nextRequestNanos = now.monotonicNanos() + retryNanos;
+    TreeSet<NodeId> asked = new TreeSet<>(pendingPeers());
+    if (goalBallot != log.promised()) {
+      asked.add(leader);
+    }
+    for (NodeId other : asked) {
+      out.send(new Outgoing(other, new RecoveryRequest(log.promised(), nonce + answered.size())));
+    }
+  }
+
+  /** Handles a reply to a recovery request. */
+  void onRecoveryResponse(NodeId from, RecoveryResponse response, Effects out) {
+    long round = response.nonce() - nonce; // replies received when the request was sent
+    if (state.isIntact() || round < 0 || round > answered.size()) {
+      out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
+      return;
+    }
+    if (answered.add(from)) {
+      // It may have won a ballot after the others answered, and then lost its own disk.
+      confirmed.clear();
+    } else if (round == answered.size()) {
+      confirmed.add(from);
+    }
+    if (withholdsAcks() && response.ballot() > log.promised()) {
+      log.promise(response.ballot(), null); // a lost promise may have been this high
+    }
+    if (response.last() >= 0 && response.ballot() == log.promised()) {
+      goalBallot = response.ballot();
+      goal = response.last();
+    }
+  }
+
+  /** Completes recovery if possible, and returns true if this call completed it. */
+  boolean tryComplete(Effects out) {
+    if (state.isIntact()
+        || goalBallot == 0
+        || goalBallot != log.promised()
+        || Math.min(log.through(goalBallot), log.durable()) < goal
+        || !pendingPeers().isEmpty()) {
+      return false;
+    }
+    log.remember(Memory.WHOLE);
+    state.intact(true);
+    out.trace(new Trace.Noted("paxos repair", "recovered the leader's log up to slot " + goal));
+    return true;
+  }
+
+  /** Describes what recovery is waiting for, for status reports. */
+  String reason() {
+    String lost =
+        withholdsAcks()
+            ? "promises may have been lost; cannot promise until all peers report their ballots and"
+                + " a leader sends its log; waiting for: "
+            : "accepted entries were lost; cannot promise until a leader sends its log";
+    return withholdsAcks()
+        ? lost + String.join(", ", pendingPeers().stream().map(NodeId::value).toList())
+        : lost;
+  }
+}

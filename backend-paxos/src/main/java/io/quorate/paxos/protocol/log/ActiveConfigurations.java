@@ -1,0 +1,81 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol.log;
+
+import io.quorate.core.entries.EntryLog;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.MembershipChangeRules;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Determines which configurations decide the undecided slots, including during a membership change.
+ */
+public final class ActiveConfigurations {
+  private final EntryLog entries;
+
+  ActiveConfigurations(EntryLog entries) {
+    this.entries = entries;
+  }
+
+  /**
+   * Returns the configurations that may still decide a slot, latest first. There is only one,
+   * except during a membership change.
+   */
+  public List<Configuration> all() {
+    return inForce().stream().map(view -> after(view.slot())).toList();
+  }
+
+  /** Returns the last decided configuration and all later ones, latest first. */
+  private List<GroupView> inForce() {
+    List<GroupView> views = new ArrayList<>(1);
+    GroupView view = entries.configurations().at(Long.MAX_VALUE);
+    for (; view.slot() > entries.commit(); view = entries.configurations().at(view.slot() - 1)) {
+      views.add(view);
+    }
+    views.add(view);
+    return views;
+  }
+
+  /**
+   * Returns the configuration that decides {@code slot + 1}. Rule: End a change without the old
+   * voters.
+   */
+  public Configuration after(long slot) {
+    GroupView view = entries.configurations().at(slot);
+    Configuration named = view.configuration();
+    return named.isJoint() && view.slot() <= endedJoint()
+        ? MembershipChangeRules.leaveJoint(named)
+        : named;
+  }
+
+  /**
+   * Returns the slot of the last joint configuration whose final configuration is in the log but
+   * not known to be decided, or 0 if there is none. That slot must be decided, because otherwise no
+   * leader would have proposed the final configuration.
+   */
+  public long endedJoint() {
+    List<GroupView> views = inForce();
+    for (int i = 1; i < views.size(); i++) {
+      Configuration joint = views.get(i).configuration();
+      if (joint.isJoint()
+          && MembershipChangeRules.leaveJoint(joint).equals(views.get(i - 1).configuration())) {
+        return views.get(i).slot();
+      }
+    }
+    return 0;
+  }
+
+  /** Returns the largest configuration in force, which includes every member that may be needed. */
+  public Configuration widest() {
+    Configuration widest = entries.configurations().current();
+    if (entries.configurations().slot() > entries.commit()) {
+      for (GroupView view : inForce()) {
+        Configuration each = view.configuration();
+        widest = each.members().size() > widest.members().size() ? each : widest;
+      }
+    }
+    return widest;
+  }
+}

@@ -1,0 +1,202 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.world;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.paxos.message.PaxosMessage.Accept;
+import io.quorate.paxos.message.PaxosMessage.Accepted;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.Vote;
+import io.quorate.paxos.protocol.log.HardState;
+import io.quorate.sim.oracle.ProtocolInvariant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks the Paxos invariants on the messages of all replicas, even across crashes.
+ *
+ * <ul>
+ *   <li>A ballot has one proposer, which proposes one value per slot.
+ *   <li>A promise is durable before any message that depends on it is sent.
+ *   <li>An acceptor whose vote helped to decide a value reports it to every later proposer.
+ * </ul>
+ */
+public final class BallotInvariant implements ProtocolInvariant {
+  private static final long TRACKED_SLOTS = 32;
+
+  private record BallotSlot(long ballot, long slot) {}
+
+  private final Map<BallotSlot, ChainHash> proposed = new HashMap<>();
+  private final Map<Long, NodeId> proposers = new HashMap<>();
+  private final Map<Long, Entry> decided = new HashMap<>();
+  private final Map<NodeId, Long> through = new HashMap<>();
+
+  /** By acceptor and slot, the highest ballot in which the slot was acknowledged. */
+  private final Map<NodeId, TreeMap<Long, Long>> accepted = new HashMap<>();
+
+  private final boolean decidesAlone;
+
+  /** Creates the check for a group with majority quorums. */
+  public BallotInvariant() {
+    this(0);
+  }
+
+  BallotInvariant(int acceptQuorum) {
+    decidesAlone = acceptQuorum == 1;
+  }
+
+  /**
+   * Records acknowledgements on receipt, because the simulator does not observe the sends of a
+   * replica that runs on an old copy of its disk.
+   */
+  @Override
+  public void onEvent(NodeId node, Event event) {
+    if (event instanceof Event.Received heard && heard.message() instanceof Accepted response) {
+      through.merge(heard.from(), response.through(), Math::max);
+    }
+  }
+
+  @Override
+  public void onLeave(NodeId from, NodeId to, ProtocolMessage message) {
+    switch (message) {
+      case Accept accept -> {
+        checkSingleProposer(from, accept.ballot());
+        for (Entry entry : accept.entries()) {
+          ChainHash before =
+              proposed.putIfAbsent(new BallotSlot(accept.ballot(), entry.slot()), entry.hash());
+          Check.that(
+              before == null || before.equals(entry.hash()),
+              "ballot %s proposed two values for one slot; the second is %s",
+              accept.ballot(),
+              entry);
+        }
+      }
+      case Heartbeat heartbeat -> checkSingleProposer(from, heartbeat.ballot());
+      case Accepted response -> {
+        through.merge(from, response.through(), Math::max);
+        TreeMap<Long, Long> slots = accepted.computeIfAbsent(from, node -> new TreeMap<>());
+        for (long slot = Math.max(1, response.through() - TRACKED_SLOTS);
+            slot <= response.through();
+            slot++) {
+          slots.merge(slot, response.ballot(), Math::max);
+        }
+        response.beyond().forEach(slot -> slots.merge(slot, response.ballot(), Math::max));
+      }
+      case Promise promise -> checkVotesReported(from, promise);
+      default -> {}
+    }
+  }
+
+  @Override
+  public void onCommitted(NodeId node, Entry entry) {
+    boolean first = decided.putIfAbsent(entry.slot(), entry) == null;
+    if (first && !decidesAlone && entry.kind() == EntryKind.CONFIGURATION) {
+      checkSecondCopy(node, entry);
+    }
+  }
+
+  /**
+   * Checks that if other voters accepted a membership change, at least one has the log up to it
+   * without gaps. This holds for any quorum size. Rule: Change members only with the log before the
+   * change.
+   */
+  private void checkSecondCopy(NodeId leader, Entry change) {
+    boolean helped = false;
+    boolean whole = false;
+    for (NodeId voter : Configuration.decode(change.body()).voters()) {
+      if (!voter.equals(leader)) {
+        helped |= accepted.getOrDefault(voter, new TreeMap<>()).containsKey(change.slot());
+      }
+      whole |= through.getOrDefault(voter, 0L) >= change.slot();
+    }
+    Check.that(
+        whole || !helped,
+        "%s was committed, but only voter %s has all earlier entries",
+        change,
+        leader);
+  }
+
+  @Override
+  public String describe(byte[] hardState) {
+    HardState state = HardState.decode(hardState);
+    return "ballot "
+        + state.promised()
+        + (state.to() == null ? "" : ", promised to " + state.to())
+        + (state.ahead().isEmpty() ? "" : ", " + state.ahead().size() + " accepted beyond a gap")
+        + (state.memory().isWhole() ? "" : ", recovering");
+  }
+
+  /**
+   * Checks that a promise reports each vote that helped to decide a value. Rule: Propose what was
+   * accepted last.
+   */
+  private void checkVotesReported(NodeId from, Promise promise) {
+    TreeMap<Long, Long> slots = accepted.getOrDefault(from, new TreeMap<>());
+    slots
+        .tailMap(promise.commit(), false)
+        .forEach((slot, ballot) -> {
+          Entry entry = decided.get(slot);
+          boolean helped =
+              entry != null
+                  && ballot < promise.ballot()
+                  && entry.hash().equals(proposed.get(new BallotSlot(ballot, slot)));
+          boolean reported =
+              entry == null
+                  || promise.votes().stream()
+                      .anyMatch(vote -> vote.slot() == slot && covers(vote, entry, ballot));
+          Check.that(
+              !helped || reported,
+              "%s voted for the decided entry %s but omitted the vote from its promise",
+              from,
+              "" + entry);
+        });
+  }
+
+  /**
+   * Returns true if the vote is for the decided value or from a later ballot. An acceptor that has
+   * since accepted another value did not help: others decided the slot in a later ballot.
+   */
+  private static boolean covers(Vote vote, Entry decided, long ballot) {
+    return vote.epoch() == decided.epoch() || vote.in() > ballot;
+  }
+
+  private void checkSingleProposer(NodeId node, long ballot) {
+    NodeId other = proposers.putIfAbsent(ballot, node);
+    Check.that(
+        other == null || other.equals(node), "%s is a second proposer of ballot %s", node, ballot);
+  }
+
+  @Override
+  public void onPromise(
+      NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
+    HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
+    switch (message) {
+      case Promise promise -> checkDurable(from, durable, promise.ballot());
+      case Accepted accepted -> checkDurable(from, durable, accepted.ballot());
+      case Accept accept -> checkDurable(from, durable, accept.ballot());
+      default -> {}
+    }
+  }
+
+  private static void checkDurable(NodeId node, HardState durable, long ballot) {
+    if (durable.promised() < ballot) {
+      throw new InvariantViolation(
+          node
+              + " sent a message in ballot "
+              + ballot
+              + " before persisting it; the durable ballot is "
+              + durable.promised());
+    }
+  }
+}

@@ -1,0 +1,89 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.world;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.paxos.message.PaxosMessage;
+import io.quorate.sim.oracle.ProtocolInvariant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a proposer commits fetched entries only if their sender has committed them. Any other
+ * entry is only a vote. Most votes equal the decided value, so comparing logs rarely reveals the
+ * mistake.
+ *
+ * <p>Decided entries may close a gap in the proposer's log. It may then go on to the commit slot
+ * that another promise names.
+ */
+final class FetchInvariant implements ProtocolInvariant {
+  private record Fetch(NodeId proposer, NodeId acceptor) {}
+
+  private final Map<NodeId, Long> commits = new HashMap<>();
+  private final Set<Long> promisedCommits = new HashSet<>();
+
+  /** The answer that is handled in the current step; null in any other step. */
+  private @Nullable Fetch fetch;
+
+  private long firstInStep;
+  private long committedInStep;
+
+  @Override
+  public void onEvent(NodeId node, Event event) {
+    checkLastStep();
+    fetch = null;
+    firstInStep = 0;
+    committedInStep = 0;
+    if (event instanceof Event.Received received) {
+      if (received.message() instanceof PaxosMessage.Promise promise) {
+        promisedCommits.add(promise.commit());
+        // The sender may have this from a snapshot, of which onCommitted reports nothing.
+        commits.merge(received.from(), promise.commit(), Math::max);
+      } else if (received.message() instanceof PaxosMessage.FetchResponse) {
+        fetch = new Fetch(node, received.from());
+      }
+    }
+  }
+
+  @Override
+  public void onCommitted(NodeId node, Entry entry) {
+    long before = commits.getOrDefault(node, 0L);
+    commits.put(node, Math.max(before, entry.slot()));
+    if (fetch != null && fetch.proposer().equals(node)) {
+      firstInStep = firstInStep == 0 ? entry.slot() : firstInStep;
+      if (entry.slot() > before) { // A restart commits slots again, outside of any step.
+        committedInStep = entry.slot();
+      }
+    }
+  }
+
+  private void checkLastStep() {
+    Fetch last = fetch;
+    if (last == null || committedInStep == 0) {
+      return;
+    }
+    long known = commits.getOrDefault(last.acceptor(), 0L);
+    boolean continuesInOwnLog = firstInStep <= known && promisedCommits.contains(committedInStep);
+    if (committedInStep > known && !continuesInOwnLog) {
+      throw new InvariantViolation(
+          "undecided votes were committed: "
+              + last.proposer()
+              + " committed slot "
+              + committedInStep
+              + " using entries from "
+              + last.acceptor()
+              + ", which has committed only up to slot "
+              + known);
+    }
+  }
+
+  @Override
+  public void onLeave(NodeId from, NodeId to, ProtocolMessage message) {}
+}

@@ -1,0 +1,46 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.world;
+
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.sim.world.SimRandom;
+import java.time.Duration;
+
+/** Generates valid but unusual configurations, because some bugs need tiny limits to appear. */
+public final class PaxosConfigGenerator {
+  private PaxosConfigGenerator() {}
+
+  /** Returns a random configuration; the same seed gives the same result. */
+  public static PaxosConfig generate(SimRandom random) {
+    long heartbeat = logarithmic(random, 10, 60);
+    long min = heartbeat * random.between(3, 8);
+    long max = min + random.between(20, min);
+    PaxosConfig config = withoutLeases(random, heartbeat, min, max);
+    return config.with(new PaxosConfig.Leases(random.coin(), 0.01));
+  }
+
+  private static PaxosConfig withoutLeases(SimRandom random, long heartbeat, long min, long max) {
+    return new PaxosConfig(
+        new PaxosConfig.Timing(
+            Duration.ofMillis(min),
+            Duration.ofMillis(max),
+            PaxosConfig.Timing.patienceMax(Duration.ofMillis(max)),
+            Duration.ofMillis(heartbeat),
+            Duration.ofMillis(logarithmic(random, 300, 3_000))),
+        0,
+        PaxosConfig.Leases.defaults(),
+        new PaxosConfig.Pipeline(
+            (int) logarithmic(random, 500, 100_000),
+            (int) random.between(0, 24_000),
+            (int) logarithmic(random, 1, 32),
+            logarithmic(random, 5_000, 1 << 20),
+            logarithmic(random, 500, 1 << 20)),
+        new PaxosConfig.Snapshots((int) logarithmic(random, 300, 100_000)));
+  }
+
+  /** Returns a log-uniform random value, so every order of magnitude is equally likely. */
+  private static long logarithmic(SimRandom random, long min, long max) {
+    double power = random.nextDouble() * Math.log((double) max / min);
+    return Math.clamp((long) (min * Math.exp(power)), min, max);
+  }
+}

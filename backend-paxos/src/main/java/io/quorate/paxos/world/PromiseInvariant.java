@@ -1,0 +1,123 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.world;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.paxos.message.PaxosMessage;
+import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.protocol.log.HardState;
+import io.quorate.sim.oracle.ProtocolInvariant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that no leader owes its quorum to a promise that the acceptor has forgotten. An acceptor
+ * has forgotten a promise if it answers the leader of a lower ballot afterwards, as it may after it
+ * lost its disk. It then accepts values that the promise does not report.
+ */
+final class PromiseInvariant implements ProtocolInvariant {
+  private record ProposerBallot(NodeId proposer, long ballot) {}
+
+  private record SentPromise(NodeId acceptor, NodeId proposer, Promise promise) {}
+
+  /** By acceptor, its promises since it last answered the leader of its current ballot. */
+  private final Map<NodeId, List<SentPromise>> open = new HashMap<>();
+
+  private final Set<SentPromise> forgotten = new HashSet<>();
+  private final Map<ProposerBallot, List<SentPromise>> received = new HashMap<>();
+  private final int acceptQuorum;
+
+  /** The fewest promises that any committed configuration needs; 0 while none is committed. */
+  private int promisesMin;
+
+  /** Creates the check for the given phase 2 quorum size, where 0 means a majority. */
+  PromiseInvariant(int acceptQuorum) {
+    this.acceptQuorum = acceptQuorum;
+  }
+
+  @Override
+  public void onEvent(NodeId node, Event event) {
+    if (event instanceof Event.Received heard && heard.message() instanceof Promise promise) {
+      received
+          .computeIfAbsent(
+              new ProposerBallot(node, promise.ballot()), proposal -> new ArrayList<>())
+          .add(new SentPromise(heard.from(), node, promise));
+    }
+  }
+
+  @Override
+  public void onLeave(NodeId from, NodeId to, ProtocolMessage message) {
+    switch (message) {
+      case Promise promise -> {
+        SentPromise given = new SentPromise(from, to, promise);
+        forgotten.remove(given); // An equal promise makes the old one true again.
+        open.computeIfAbsent(from, acceptor -> new ArrayList<>()).add(given);
+      }
+      case PaxosMessage.FromLeader led -> checkQuorum(new ProposerBallot(from, led.ballot()));
+      default -> {}
+    }
+  }
+
+  /**
+   * Compares with the durable ballot, because one write may release a promise and then an older
+   * reply.
+   */
+  @Override
+  public void onPromise(
+      NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
+    List<SentPromise> promises = open.get(from);
+    if (message instanceof PaxosMessage.Accepted response
+        && promises != null
+        && hardState != null) {
+      long durable = HardState.decode(hardState).promised();
+      promises.stream().filter(given -> given.promise().ballot() > durable).forEach(forgotten::add);
+      if (response.ballot() >= durable) {
+        open.remove(from);
+      }
+    }
+  }
+
+  private void checkQuorum(ProposerBallot proposal) {
+    List<SentPromise> promises = received.remove(proposal);
+    if (promises == null) {
+      return;
+    }
+    Set<NodeId> kept = new TreeSet<>(List.of(proposal.proposer()));
+    Set<NodeId> broken = new TreeSet<>();
+    promises.forEach(given -> (forgotten.contains(given) ? broken : kept).add(given.acceptor()));
+    if (!broken.isEmpty() && kept.size() < promisesMin) {
+      throw new InvariantViolation(
+          "a lost promise was counted: "
+              + proposal.proposer()
+              + " leads ballot "
+              + proposal.ballot()
+              + " with the promises of "
+              + kept
+              + ", and of "
+              + broken
+              + ", which went back to a lower ballot");
+    }
+  }
+
+  @Override
+  public void onCommitted(NodeId node, Entry entry) {
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      Configuration members = Configuration.decode(entry.body());
+      int voters = (int) members.voters().stream().filter(members::staysVoter).count();
+      int needed = Math.max(voters / 2 + 1, acceptQuorum == 0 ? 0 : voters - acceptQuorum + 1);
+      promisesMin = promisesMin == 0 ? needed : Math.min(promisesMin, needed);
+    }
+  }
+}

@@ -1,0 +1,137 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import static io.quorate.paxos.protocol.PaxosFixture.N2;
+import static io.quorate.paxos.protocol.PaxosFixture.N3;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Event;
+import io.quorate.paxos.message.PaxosMessage.Accepted;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
+import io.quorate.paxos.message.PaxosMessage.Prepare;
+import io.quorate.paxos.message.PaxosMessage.TakeOver;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests phase 2 on the leader. */
+public final class LeaderTest {
+  private static Accepted accepted(PaxosFixture f, long through, Long... beyond) {
+    return new Accepted(f.status().epoch(), through, List.of(beyond), 0, false);
+  }
+
+  @Test // Rule: Count one ballot alone
+  public void acceptancesOfDifferentBallotsDoNotAddUp() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    long last = f.status().lastSlot();
+    f.receive(N2, new Accepted(f.status().epoch() - 1, last, List.of(), 0, false));
+    assertThat(f.out().commits).isEmpty();
+    f.accepted(N2, last);
+    assertThat(f.out().commits).containsExactly(last);
+  }
+
+  @Test // Rule: Apply in order
+  public void slotsAreDecidedInAnyOrderAndAppliedInOrder() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    long before = f.status().lastSlot();
+    f.accepted(N2, before).propose("a").propose("b").propose("c").persist();
+    f.receive(N2, accepted(f, before, before + 2, before + 3));
+    assertThat(f.status().commitSlot()).as("the first slot is undecided").isEqualTo(before);
+    f.receive(N3, accepted(f, before + 1));
+    assertThat(f.status().commitSlot()).isEqualTo(before + 3);
+  }
+
+  @Test // Rule: Promise only what is durable
+  public void ownVoteCountsOnlyWhenDurable() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    f.accepted(N2, f.status().lastSlot()).propose("a");
+    f.accepted(N2, f.status().lastSlot());
+    assertThat(f.status().commitSlot()).isLessThan(f.status().lastSlot());
+    assertThat(f.persist().status().commitSlot()).isEqualTo(f.status().lastSlot());
+  }
+
+  @Test // Rule: Serve a read by a later round
+  public void aReadWaitsForARoundThatBeganAfterIt() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    long last = f.status().lastSlot();
+    f.accepted(N2, last);
+    long early = f.lastTo(N2, Heartbeat.class).round();
+    long read = f.read(ReadConsistency.LINEARIZABLE);
+    long ballot = f.status().epoch();
+    f.receive(N2, new Accepted(ballot, last, List.of(), early, false));
+    assertThat(f.out().answers).isEmpty();
+    long round = f.lastTo(N2, Heartbeat.class).round();
+    f.receive(N2, new Accepted(ballot, last, List.of(), round, false));
+    assertThat(f.out().answers).containsEntry(read, last);
+  }
+
+  @Test
+  public void preemptedLeaderRetriesWithHigherBallot() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    f.receive(N3, new Nack(f.status().epoch(), 9));
+    assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
+    assertThat(f.lastTo(N2, Prepare.class).ballot()).isEqualTo(10);
+  }
+
+  @Test
+  public void transferWaitsForTargetToCatchUp() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N3)));
+    assertThat(f.sentTo(N3, TakeOver.class)).isEmpty();
+    f.accepted(N3, f.status().lastSlot());
+    assertThat(f.sentTo(N3, TakeOver.class)).hasSize(1);
+  }
+
+  @Test // Rule: Change members only with the log before the change
+  public void removalWaitsUntilRemainingVotersHaveTheLog() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    long before = f.status().lastSlot();
+    f.accepted(N2, before).accepted(N3, before).propose("a").persist().accepted(N3, before + 1);
+    ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N3), null, true);
+    f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
+
+    // n2 has missed "a", and accepts each step of the change beyond that gap.
+    for (int step = 0; step < 4; step++) {
+      long last = f.persist().status().lastSlot();
+      Long[] beyond = LongStream.rangeClosed(before + 2, last).boxed().toArray(Long[]::new);
+      f.accepted(N3, last).receive(N2, accepted(f, before, beyond));
+    }
+    long waiting = f.status().lastSlot();
+    assertThat(f.status().commitSlot()).as("only n1 would have the entry").isLessThan(waiting);
+
+    f.accepted(N2, waiting);
+    assertThat(f.status().commitSlot()).isEqualTo(waiting);
+  }
+
+  @Test
+  public void aVoterWithAFullDiskIsTheLastChoiceAsSuccessor() {
+    for (boolean bothFull : new boolean[] {false, true}) {
+      PaxosFixture f = PaxosFixture.ofThree().lead();
+      long last = f.status().lastSlot();
+      f.receive(N2, new Accepted(f.status().epoch(), last, List.of(), 0, true));
+      f.receive(N3, new Accepted(f.status().epoch(), last, List.of(), 0, bothFull));
+      f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(null)));
+      assertThat(f.sentTo(bothFull ? N2 : N3, TakeOver.class)).hasSize(1);
+    }
+  }
+
+  @Test
+  public void aLeaderThatResignsSendsNoLastHeartbeat() {
+    PaxosFixture f = PaxosFixture.ofThree().lead();
+    long durable = f.status().lastSlot();
+    f.propose("stalls on the disk");
+    for (int i = 0; i < 100 && f.status().role() == Role.LEADER; i++) {
+      f.accepted(N2, durable).out().sent.clear();
+      f.tick();
+    }
+    assertThat(f.status().roleReason()).contains("the disk is stalled");
+    assertThat(f.sentTo(N2, Heartbeat.class)).isEmpty();
+  }
+}

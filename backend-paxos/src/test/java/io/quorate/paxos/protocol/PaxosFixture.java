@@ -1,0 +1,103 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.Seat;
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.paxos.message.PaxosMessage.Accept;
+import io.quorate.paxos.message.PaxosMessage.Accepted;
+import io.quorate.paxos.message.PaxosMessage.Prepare;
+import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.Vote;
+import io.quorate.sim.contract.LogFixture;
+import io.quorate.sim.fixture.CoreFixture;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** Drives one Paxos replica, n1. */
+final class PaxosFixture extends CoreFixture<PaxosFixture> {
+
+  private PaxosConfig config = PaxosConfig.defaults();
+
+  private PaxosFixture(int size) {
+    super(size);
+  }
+
+  /** Creates a new replica in a group of the given size. */
+  static PaxosFixture ofGroup(int size) {
+    return new PaxosFixture(size);
+  }
+
+  /** Creates and starts a replica in a group of three. */
+  static PaxosFixture ofThree() {
+    return ofGroup(3).start();
+  }
+
+  @Override
+  protected ReplicaCore newCore(Seat seat) {
+    return new PaxosReplica(seat, config);
+  }
+
+  PaxosFixture config(PaxosConfig other) {
+    config = other;
+    return this;
+  }
+
+  /** Simulates a lost tail: restores an earlier log but keeps the hard state and commit marker. */
+  PaxosFixture revertLogTo(List<Entry> earlier) {
+    return write(new DurableWrite(0, null, 1, null, earlier)).uncertainHead();
+  }
+
+  /** Triggers an election timeout and returns the requested ballot. */
+  long startPhase1() {
+    tick();
+    return lastTo(N2, Prepare.class).ballot();
+  }
+
+  /** Becomes leader with a promise from n2, which has no votes to report. */
+  PaxosFixture lead() {
+    receive(N2, new Promise(startPhase1(), 0, 0, List.of())).persist();
+    assertThat(status().role()).isEqualTo(Role.LEADER);
+    return this;
+  }
+
+  /** Delivers an acceptor's acknowledgement of all slots up to {@code through}. */
+  PaxosFixture accepted(NodeId by, long through) {
+    return receive(by, new Accepted(status().epoch(), through, List.of(), 0, false));
+  }
+
+  // Factories for messages from peers.
+
+  /** Returns a four-byte snapshot that ends with the given entry. */
+  static SnapshotRef snapshot(Entry last, Configuration members) {
+    return LogFixture.snapshotAt(last, members.encode(), 4);
+  }
+
+  /** Returns an Accept for a log with the given epochs, starting at slot {@code from}. */
+  static Accept accept(long ballot, long from, long... epochs) {
+    long parentEpoch = from == 1 ? 0 : epochs[(int) from - 2];
+    return new Accept(
+        ballot, parentEpoch, 0, entries(epochs).subList((int) from - 1, epochs.length));
+  }
+
+  /** Returns a vote for an intact entry. */
+  static Vote vote(long slot, long in, long epoch) {
+    return new Vote(slot, in, epoch, true);
+  }
+
+  /** Returns the commands of an entry as text. */
+  static String text(Entry entry) {
+    String body = new String(entry.body(), StandardCharsets.UTF_8);
+    int at = body.indexOf("slot ");
+    return at < 0 ? "" : body.substring(at).strip();
+  }
+}

@@ -1,0 +1,406 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.protocol;
+
+import static io.quorate.paxos.protocol.PaxosFixture.N2;
+import static io.quorate.paxos.protocol.PaxosFixture.N3;
+import static io.quorate.paxos.protocol.PaxosFixture.accept;
+import static io.quorate.paxos.protocol.PaxosFixture.entries;
+import static io.quorate.paxos.protocol.PaxosFixture.text;
+import static io.quorate.paxos.protocol.PaxosFixture.vote;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.MembershipChangeRules;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Event;
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.paxos.message.PaxosMessage.Accept;
+import io.quorate.paxos.message.PaxosMessage.Accepted;
+import io.quorate.paxos.message.PaxosMessage.Fetch;
+import io.quorate.paxos.message.PaxosMessage.FetchResponse;
+import io.quorate.paxos.message.PaxosMessage.Heartbeat;
+import io.quorate.paxos.message.PaxosMessage.Nack;
+import io.quorate.paxos.message.PaxosMessage.Prepare;
+import io.quorate.paxos.message.PaxosMessage.Promise;
+import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
+import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
+import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
+import io.quorate.paxos.message.PaxosMessage.Vote;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests phase 1 on the proposer. */
+public final class ProposerTest {
+  private static Promise promise(long ballot, Vote... votes) {
+    return new Promise(ballot, 0, 0, List.of(votes));
+  }
+
+  @Test
+  public void isolatedProposerDoesNotRaiseBallot() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    long first = f.startPhase1();
+    assertThat(f.pass(5_000).startPhase1()).isEqualTo(first);
+    assertThat(f.status().epoch()).isZero();
+  }
+
+  @Test
+  public void retriesAboveBallotInNack() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    f.receive(N2, new Nack(f.startPhase1(), 7));
+    assertThat(f.pass(5_000).startPhase1()).isEqualTo(8);
+  }
+
+  @Test // Rule: Promise only what is durable
+  public void leadsOnlyWhenOwnPromiseIsDurable() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    f.receive(N2, promise(f.startPhase1()));
+    assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
+    assertThat(f.sentTo(N2, Accept.class)).isEmpty();
+    f.persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.sentTo(N2, Accept.class)).isNotEmpty();
+  }
+
+  @Test // Rule: Propose what was accepted last
+  public void theValueOfTheHighestBallotIsProposed() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().pass(5_000);
+    long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
+    f.receive(N3, promise(ballot, vote(1, 3, 3)));
+    assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
+    f.receive(N3, new FetchResponse(ballot, entries(3))).persist();
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
+  }
+
+  @Test // Rule: Propose what was accepted last
+  public void ignoresValueFromLowerBallot() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(3, 1, 3)).persist().pass(5_000);
+    long ballot = f.startPhase1();
+    f.receive(N3, promise(ballot, vote(1, 1, 1))).persist();
+    assertThat(f.sentTo(N3, Fetch.class)).isEmpty();
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
+  }
+
+  @Test // Paxos Made Simple: a new leader first learns the decided values that it missed.
+  public void learnsDecidedSlotsBeforeLeading() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().pass(5_000);
+    long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
+    f.receive(N3, new Promise(ballot, 3, 3, List.of())).persist();
+    assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 3));
+    f.receive(N3, new FetchResponse(ballot, entries(2, 2))).persist();
+    assertThat(f.lastTo(N3, Fetch.class)).isEqualTo(new Fetch(ballot, 3, 3));
+    f.receive(N3, new FetchResponse(ballot, entries(2, 2, 3).subList(2, 3))).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.out().commits).containsExactly(2L, 3L);
+    assertThat(f.epochs()).startsWith(2L, 2L, 3L, ballot);
+  }
+
+  @Test // Rule: Fill gaps with no-ops
+  public void aGapIsFilledWithANoOp() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist();
+    f.receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
+    f.receive(N3, promise(f.startPhase1())).persist();
+    assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(3).kind())
+        .as("slot 3 links to the lost value")
+        .isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test // Rule: Let quorums of both phases meet
+  public void smallerAcceptQuorumRequiresMorePromises() {
+    PaxosConfig two = PaxosConfig.defaults().withAcceptQuorum(2);
+    PaxosFixture f = PaxosFixture.ofGroup(5).config(two).start();
+    long ballot = f.startPhase1();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    assertThat(f.status().role()).as("three of five promises").isEqualTo(Role.CANDIDATE);
+    f.receive(NodeId.of("n4"), promise(ballot)).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    f.accepted(N2, f.status().lastSlot());
+    assertThat(f.status().commitSlot())
+        .as("two votes are a quorum")
+        .isEqualTo(f.status().lastSlot());
+  }
+
+  @Test // Rule: Ask every configuration that may decide
+  public void preparesVotersOfAcceptedConfiguration() {
+    NodeId n4 = NodeId.of("n4");
+    NodeId n5 = NodeId.of("n5");
+    Configuration others = Configuration.ofVoters(List.of(PaxosFixture.N1, n4, n5));
+    Entry change =
+        Entry.control(EntryKind.CONFIGURATION, 1, 1, 1, 1, ChainHash.ROOT, others.encode());
+    PaxosFixture f = PaxosFixture.ofThree();
+    long ballot = f.startPhase1();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    f.receive(N2, new FetchResponse(ballot, List.of(change))).persist();
+    assertThat(f.status().role()).isEqualTo(Role.CANDIDATE);
+    assertThat(f.lastTo(n4, Prepare.class).ballot()).isEqualTo(ballot);
+    f.receive(n4, promise(ballot, vote(1, 1, 1))).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test // Rule: Give up only what no quorum has had
+  public void discardsCorruptValueThatNoQuorumAccepted() {
+    PaxosFixture f = PaxosFixture.ofThree();
+    long ballot = f.startPhase1();
+    f.receive(N2, promise(ballot, new Vote(1, 1, 1, false))).persist();
+    assertThat(f.status().role()).as("n3 may have a copy").isEqualTo(Role.CANDIDATE);
+    f.receive(N3, promise(ballot)).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(1).kind()).isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test
+  public void loadsPredecessorToReplaceCorruptValue() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
+    Entry first = f.entry(1);
+    f.damaged(2).start();
+    long ballot = f.pass(5_000).startPhase1();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+    assertThat(f.out().loads).as("the read of slot 1").hasSize(1);
+
+    f.step(new Event.Loaded(f.out().loads.getFirst().loadId(), List.of(first)));
+    ballot = f.pass(5_000).startPhase1();
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot)).persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(2).parentHash()).isEqualTo(first.hash());
+  }
+
+  @Test
+  public void aNoOpFollowsADecidedSlotThatIsNoLongerInMemory() {
+    PaxosConfig tiny =
+        PaxosConfig.defaults().with(new PaxosConfig.Pipeline(1 << 20, 0, 32, 16L << 20, 1));
+    PaxosFixture f =
+        PaxosFixture.ofGroup(3).config(tiny).start().receive(N2, accept(1, 1, 1, 1, 1));
+    f.persist().receive(N2, new Heartbeat(1, 3, 2, 1, Long.MAX_VALUE, 0)).persist().pass(500);
+    long ballot = f.startPhase1();
+    f.receive(N2, new Promise(ballot, 2, 1, List.of(vote(3, 2, 2))));
+    f.receive(N2, new FetchResponse(ballot, entries(1, 2, 2).subList(2, 3))).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(3).kind()).isEqualTo(EntryKind.TAKEOVER);
+    assertThat(f.entry(3).epoch()).isEqualTo(ballot);
+  }
+
+  @Test // Rule: End a change without the old voters
+  public void finalConfigurationNeedsOnlyNewVoters() {
+    PaxosFixture f = PaxosFixture.ofGroup(2).start().lead();
+    f.accepted(N2, f.status().lastSlot());
+    ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N2), null, true);
+    f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
+    while (Configuration.decode(f.entry(f.status().lastSlot()).body()).has(N2)) {
+      f.persist().accepted(N2, f.status().lastSlot());
+    }
+
+    f.persist().start().tick().persist();
+
+    assertThat(f.status().role()).as("n2 has stopped").isEqualTo(Role.LEADER);
+    assertThat(f.status().commitSlot()).isEqualTo(f.status().lastSlot());
+  }
+
+  @Test // Rule: Fill gaps with no-ops
+  public void discardsMembershipChangeAfterGap() {
+    byte[] members = Configuration.ofVoters(List.of(PaxosFixture.N1, N2)).encode();
+    ChainHash lost = PaxosFixture.entries(1).getFirst().hash();
+    Entry change = Entry.control(EntryKind.CONFIGURATION, 2, 1, 2, 1, lost, members);
+    PaxosFixture f = PaxosFixture.ofThree();
+    long ballot = f.startPhase1();
+
+    f.receive(N2, promise(ballot, vote(2, 1, 1)));
+    f.receive(N2, new FetchResponse(ballot, List.of(change))).persist();
+
+    assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test // Otherwise, lagging replicas would keep preempting the only replica that can lead.
+  public void exceedsBallotOfRejectedLaggingProposer() {
+    long[] epochs = LongStream.generate(() -> 1).limit(1_100).toArray();
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, epochs)).persist();
+    f.receive(N2, new Heartbeat(1, 1_100, 1_100, 1, Long.MAX_VALUE, 0))
+        .persist()
+        .pass(5_000)
+        .startPhase1();
+
+    f.receive(N3, new Prepare(9, 0, 0, false));
+
+    assertThat(f.pass(5_000).startPhase1())
+        .as("must exceed the ballot requested by n3")
+        .isEqualTo(10);
+  }
+
+  @Test // Rule: Learn only what the sender knows to be decided
+  public void fetchedVotesAreNotDecidedByAnotherAcceptorsPromise() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
+    long ballot = f.startPhase1();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    assertThat(f.lastTo(N2, Fetch.class)).isEqualTo(new Fetch(ballot, 1, 1));
+
+    f.receive(N3, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, new FetchResponse(ballot, entries(1))).persist();
+    assertThat(f.out().commits).as("the vote of n2 is not the decided value").isEmpty();
+
+    f.receive(N3, new FetchResponse(ballot, entries(2))).persist();
+    assertThat(f.out().commits).containsExactly(1L);
+    assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 2");
+  }
+
+  @Test // Rule: Learn only what the sender knows to be decided
+  public void fetchedVotesAreNotDecidedByARepeatedPromise() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
+    long ballot = f.startPhase1();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+
+    f.receive(N2, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, new FetchResponse(ballot, entries(1))).persist();
+
+    assertThat(f.out().commits).as("n2 sent this before it learned slot 1").isEmpty();
+  }
+
+  @Test // Rule: Drop a value that does not link
+  public void anOldAttemptBeyondAGapIsNotRevived() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist();
+    f.receive(N3, accept(2, 1, 1, 2)).receive(N3, new Heartbeat(2, 2, 2, 1, Long.MAX_VALUE, 0));
+
+    long ballot = f.persist().pass(5_000).startPhase1();
+    f.receive(N3, new Promise(ballot, 2, 2, List.of())).persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+    assertThat(f.entry(3).kind()).as("stale value after the gap").isEqualTo(EntryKind.TAKEOVER);
+  }
+
+  @Test // Rule: Drop a value that does not link
+  public void aValueBeyondAGapIsKeptIfAnotherAcceptorFillsTheGap() {
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
+    long ballot = f.startPhase1();
+
+    f.receive(N3, promise(ballot, vote(1, 1, 1), vote(2, 1, 1)));
+    f.receive(N3, new FetchResponse(ballot, entries(1, 1))).persist();
+
+    assertThat(f.entry(3).hash()).isEqualTo(entries(1, 1, 1).getLast().hash());
+  }
+
+  @Test // Rule: Drop a value that does not link
+  public void aDamagedValueBeyondAGapIsNotWaitedFor() {
+    PaxosFixture f = PaxosFixture.ofThree();
+
+    f.receive(N2, promise(f.startPhase1(), new Vote(2, 1, 1, false))).persist();
+
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test // Rule: Ask every configuration that may decide
+  public void votersOfASnapshotThatArrivesDuringPhaseOneAreAsked() {
+    NodeId n4 = NodeId.of("n4");
+    Configuration next = Configuration.ofVoters(List.of(PaxosFixture.N1, n4, NodeId.of("n5")));
+    SnapshotRef snapshot = PaxosFixture.snapshot(entries(1, 1, 1).getLast(), next);
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
+    long ballot = f.persist().pass(5_000).startPhase1();
+
+    f.step(new Event.SnapshotReceived(snapshot, 4, true)).persist();
+    f.receive(N3, promise(ballot)).persist();
+    assertThat(f.status().role()).as("n3 is no longer a voter").isEqualTo(Role.CANDIDATE);
+
+    f.receive(n4, new Promise(ballot, 3, 1, List.of())).persist();
+    assertThat(f.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test // Rule: Refuse leaders older than what was learned
+  public void aDeposedLeaderIsRefusedAfterALaterCommitWasLearned() {
+    // Ballot 3 has committed the values of ballot 1, which the leader of ballot 2 never saw.
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Prepare(2, 0, 0, false)).persist();
+    long ballot = f.receive(N3, new Nack(0, 3)).pass(5_000).startPhase1();
+    f.receive(N3, new Promise(ballot, 3, 3, List.of()));
+    f.receive(N3, new FetchResponse(ballot, entries(1, 1))).persist();
+    assertThat(f.status().commitSlot()).isEqualTo(2);
+
+    f.receive(N2, new Heartbeat(2, 1, 0, 1, Long.MAX_VALUE, 0))
+        .receive(N2, accept(2, 1, 2))
+        .persist();
+
+    assertThat(f.sentTo(N2, Accepted.class)).as("slots that n2 never proposed").isEmpty();
+    assertThat(f.sentTo(N2, Nack.class)).containsExactly(new Nack(2, 3), new Nack(2, 3));
+  }
+
+  @Test // Rule: Learn only what the sender knows to be decided
+  public void votesFetchedForAnEarlierAttemptAreNotDecided() {
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
+    long ballot = f.startPhase1();
+    f.receive(N2, promise(ballot, vote(1, 1, 1)));
+    assertThat(f.pass(5_000).startPhase1()).isEqualTo(ballot);
+
+    f.receive(N2, new Promise(ballot, 1, 2, List.of()));
+    f.receive(N2, new FetchResponse(ballot, entries(1), 0)).persist();
+    assertThat(f.out().commits).as("a vote fetched for the earlier attempt").isEmpty();
+
+    f.receive(N2, new FetchResponse(ballot, entries(2), 1)).persist();
+    assertThat(f.out().commits).containsExactly(1L);
+  }
+
+  @Test // Rule: Count a promise only for the attempt that asked for it
+  public void anAbandonedBallotIsReportedToARecoveringReplica() {
+    Heartbeat heartbeat = new Heartbeat(1, 0, 0, 1, Long.MAX_VALUE, 0);
+    PaxosFixture f = PaxosFixture.ofThree().receive(N2, heartbeat).persist().pass(5_000);
+    long ballot = f.startPhase1();
+
+    f.receive(N2, heartbeat).receive(N3, new RecoveryRequest(1, 42));
+
+    assertThat(f.lastTo(N3, RecoveryResponse.class))
+        .isEqualTo(new RecoveryResponse(ballot, 42, -1));
+  }
+
+  @Test // Rule: Lead only as a voter
+  public void aProposerThatFindsItsOwnRemovalDoesNotLead() {
+    Configuration three = Configuration.ofVoters(List.of(PaxosFixture.N1, N2, N3));
+    Configuration joint =
+        joint(MembershipChangeRules.firstStep(three, new MemberChange.Remove(PaxosFixture.N1)));
+    Entry begin = members(1, ChainHash.ROOT, joint);
+    Entry end = members(2, begin.hash(), MembershipChangeRules.leaveJoint(joint));
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 0, List.of(begin))).persist();
+    long ballot = f.pass(5_000).startPhase1();
+
+    f.receive(N2, promise(ballot, vote(1, 1, 1), vote(2, 1, 1))).receive(N3, promise(ballot));
+    f.receive(N2, new FetchResponse(ballot, List.of(end))).persist();
+
+    assertThat(f.status().role()).as("n3 may have recovered without n1").isEqualTo(Role.FOLLOWER);
+  }
+
+  @Test // Rule: Lead only as a voter
+  public void aJoiningMemberWhosePromotionWasReplacedDoesNotLead() {
+    Configuration others = Configuration.ofVoters(List.of(N2, N3, NodeId.of("n4")));
+    Configuration joining =
+        MembershipChangeRules.firstStep(
+            others, new MemberChange.Add(PaxosFixture.N1, "n1:1", false));
+    Entry add = members(1, ChainHash.ROOT, joining);
+    Entry promotion = members(2, add.hash(), joint(joining));
+    Entry noOp = Entry.control(EntryKind.TAKEOVER, 2, 2, 1, 1, add.hash(), new byte[0]);
+    PaxosFixture f =
+        PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 1, List.of(add, promotion)));
+    long ballot = f.persist().receive(N3, new Nack(0, 2)).pass(5_000).startPhase1();
+
+    f.receive(N2, promise(ballot)).receive(N3, promise(ballot, vote(2, 2, 2)));
+    f.receive(N3, new FetchResponse(ballot, List.of(noOp))).persist();
+
+    assertThat(f.status().role()).as("a leader never promotes itself").isEqualTo(Role.FOLLOWER);
+  }
+
+  private static Configuration joint(Configuration begun) {
+    return Objects.requireNonNull(MembershipChangeRules.next(begun, node -> true));
+  }
+
+  private static Entry members(long slot, ChainHash parent, Configuration members) {
+    return Entry.control(EntryKind.CONFIGURATION, slot, 1, 1, 1, parent, members.encode());
+  }
+}

@@ -1,0 +1,217 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.ConfigurationHistory;
+import io.quorate.core.log.Memory;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Trace;
+import io.quorate.raft.message.RaftMessage.RepairGoal;
+import io.quorate.raft.message.RaftMessage.RepairQuery;
+import io.quorate.raft.message.RaftMessage.TermQuery;
+import io.quorate.raft.message.RaftMessage.TermReply;
+import io.quorate.raft.protocol.election.SoftState;
+import io.quorate.raft.protocol.log.RaftLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+
+/**
+ * Recovers a replica that has lost acknowledged entries or votes. The replica asks the leader for
+ * its last slot, and votes again once its own log is durable up to that slot. This covers every
+ * entry committed with a lost acknowledgement: the leader has all committed entries, and any entry
+ * it may still commit with an old acknowledgement was in its log when it replied.
+ *
+ * <p>A replica that has lost its hard state does not know how it voted. Any other candidate it
+ * voted for had already entered the term of that vote. Its own campaign ended with the loss, unless
+ * another replica joined it and therefore entered its term. So once every other member has reported
+ * its term, no lost vote can affect a later term. The current term already has a leader, and the
+ * replica does not vote in it again.
+ *
+ * <p>A candidate that loses its own disk no longer reports its term, and its voters may have
+ * replied before they voted. So after all voters have replied once, each is queried again.
+ *
+ * <p>Only voters are queried. A joining or removed member may be a candidate according to its own
+ * log, but cannot win once the others have committed an entry of the leader's term and the latest
+ * configuration. The replica waits for that commit, in which it is not counted.
+ *
+ * <p>The hard state records the loss until recovery completes, so a restart cannot skip recovery.
+ *
+ * <p>Rule: Vote only with a whole log. Rule: Hear all terms before voting again. Rule: Ask the
+ * voters of a committed configuration. Rule: Ask twice after a lost disk.
+ */
+final class DataLossRecovery {
+  /** Heartbeat intervals of rejected appends after which the leader is queried again. */
+  private static final int REQUERY_HEARTBEATS = 10;
+
+  private final RaftLog log;
+  private final SoftState state;
+  private final long nonce;
+  private final long retryNanos;
+
+  /** Voters that have reported their term at least once. */
+  private final TreeSet<NodeId> answered = new TreeSet<>();
+
+  /** Voters that have answered a query sent after the last addition to {@code answered}. */
+  private final TreeSet<NodeId> confirmed = new TreeSet<>();
+
+  private long nextTermQueryNanos = Long.MIN_VALUE;
+  private long agreedNanos;
+  private long goalTerm;
+  private long goal;
+  private long agreed;
+
+  /**
+   * Creates the recovery state for one start of the replica.
+   *
+   * @param nonce a random value, so that replies from before this start are ignored
+   */
+  DataLossRecovery(RaftLog log, SoftState state, long nonce, long retryNanos) {
+    this.log = log;
+    this.state = state;
+    this.nonce = nonce;
+    this.retryNanos = retryNanos;
+  }
+
+  /**
+   * Handles a message from the leader. The logs match up to {@code through}, which is −1 if the
+   * message was rejected. A mismatch is normally resolved within a few messages. It persists if an
+   * acknowledgement from before the loss reached the leader after the query, so the query is then
+   * repeated.
+   */
+  void onLeader(NodeId leader, long through, Now now, Effects out) {
+    if (state.headCertain()) {
+      return;
+    }
+    queryTerms(now, out);
+    boolean stuck =
+        through < 0 && now.monotonicNanos() - agreedNanos >= REQUERY_HEARTBEATS * retryNanos;
+    if (through >= 0 || stuck) {
+      agreedNanos = now.monotonicNanos();
+    }
+    if (goalTerm != log.term() || stuck) {
+      agreed = 0;
+      out.send(new Outgoing(leader, new RepairQuery(log.term(), nonce)));
+      return;
+    }
+    agreed = Math.max(agreed, through);
+  }
+
+  private void queryTerms(Now now, Effects out) {
+    List<NodeId> pendingPeers = pendingPeers();
+    if (pendingPeers.isEmpty() || now.monotonicNanos() < nextTermQueryNanos) {
+      return;
+    }
+    nextTermQueryNanos = now.monotonicNanos() + retryNanos;
+    for (NodeId other : pendingPeers) {
+      out.send(new Outgoing(other, new TermQuery(log.term(), nonce + answered.size())));
+    }
+  }
+
+  /** Returns the voters that have yet to confirm their term. */
+  private List<NodeId> pendingPeers() {
+    if (log.memory() != Memory.PROMISES_LOST) {
+      return List.of();
+    }
+    List<NodeId> pendingPeers = new ArrayList<>(log.configurations().current().voters());
+    pendingPeers.remove(state.self());
+    pendingPeers.removeAll(confirmed);
+    return pendingPeers;
+  }
+
+  /**
+   * Returns true while a member that is not asked for its term could still be elected with a lost
+   * vote. If nothing can be committed without this replica, as when a group shrinks to two voters,
+   * waiting would never end. Every election then needs the other voter, which has the leader's log.
+   *
+   * <p>A joint configuration need not be committed, because it includes all voters of the committed
+   * one before it. Its commit may need another recovering replica that waits for this one.
+   */
+  private boolean awaitsCommit() {
+    ConfigurationHistory configurations = log.configurations();
+    boolean committed =
+        (log.commit() >= configurations.slot() || configurations.current().isJoint())
+            && log.matches(log.commit(), log.term());
+    return log.votesLost()
+        && !committed
+        && configurations.current().quorumHolds(voter -> !voter.equals(state.self()));
+  }
+
+  /** Records the slot that this replica must reach, as reported by the leader. */
+  void onGoal(NodeId from, RepairGoal response, Effects out) {
+    if (state.headCertain() || response.nonce() != nonce || goalTerm == log.term()) {
+      out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
+      return;
+    }
+    goalTerm = log.term();
+    goal = response.lastSlot();
+    agreed = 0;
+  }
+
+  /** Handles a term report. If the term was higher, this replica has already entered it. */
+  void onTerm(NodeId from, TermReply response, Effects out) {
+    long round = response.nonce() - nonce; // how many had answered when the query was sent
+    if (state.headCertain() || round < 0 || round > answered.size()) {
+      out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
+      return;
+    }
+    if (answered.add(from)) {
+      // It may have won an election after the others answered, and then lost its own disk.
+      confirmed.clear();
+    } else if (round == answered.size()) {
+      confirmed.add(from);
+    }
+  }
+
+  /**
+   * Completes recovery if possible, and returns true if this call completed it.
+   *
+   * <p>Only durable entries count, because entries in memory could be lost again.
+   */
+  boolean tryComplete(Effects out) {
+    NodeId leader = state.leader();
+    if (state.headCertain()
+        || leader == null
+        || goalTerm != log.term()
+        || Math.min(agreed, log.durable()) < goal
+        || !pendingPeers().isEmpty()
+        || awaitsCommit()) {
+      return false;
+    }
+    if (log.memory() == Memory.PROMISES_LOST && log.votedFor() == null) {
+      log.vote(leader); // prevents a second vote in this term
+    }
+    log.remember(Memory.WHOLE);
+    state.headCertain(true);
+    out.trace(new Trace.Noted("raft repair", "recovered the leader's log up to slot " + goal));
+    return true;
+  }
+
+  /** Describes what recovery is waiting for, for status reports. */
+  String reason() {
+    String lost =
+        log.memory() == Memory.PROMISES_LOST
+            ? "the disk was lost or is missing its latest writes"
+            : "acknowledged entries were lost";
+    List<NodeId> pendingPeers = pendingPeers();
+    if (goalTerm != log.term() || state.leader() == null) {
+      return lost + "; cannot vote until a leader sends its log";
+    }
+    if (Math.min(agreed, log.durable()) < goal) {
+      return lost + "; cannot vote before catching up with the leader to slot " + goal;
+    }
+    if (pendingPeers.isEmpty() && awaitsCommit()) {
+      return lost + "; cannot vote until the other voters have committed the leader's log";
+    }
+    if (!answered.containsAll(pendingPeers)) {
+      // The others cannot confirm until these voters have replied once.
+      pendingPeers = pendingPeers.stream().filter(voter -> !answered.contains(voter)).toList();
+    }
+    return lost
+        + "; cannot vote until all other voters report their terms; waiting for: "
+        + String.join(", ", pendingPeers.stream().map(NodeId::value).toList());
+  }
+}

@@ -1,0 +1,255 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Proposal;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Followers;
+import io.quorate.core.quorum.Heartbeats;
+import io.quorate.core.quorum.LeaderDuties;
+import io.quorate.core.quorum.LeaderProtocol;
+import io.quorate.core.quorum.LeaderSettings;
+import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.message.RaftMessage.AppendOk;
+import io.quorate.raft.message.RaftMessage.AppendReject;
+import io.quorate.raft.message.RaftMessage.ReadIndex;
+import io.quorate.raft.message.RaftMessage.ReadIndexReply;
+import io.quorate.raft.message.RaftMessage.RepairGoal;
+import io.quorate.raft.message.RaftMessage.RepairQuery;
+import io.quorate.raft.message.RaftMessage.SnapshotAck;
+import io.quorate.raft.message.RaftMessage.SnapshotWanted;
+import io.quorate.raft.message.RaftMessage.TimeoutNow;
+import io.quorate.raft.message.RaftMessage.ToLeader;
+import io.quorate.raft.protocol.log.RaftLog;
+import io.quorate.raft.protocol.replication.Progress;
+import io.quorate.raft.protocol.replication.Replicator;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * The rules for leaders in Figure 2 of the paper, for one term. {@link Replicator} sends the
+ * entries, and {@link LeaderDuties} does everything that is not specific to Raft.
+ *
+ * <p>Invariants: the log only grows, and nothing is committed before an entry of this term is
+ * (§5.4.2).
+ */
+final class LeaderState implements LeaderProtocol {
+  private final RaftConfig config;
+  private final RaftLog log;
+  private final LeaderDuties<Progress> duties;
+  private final Followers<Progress> followers;
+  private final Heartbeats heartbeats;
+  private final Replicator replicator;
+  private final long firstSlotOfTerm;
+
+  /** The last slot that was traced as replicated but not committed. */
+  private long uncounted;
+
+  LeaderState(
+      RaftConfig config,
+      RaftLog log,
+      NodeId self,
+      AdaptiveTimeout timeout,
+      LoadIdGenerator loads,
+      Now now) {
+    this.config = config;
+    this.log = log;
+    this.duties =
+        new LeaderDuties<>(this, "raft §3.10 transfer", log, self, timeout, settings(config), now);
+    this.followers = duties.followers();
+    this.heartbeats = duties.heartbeats();
+    this.replicator = new Replicator(config, log, duties, loads);
+    this.firstSlotOfTerm = log.last() + 1;
+  }
+
+  private static LeaderSettings settings(RaftConfig config) {
+    boolean leases = config.safeguards().leaseReads();
+    return new LeaderSettings(
+        config.timing().heartbeatInterval().toNanos(),
+        config.timing().electionTimeoutMax().toNanos(),
+        leases ? config.leaseNanos() : 0,
+        leases ? 0 : config.timing().rest().toNanos(),
+        config.pipeline().batchesInFlightMax(),
+        config.pipeline().uncommittedBytesMax());
+  }
+
+  /** Upon election: appends a no-op entry and sends it (§8). */
+  void start(List<NodeId> voted, Now now, Effects out) {
+    replicator.follow(configuration(), now);
+    replicator.expectAgreement(voted);
+    append(log.seal(EntryKind.TAKEOVER, new byte[0], consensusTime(now)));
+    if (!log.configurations().isRecorded()) {
+      append(log.seal(EntryKind.CONFIGURATION, configuration().encode(), consensusTime(now)));
+    }
+    replicator.replicate(now, out);
+  }
+
+  /** Appends a batch, and sends it before it is durable here (§5.3, dissertation §10.2.1). */
+  @Override
+  public void propose(Proposal proposal, Now now, Effects out) {
+    Entry entry = log.seal(proposal, consensusTime(now));
+    append(entry);
+    out.proposed(proposal, entry);
+    replicator.replicate(now, out);
+  }
+
+  private void append(Entry entry) {
+    log.append(entry);
+    duties.onAppended(entry);
+  }
+
+  private long consensusTime(Now now) {
+    return Math.max(log.timeFloorNanos(), now.wallNanos());
+  }
+
+  /** Handles a follower's message of this term. */
+  void onMessage(Progress follower, ToLeader message, Now now, Effects out) {
+    switch (message) {
+      case AppendOk ok -> {
+        followers.reportDisk(follower.node(), ok.diskFull(), now);
+        replicator.onAppendOk(follower, ok, now, out);
+        advanceCommit(now, out);
+        heartbeats.confirmRounds(now, out);
+        duties.advanceTransfer(out);
+      }
+      case AppendReject reject -> {
+        replicator.onAppendReject(follower, reject, now, out);
+        heartbeats.confirmRounds(now, out);
+      }
+      case SnapshotAck ack ->
+          follower.onSnapshotAck(ack.name(), ack.snapshotId(), ack.nextOffset(), now, out);
+      case ReadIndex read ->
+          heartbeats.onForwardedRead(follower.node(), read.requestId(), now, out);
+      case RepairQuery query -> onRepairQuery(follower, query, out);
+      case SnapshotWanted wanted -> replicator.onSnapshotWanted(follower, wanted.slot(), now, out);
+    }
+  }
+
+  /** Commits what is durable on a majority. Rule: Count only entries of your own term. */
+  void advanceCommit(Now now, Effects out) {
+    long reached = quorumReached(this::durableOn);
+    if (reached <= log.commit() || log.termAt(reached) != log.term()) {
+      traceUncounted(reached, out);
+      return;
+    }
+    duties.commitTo(reached, out);
+    if (reached >= firstSlotOfTerm) {
+      // The commit slot now covers all earlier terms. Rule: Commit an entry of your term before
+      // reading.
+      heartbeats.startServing(now, out);
+    }
+    duties.answerMemberChange(out);
+    duties.advanceMembers(now, out);
+  }
+
+  private long durableOn(NodeId voter) {
+    Progress follower = followers.find(voter);
+    return follower == null ? log.durable() : follower.countedMatch();
+  }
+
+  private void traceUncounted(long reached, Effects out) {
+    if (reached <= log.commit() || reached <= uncounted) {
+      return;
+    }
+    uncounted = reached;
+    out.trace(
+        new Trace.Noted(
+            "raft §5.4.2 commit",
+            "slot "
+                + reached
+                + " is on a majority but is from term "
+                + log.termAt(reached)
+                + ": not counted until an entry of term "
+                + log.term()
+                + " is on a majority"));
+  }
+
+  @Override
+  public long quorumReached(ToLongFunction<NodeId> valueOf) {
+    return configuration().quorumReached(valueOf);
+  }
+
+  private Configuration configuration() {
+    return log.configurations().current();
+  }
+
+  /** Sends heartbeats (§5.2), or resigns if it cannot lead (dissertation §6.2). */
+  void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
+    if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
+      duties.resign("the disk is stalled, full or corrupt");
+    }
+    if (config.safeguards().checkQuorum() && heartbeats.hasLostQuorum(now)) {
+      duties.resign("no majority responded within the election timeout");
+    }
+    if (duties.isHeartbeatDue(now)) {
+      heartbeats.startRound(duties.scheduleHeartbeat(now), now, out);
+      followers.retrySnapshots(now, out);
+      duties.advanceMembers(now, out);
+    }
+  }
+
+  @Override
+  public void sendHeartbeats(long pauseNanos, Now now, Effects out) {
+    replicator.heartbeat(pauseNanos, now, out);
+  }
+
+  @Override
+  public void configure(Configuration next, Now now, Effects out) {
+    out.trace(new Trace.Noted("raft §4.3 members", "new configuration: " + next));
+    append(log.seal(EntryKind.CONFIGURATION, next.encode(), consensusTime(now)));
+    replicator.follow(next, now);
+    replicator.replicate(now, out);
+  }
+
+  @Override
+  public void answerRead(NodeId follower, long requestId, long slot, Effects out) {
+    out.send(new Outgoing(follower, new ReadIndexReply(log.term(), requestId, slot)));
+  }
+
+  @Override
+  public List<NodeId> successors() {
+    return followers.remainingVoters();
+  }
+
+  @Override
+  public void transferTo(NodeId successor, Effects out) {
+    out.send(new Outgoing(successor, new TimeoutNow(log.term())));
+  }
+
+  /** The follower's disk has lost entries, so its acknowledgements no longer hold. */
+  private void onRepairQuery(Progress follower, RepairQuery query, Effects out) {
+    follower.forgetMatch();
+    out.trace(
+        new Trace.Noted(
+            "raft repair",
+            follower.node() + " may have lost its log tail; resetting its match index"));
+    out.send(new Outgoing(follower.node(), new RepairGoal(log.term(), query.nonce(), log.last())));
+  }
+
+  /** Resumes replication after a repair. A repaired configuration may name new followers. */
+  void onRepaired(Now now, Effects out) {
+    replicator.follow(configuration(), now);
+    replicator.replicate(now, out);
+  }
+
+  LeaderDuties<Progress> duties() {
+    return duties;
+  }
+
+  Replicator replicator() {
+    return replicator;
+  }
+
+  Followers<Progress> followers() {
+    return followers;
+  }
+}

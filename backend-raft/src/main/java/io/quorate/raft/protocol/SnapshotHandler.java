@@ -1,0 +1,87 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.quorum.LogCompactor;
+import io.quorate.core.quorum.SnapshotInstaller;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.message.RaftMessage.AppendOk;
+import io.quorate.raft.message.RaftMessage.InstallSnapshot;
+import io.quorate.raft.message.RaftMessage.SnapshotAck;
+import io.quorate.raft.protocol.election.SoftState;
+import io.quorate.raft.protocol.log.RaftLog;
+import java.util.List;
+
+/** Log compaction and the follower's side of InstallSnapshot (§7). */
+final class SnapshotHandler {
+  private final RaftConfig.Snapshots config;
+  private final RaftLog log;
+  private final SoftState state;
+  private final LogCompactor compactor;
+  private final SnapshotInstaller installer;
+
+  SnapshotHandler(RaftConfig.Snapshots config, RaftLog log, SoftState state) {
+    this.config = config;
+    this.log = log;
+    this.state = state;
+    this.compactor = new LogCompactor(log);
+    this.installer =
+        new SnapshotInstaller(
+            "raft §7 snapshot",
+            log,
+            state,
+            (leader, id, next, out) ->
+                out.send(new Outgoing(leader, new SnapshotAck(log.term(), id, next))),
+            (leader, snapshot) -> acknowledge(leader, snapshot.slot()));
+  }
+
+  /**
+   * Compacts the log. Unless the disk is full, a bounded part is kept for followers that lag.
+   *
+   * @param followersHave the last slot that every live follower has
+   * @param pinned the last slot that snapshot transfers allow to be dropped
+   */
+  void compact(long followersHave, long pinned, long loadId, Effects out) {
+    SnapshotRef snapshot = log.snapshot();
+    if (snapshot == null || !log.has(snapshot.slot())) {
+      return;
+    }
+    long bySlots = Math.min(snapshot.slot(), followersHave - config.retainSlots());
+    long byBytes = snapshot.slot() - log.entriesIn(config.retainBytes());
+    long wanted = state.diskFull() ? snapshot.slot() : Math.max(bySlots, byBytes);
+    long cut = Math.min(wanted, Math.min(pinned, snapshot.slot()));
+    if (cut > log.base().slot() && cut <= log.commit() && !compactor.tryCompact(cut, snapshot)) {
+      compactor.load(cut, loadId, out);
+    }
+  }
+
+  boolean onLoaded(long loadId, List<Entry> entries) {
+    return compactor.onLoaded(loadId, entries);
+  }
+
+  /** Writes a chunk. Returns true instead if the log already covers the snapshot. */
+  boolean onChunk(NodeId from, InstallSnapshot chunk, long applied, Effects out) {
+    SnapshotRef snapshot = chunk.snapshot();
+    boolean covered =
+        installer.onChunk(from, snapshot, chunk.offset(), chunk.bytes(), applied, out);
+    if (covered) {
+      acknowledge(from, Math.min(snapshot.slot(), log.durable()));
+    }
+    return covered;
+  }
+
+  void onWritten(Event.SnapshotReceived received, long applied, Now now, Effects out) {
+    installer.onWritten(received, applied, now, out);
+  }
+
+  private void acknowledge(NodeId leader, long match) {
+    log.release(new Outgoing(leader, new AppendOk(log.term(), match, 0, false, log.votesLost())));
+  }
+}

@@ -1,0 +1,489 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol.election;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Quiescence;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.message.RaftMessage.PreVote;
+import io.quorate.raft.message.RaftMessage.PreVoteReply;
+import io.quorate.raft.message.RaftMessage.RequestVote;
+import io.quorate.raft.message.RaftMessage.VoteReply;
+import io.quorate.raft.protocol.log.RaftLog;
+import java.util.List;
+import java.util.Objects;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Leader election, for both voters and candidates (§5.2). The caller takes over once an election is
+ * won.
+ *
+ * <p>Invariant: a ballot exists exactly while this replica is a pre-candidate or candidate.
+ */
+public final class LeaderElection {
+  /** Extra election timeouts that a replica with damaged entries or a full disk waits. */
+  private static final long UNHEALTHY_EXTRA_TIMEOUTS = 2;
+
+  /** Maximum number of times the election timeout doubles after unanswered campaigns. */
+  private static final int BACK_OFF_MAX = 3;
+
+  private final RaftConfig config;
+  private final RaftLog log;
+  private final SoftState state;
+  private final AdaptiveTimeout timeout;
+  private final RandomGenerator random;
+  private final long nonce;
+  private final long timeoutMaxNanos;
+  private final long heartbeatNanos;
+  private long deadlineNanos = Long.MAX_VALUE;
+  private long waitNanos;
+  private long followsSinceNanos;
+  private long heardNanos;
+  private long heardTerm;
+  private long requestedNanos;
+  private int unanswered;
+  private @Nullable VoteTally tally;
+
+  /**
+   * Creates the election state for one start of the replica.
+   *
+   * @param nonce a random value, so that votes requested before this start are not counted
+   */
+  public LeaderElection(
+      RaftConfig config,
+      RaftLog log,
+      SoftState state,
+      AdaptiveTimeout timeout,
+      RandomGenerator random,
+      long nonce) {
+    this.config = config;
+    this.log = log;
+    this.state = state;
+    this.timeout = timeout;
+    this.random = random;
+    this.nonce = nonce;
+    this.timeoutMaxNanos = config.timing().electionTimeoutMax().toNanos();
+    this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
+  }
+
+  /** Starts the election timer. It expires immediately if this replica is the only voter. */
+  public void start(Now now) {
+    if (config.safeguards().leaseReads()) {
+      // A lease may depend on a heartbeat acknowledged before the restart (dissertation §6.4.1).
+      state.contact(now.monotonicNanos());
+    }
+    boolean alone = configuration().quorumHolds(state.self()::equals);
+    deadlineNanos = alone ? now.monotonicNanos() : deadlineNanos;
+    if (!alone) {
+      restartTimer(now);
+    }
+  }
+
+  /** Returns the time at which the election timer expires. */
+  public long deadlineNanos() {
+    return state.phase() == RaftRole.LEADER ? Long.MAX_VALUE : deadlineNanos;
+  }
+
+  /**
+   * Resets the election timer to a random timeout, to avoid repeated split votes (§5.2). A replica
+   * with damaged entries or a full disk waits longer, so that a healthy one is elected first. The
+   * timeout also grows after unanswered campaigns, because replies may be slow.
+   */
+  public void restartTimer(Now now) {
+    boolean unhealthy = !log.faulty().isEmpty() || state.diskFull();
+    long longer = unhealthy ? UNHEALTHY_EXTRA_TIMEOUTS * timeoutMaxNanos : 0;
+    long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
+    int doublings = Math.clamp(unanswered - 1, 0, BACK_OFF_MAX);
+    waitNanos = longer + (wait << doublings);
+    deadlineNanos = now.monotonicNanos() + waitNanos;
+  }
+
+  /** Enters a later term as a follower that knows no leader yet (§5.1). */
+  public void enterTerm(long term, String why, Now now, Effects out) {
+    log.enterTerm(term);
+    follow(null, why, now, out);
+  }
+
+  /** Becomes, or stays, a follower of the current term. */
+  public void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
+    boolean wasLeader = state.phase() == RaftRole.LEADER;
+    tally = null;
+    state.become(RaftRole.FOLLOWER, leader, why);
+    if (wasLeader || deadlineNanos <= now.monotonicNanos()) {
+      restartTimer(now);
+    }
+    announce(out);
+  }
+
+  /** Records a message from the current term's leader and follows that leader (§5.2). */
+  public void onLeaderContact(NodeId from, Now now, Effects out) {
+    onLeaderContact(from, 0, now, out);
+  }
+
+  /**
+   * Records a message from the current term's leader and follows that leader (§5.2).
+   *
+   * @param pauseNanos the extra delay before the leader's next heartbeat
+   */
+  public void onLeaderContact(NodeId from, long pauseNanos, Now now, Effects out) {
+    Check.that(
+        state.phase() != RaftRole.LEADER, "%s and %s both lead the same term", from, state.self());
+    NodeId known = state.leader();
+    Check.that(
+        known == null || known.equals(from),
+        "%s and %s both lead the same term",
+        from,
+        known == null ? from : known);
+    if (known == null || state.phase() != RaftRole.FOLLOWER) {
+      follow(from, "discovered the leader of term " + log.term(), now, out);
+      followsSinceNanos = now.monotonicNanos();
+    }
+    if (heardTerm == log.term()) {
+      timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
+    }
+    heardTerm = log.term();
+    long pause = Math.min(pauseNanos, Quiescence.MAX_PAUSE.toNanos());
+    heardNanos = now.monotonicNanos() + pause;
+    unanswered = 0;
+    state.contact(heardNanos);
+    restartTimer(now);
+    deadlineNanos += pause;
+  }
+
+  /**
+   * Handles an election timeout by starting a campaign, if this replica is eligible.
+   *
+   * @param diskStalled whether the disk is too slow to persist this replica's own vote in time
+   */
+  public void onTimeout(boolean diskStalled, Now now, Effects out) {
+    if (mayHaveBeenPaused(now)) {
+      deadlineNanos = now.monotonicNanos() + heartbeatNanos;
+      return;
+    }
+    boolean campaigned = state.phase() != RaftRole.FOLLOWER;
+    unanswered = campaigned ? unanswered + 1 : 0;
+    restartTimer(now);
+    if (!mayCampaign(diskStalled, out)) {
+      if (state.leader() != null) { // or it would redirect clients there forever
+        follow(null, "election timeout expired", now, out);
+      }
+      return;
+    }
+    if (state.phase() == RaftRole.CANDIDATE && !log.hardStateDurable()) {
+      return; // no request has been sent yet, and a new term would wait for the same disk
+    }
+    if (config.safeguards().preVote()) {
+      startPreVote(now, out);
+    } else {
+      startVote(false, now, out);
+    }
+  }
+
+  /** Returns true if a heartbeat may have arrived while this process was paused. */
+  private boolean mayHaveBeenPaused(Now now) {
+    return state.phase() == RaftRole.FOLLOWER
+        && state.leader() != null
+        && timeout.isTimerLate(deadlineNanos, now)
+        && state.heardLeaderWithin(timeout.limitNanos(), now.monotonicNanos());
+  }
+
+  /**
+   * Speeds up failover when the leader's process dies. A follower that loses its connection to the
+   * leader requests and grants pre-votes immediately. If the leader is alive, its heartbeats soon
+   * resume.
+   *
+   * <p>This applies only after following the leader for a full election timeout, so that flapping
+   * connections do not keep the group leaderless. It is disabled with lease reads, which depend on
+   * the timeout (dissertation §6.4.1).
+   */
+  public void onDisconnected(NodeId peer, Now now) {
+    long nowNanos = now.monotonicNanos();
+    if (state.phase() == RaftRole.FOLLOWER
+        && peer.equals(state.leader())
+        && !config.safeguards().leaseReads()
+        && nowNanos - followsSinceNanos >= timeoutMaxNanos) {
+      state.clearLeaderContact();
+      deadlineNanos = nowNanos;
+    }
+  }
+
+  /** Starts an election at the leader's request (dissertation §3.10). */
+  public void onTimeoutNow(NodeId from, boolean diskStalled, Now now, Effects out) {
+    if (mayCampaign(diskStalled, out)) {
+      out.trace(
+          new Trace.Noted(
+              "raft §3.10 transfer", from + " is transferring leadership to this replica"));
+      restartTimer(now);
+      startVote(true, now, out);
+    }
+  }
+
+  private boolean mayCampaign(boolean diskStalled, Effects out) {
+    String why = null;
+    if (!state.headCertain()) {
+      why = "the log tail may have been lost";
+    } else if (log.membersUnread()) { // Rule: Know the voters before you campaign.
+      why = "a configuration entry in the log is corrupt";
+    } else if (diskStalled) {
+      why = "the disk is stalled";
+    } else if (!configuration().isVoter(state.self())) {
+      why = "this replica is not a voter";
+    }
+    if (why != null) {
+      out.trace(new Trace.Noted("raft §5.2 no campaign", why));
+    }
+    return why == null;
+  }
+
+  private void startPreVote(Now now, Effects out) {
+    VoteTally preVotes = new VoteTally(configuration(), log.term() + 1, false);
+    tally = preVotes;
+    state.become(RaftRole.PRE_CANDIDATE, null, "election timeout expired");
+    announce(out);
+    preVotes.count(state.self(), true);
+    if (preVotes.won()) {
+      startVote(false, now, out);
+      return;
+    }
+    requestedNanos = now.monotonicNanos();
+    for (NodeId voter : configuration().voters()) {
+      if (!voter.equals(state.self())) {
+        out.send(new Outgoing(voter, preVoteRequest()));
+      }
+    }
+  }
+
+  private PreVote preVoteRequest() {
+    return new PreVote(log.term(), log.last(), log.lastTerm());
+  }
+
+  private void startVote(boolean transfer, Now now, Effects out) {
+    log.enterTerm(log.term() + 1);
+    log.vote(state.self());
+    tally = new VoteTally(configuration(), log.term(), transfer);
+    state.become(
+        RaftRole.CANDIDATE, null, transfer ? "leadership transfer" : "starting an election");
+    announce(out);
+    RequestVote request = new RequestVote(log.term(), log.last(), log.lastTerm(), transfer, nonce);
+    for (NodeId voter : configuration().voters()) {
+      if (!voter.equals(state.self())) {
+        log.release(new Outgoing(voter, request));
+      }
+    }
+    log.flush(now, out);
+  }
+
+  /**
+   * Grants or rejects a pre-vote without changing the term (dissertation §9.6). If several
+   * followers become pre-candidates at once, only the one with the most up-to-date log continues,
+   * to avoid a split vote. Ties go to the lowest node ID.
+   */
+  public void onPreVote(NodeId from, PreVote request, Now now, Effects out) {
+    if (from.equals(state.leader())
+        && request.term() == log.term()
+        && !config.safeguards().leaseReads()) {
+      state.clearLeaderContact(); // it has stepped down, so its announced pause no longer applies
+    }
+    boolean covered = log.isCoveredBy(request.lastSlot(), request.lastTerm());
+    boolean preCandidate = state.phase() == RaftRole.PRE_CANDIDATE;
+    boolean yields = covered && (isLonger(request) || from.compareTo(state.self()) < 0);
+    // Only a recent pre-vote takes priority: an older one may be unable to reach a majority.
+    boolean hasPriority =
+        preCandidate && !yields && now.monotonicNanos() - requestedNanos < heartbeatNanos;
+    String refusal = checkLogUpToDate(request.lastSlot(), request.lastTerm());
+    if (request.term() < log.term()) {
+      refusal = "the candidate's term is stale";
+    } else if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())) {
+      refusal = "the current leader is still active";
+    } else if (refusal == null && hasPriority) {
+      refusal = "the voter is also a pre-candidate and has the lower node ID";
+    }
+    boolean granted = refusal == null;
+    if (!granted) {
+      out.trace(new Trace.Noted("raft §9.6 no vote", from + " is denied a pre-vote: " + refusal));
+    }
+    out.send(new Outgoing(from, new PreVoteReply(log.term(), request.term() + 1, granted)));
+    if (hasPriority) {
+      out.send(
+          new Outgoing(from, preVoteRequest())); // it may still have had a leader the first time
+    } else if (preCandidate && granted && yields) {
+      follow(null, from + " is also a pre-candidate and has priority", now, out);
+      restartTimer(now);
+      out.expectLeader(from);
+    }
+  }
+
+  /** Returns why the election restriction (§5.4.1) forbids this vote, or null if it is allowed. */
+  private @Nullable String checkLogUpToDate(long lastSlot, long lastTerm) {
+    if (!state.headCertain()) {
+      return "the voter may have lost its log tail";
+    }
+    if (log.isCoveredBy(lastSlot, lastTerm)) {
+      return null;
+    }
+    return lastTerm < log.lastTerm()
+        ? "its log ends in term " + lastTerm + ", the voter's in term " + log.lastTerm()
+        : "its log ends at slot " + lastSlot + ", the voter's at slot " + log.last();
+  }
+
+  private boolean isLonger(PreVote request) {
+    return request.lastTerm() != log.lastTerm() || request.lastSlot() != log.last();
+  }
+
+  /** Counts a pre-vote, and becomes a candidate once a majority has granted one. */
+  public void onPreVoteReply(NodeId from, PreVoteReply reply, Now now, Effects out) {
+    VoteTally preVotes = tally;
+    if (preVotes == null
+        || state.phase() != RaftRole.PRE_CANDIDATE
+        || reply.forTerm() != preVotes.term()) {
+      out.trace(new Trace.Ignored(from, reply.name(), "no matching pre-vote is in progress"));
+      return;
+    }
+    preVotes.count(from, reply.granted());
+    if (preVotes.won()) {
+      startVote(false, now, out);
+    } else if (preVotes.lost()) {
+      follow(null, "lost the pre-vote", now, out);
+    }
+  }
+
+  /**
+   * Returns true if a vote request must be rejected without adopting its term. The sender may be
+   * the only replica that has lost contact with the leader (dissertation §4.2.3). Rule: Refuse
+   * candidates while the leader is heard.
+   */
+  public boolean rejectsDisruptiveVote(RequestVote request, Now now) {
+    return !request.transfer()
+        && state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos());
+  }
+
+  /**
+   * Returns true if a leader of an earlier term may still serve lease reads because this replica
+   * answered its heartbeat. Any message can carry a later term, so being in the candidate's term
+   * does not show that the lease has expired. A leader that transfers leadership has given up its
+   * lease. Rule: Grant no vote during a lease.
+   */
+  private boolean leaseMayHold(RequestVote request, Now now) {
+    long promisedNanos = config.timing().electionTimeoutMin().toNanos();
+    return config.safeguards().leaseReads()
+        && !request.transfer()
+        && state.heardLeaderWithin(promisedNanos, now.monotonicNanos());
+  }
+
+  /**
+   * Grants or rejects a vote in the current term (§5.2, §5.4.1), and replies once it is durable.
+   */
+  public void onRequestVote(NodeId from, RequestVote request, Now now, Effects out) {
+    Check.that(
+        request.term() == log.term(),
+        "vote request for term %s handled in term %s",
+        request.term(),
+        log.term());
+    NodeId given = log.votedFor();
+    String refusal = checkLogUpToDate(request.lastSlot(), request.lastTerm());
+    if (given != null && !given.equals(from)) {
+      refusal = "already voted in this term for " + given;
+    } else if (state.leader() != null) {
+      refusal = "this term already has a leader";
+    } else if (leaseMayHold(request, now)) {
+      refusal = "the previous leader may still hold a lease";
+    }
+    boolean granted = refusal == null;
+    if (granted) {
+      log.vote(from);
+      restartTimer(now);
+      out.expectLeader(from);
+    } else {
+      out.trace(new Trace.Noted("raft §5.2 no vote", from + " is rejected: " + refusal));
+    }
+    log.release(new Outgoing(from, new VoteReply(log.term(), granted, request.nonce())));
+  }
+
+  /**
+   * Counts a vote of the current term.
+   *
+   * @return whether the election is won
+   */
+  public boolean onVoteReply(NodeId from, VoteReply reply, Now now, Effects out) {
+    VoteTally votes = tally;
+    if (votes == null || state.phase() != RaftRole.CANDIDATE) {
+      out.trace(new Trace.Ignored(from, reply.name(), "no election is in progress"));
+      return false;
+    }
+    if (reply.nonce() != 0 && reply.nonce() != nonce) {
+      // This replica used the term before it lost its disk.
+      // Rule: Count a vote only for the process that asked for it.
+      out.trace(
+          new Trace.Ignored(from, reply.name(), "reply to a request sent before the restart"));
+      return false;
+    }
+    Check.that(
+        votes.term() == log.term(),
+        "counting votes for term %s in term %s",
+        votes.term(),
+        log.term());
+    votes.count(from, reply.granted());
+    if (!votes.won() && votes.lost()) {
+      follow(null, "lost the election", now, out);
+    }
+    return isWon();
+  }
+
+  /**
+   * Counts the candidate's own vote once it is durable. Vote requests are sent only at that point,
+   * so the election timer restarts: a slow disk must not use up the timeout.
+   *
+   * @return whether the election is won
+   */
+  public boolean onDurable(Now now) {
+    VoteTally votes = tally;
+    if (votes != null
+        && state.phase() == RaftRole.CANDIDATE
+        && log.hardStateDurable()
+        && !votes.hasGranted(state.self())) {
+      votes.count(state.self(), true);
+      deadlineNanos = now.monotonicNanos() + waitNanos;
+    }
+    return isWon();
+  }
+
+  private boolean isWon() {
+    VoteTally votes = tally;
+    return votes != null && state.phase() == RaftRole.CANDIDATE && votes.won();
+  }
+
+  /**
+   * Becomes the leader after winning an election.
+   *
+   * @return the replicas that voted for this one
+   */
+  public List<NodeId> lead(Effects out) {
+    Check.that(isWon(), "cannot lead term %s without winning its election", log.term());
+    VoteTally won = Objects.requireNonNull(tally);
+    tally = null;
+    state.become(
+        RaftRole.LEADER,
+        state.self(),
+        won.transfer() ? "elected after a leadership transfer" : "elected");
+    announce(out);
+    return won.granted();
+  }
+
+  /** Reports the current role, term and leader to the runtime. */
+  public void announce(Effects out) {
+    out.role(new RoleChange(state.role(), log.term(), state.leader(), state.reason()));
+  }
+
+  private Configuration configuration() {
+    return log.configurations().current();
+  }
+}

@@ -1,0 +1,122 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol.repair;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.FaultySlot;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.raft.message.RaftMessage.FetchEntries;
+import io.quorate.raft.message.RaftMessage.FetchReply;
+import io.quorate.raft.protocol.election.SoftState;
+import io.quorate.raft.protocol.log.RaftLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Serves repair requests from replicas with damaged entries, regardless of this replica's role.
+ *
+ * <p>Reporting an entry as absent is a promise never to acknowledge it in this or an earlier term.
+ * Like a vote, such a reply is sent only once the term is durable. A replica makes no such promise
+ * if its own copy is damaged or its log may have lost its tail. Rule: Never deny a damaged entry.
+ */
+public final class RepairRequestHandler {
+  private record PendingLoad(long loadId, List<FaultySlot> wanted) {}
+
+  private final RaftLog log;
+  private final SoftState state;
+  private final int bytesMax;
+  // At most one load per peer. The load in progress also answers repeated requests.
+  private final TreeMap<NodeId, PendingLoad> pendingLoads = new TreeMap<>();
+
+  /**
+   * Creates a supplier that reads from the given log.
+   *
+   * @param bytesMax the maximum size of the entries in one reply; a single entry may exceed it
+   */
+  public RepairRequestHandler(RaftLog log, SoftState state, int bytesMax) {
+    this.log = log;
+    this.state = state;
+    this.bytesMax = bytesMax;
+  }
+
+  /**
+   * Replies from memory where possible, and loads the other entries from disk.
+   *
+   * @param loadId the ID to use if a load is needed
+   */
+  public void onFetch(NodeId from, FetchEntries request, long loadId, Effects out) {
+    List<FaultySlot> onDisk = new ArrayList<>();
+    FetchReply response =
+        new FetchReply(
+            log.term(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    long bytes = 0;
+    for (FaultySlot wanted : request.slots()) {
+      Entry held = log.window().get(wanted.slot());
+      if (wanted.slot() <= log.base().slot()) {
+        response.compacted().add(wanted);
+      } else if (!log.matches(wanted.slot(), wanted.epoch())) {
+        (state.headCertain() ? response.absent() : response.damaged()).add(wanted);
+      } else if (held != null) {
+        bytes += held.sizeBytes();
+        if (response.entries().isEmpty() || bytes <= bytesMax) {
+          response.entries().add(held);
+        }
+      } else if (log.faulty().at(wanted.slot()) != null) {
+        response.damaged().add(wanted);
+      } else if (follows(onDisk, wanted)) {
+        onDisk.add(wanted);
+      }
+    }
+    if (!response.isEmpty()) {
+      reply(from, response, out);
+    }
+    if (!onDisk.isEmpty() && response.entries().isEmpty() && !pendingLoads.containsKey(from)) {
+      pendingLoads.put(from, new PendingLoad(loadId, onDisk));
+      out.load(loadId, onDisk.getFirst().slot(), onDisk.getLast().slot(), bytesMax);
+    }
+  }
+
+  /** Returns true if the slot extends the contiguous range to load. The peer retries the others. */
+  private boolean follows(List<FaultySlot> run, FaultySlot next) {
+    return next.slot() <= log.written()
+        && (run.isEmpty() || run.getLast().slot() + 1 == next.slot());
+  }
+
+  /** Sends loaded entries to the peer that requested them. Returns false for an unrelated load. */
+  public boolean onLoaded(long loadId, List<Entry> entries, Effects out) {
+    for (NodeId requester : pendingLoads.keySet()) {
+      PendingLoad pending = pendingLoads.get(requester);
+      if (pending != null && pending.loadId == loadId) {
+        pendingLoads.remove(requester);
+        List<Entry> verified = new ArrayList<>();
+        for (int i = 0; i < Math.min(entries.size(), pending.wanted.size()); i++) {
+          ChainHash wanted = pending.wanted.get(i).hash();
+          if (entries.get(i).hash().equals(wanted)) {
+            verified.add(entries.get(i));
+          }
+        }
+        if (!verified.isEmpty()) {
+          reply(
+              requester,
+              new FetchReply(log.term(), verified, List.of(), List.of(), List.of()),
+              out);
+        }
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void reply(NodeId to, FetchReply response, Effects out) {
+    Outgoing message = new Outgoing(to, response);
+    if (response.absent().isEmpty() || log.hardStateDurable()) {
+      out.send(message);
+    } else {
+      log.release(message);
+    }
+  }
+}

@@ -1,0 +1,119 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.model;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.raft.message.RaftMessage.AppendOk;
+import io.quorate.raft.message.RaftMessage.VoteReply;
+import io.quorate.raft.model.Specification.Replica;
+import io.quorate.raft.protocol.log.HardState;
+import io.quorate.sim.fixture.LogRefinementChecker;
+import io.quorate.sim.refinement.LogChain;
+import io.quorate.sim.refinement.StepEffects;
+import org.jspecify.annotations.Nullable;
+
+/** Maps each step of a simulated replica to actions of the specification. */
+final class RaftRefinementMapping extends LogRefinementChecker<Specification> {
+
+  RaftRefinementMapping() {
+    super(Specification::new);
+  }
+
+  @Override
+  protected void restart(NodeId node, DurableState found) {
+    byte[] bytes = found.hardState();
+    HardState state = bytes == null ? HardState.NONE : HardState.decode(bytes);
+    specification.restart(node, state.term(), state.votedFor(), disk(node).durable());
+    SnapshotRef snapshot = found.snapshot();
+    if (snapshot != null) {
+      specification.installSnapshot(node, logs.of(snapshot.hash()));
+    }
+  }
+
+  @Override
+  public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
+    if (event != null) {
+      onInput(node, event);
+    }
+    elect(node, seen);
+    Replica replica = specification.replica(node);
+    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.term && !replica.leads) {
+      specification.lead(node);
+    }
+    if (replica.leads && seen.committed() > replica.commit) {
+      specification.advanceCommit(node, seen.committed()); // appends may depend on this commit
+    }
+    seen.writes().forEach(write -> write(node, write));
+    if (seen.committed() > replica.commit) {
+      specification.learnCommit(node, seen.committed());
+    }
+    if (after.role() != Role.LEADER) {
+      specification.stepDown(node);
+    }
+    seen.sent().forEach(message -> onSend(node, message, disk(node).durable()));
+    seen.released().forEach(message -> onSend(node, message, disk(node).last()));
+    compare(after, replica.term, replica.log, replica.commit, replica.leads);
+  }
+
+  private void onInput(NodeId node, Event event) {
+    if (event instanceof Event.Received received) {
+      if (received.message() instanceof VoteReply reply && reply.granted()) {
+        specification.receiveVote(node, received.from(), reply.term());
+      } else if (received.message() instanceof AppendOk ok) {
+        specification.receiveAck(node, received.from(), ok.term(), ok.match());
+      }
+    } else if (event instanceof Event.Persisted persisted) {
+      disk(node).persisted(persisted.token());
+      specification.onPersisted(node, disk(node).durable());
+    }
+  }
+
+  private void elect(NodeId node, StepEffects seen) {
+    Replica replica = specification.replica(node);
+    for (DurableWrite write : seen.writes()) {
+      byte[] bytes = write.hardState();
+      HardState state = bytes == null ? null : HardState.decode(bytes);
+      if (state == null) {
+        continue;
+      }
+      NodeId vote = state.votedFor();
+      if (state.term() > replica.term && node.equals(vote)) {
+        specification.startVote(node, state.term());
+      } else if (state.term() > replica.term) {
+        specification.enterTerm(node, state.term());
+      }
+      if (vote != null && !vote.equals(replica.vote)) {
+        specification.onRequestVote(node, vote);
+      }
+    }
+  }
+
+  private void write(NodeId node, DurableWrite write) {
+    Replica replica = specification.replica(node);
+    LogBase base = write.base();
+    if (base != null && base.slot() > replica.commit) {
+      specification.installSnapshot(node, logs.of(base.hash()));
+    }
+    LogChain log = logs.after(replica.log, write);
+    if (!log.equals(replica.log) && replica.leads) {
+      specification.onSubmitted(node, log);
+    } else if (!log.equals(replica.log)) {
+      specification.onAppend(node, log);
+    }
+    disk(node).write(write, log);
+  }
+
+  private void onSend(NodeId node, Outgoing message, LogChain onDisk) {
+    if (message.message() instanceof AppendOk ok) {
+      specification.acknowledge(node, ok.match(), onDisk);
+    }
+  }
+}

@@ -1,0 +1,45 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol;
+
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.log.DurableWrite;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the persisted commit marker protects committed entries across restarts. */
+public final class CommitMarkerRestartTest {
+  /** Committed entries stay protected after a restart, even before they are applied again. */
+  @Test
+  public void committedEntriesAreNotTruncatedAfterARestartEither() {
+    RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();
+    follower.receive(N2, append(1, 3, 2, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 2, 1, 1, 1));
+    follower.persist().crashAndStart();
+    assertThat(follower.status().commitSlot()).isZero();
+    follower.clearOutputs().receive(N3, append(2, 1, 0, 1, 2));
+    assertThat(follower.out().halts).hasSize(1);
+    assertThat(follower.out().writes).allMatch(write -> write.truncateFrom() == 0);
+
+    RaftFixture other = RaftFixture.ofThree().log(1, 1, 1).start();
+    other.receive(N2, append(1, 3, 2, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 2, 1, 1, 1));
+    other.persist().crashAndStart();
+    other.receive(N3, append(2, 2, 0, 1, 1, 2));
+    assertThat(other.out().halts).as("slot 3 was not committed").isEmpty();
+    assertThat(other.status().lastSlot()).isEqualTo(3);
+  }
+
+  /** A log that ends before the commit marker has lost its tail. */
+  @Test
+  public void missingCommittedEntriesTriggerRecovery() {
+    RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();
+    replica.receive(N2, append(1, 3, 3, 1, 1, 1)).pass(50).receive(N2, append(1, 3, 3, 1, 1, 1));
+    replica.persist().write(new DurableWrite(0, null, 3, null, List.of()));
+    replica.crashAndStart();
+    assertThat(replica.status().role()).isEqualTo(Role.RECOVERING);
+  }
+}

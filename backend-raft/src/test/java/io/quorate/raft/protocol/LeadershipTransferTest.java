@@ -1,0 +1,140 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.protocol;
+
+import static io.quorate.raft.protocol.RaftFixture.N1;
+import static io.quorate.raft.protocol.RaftFixture.N2;
+import static io.quorate.raft.protocol.RaftFixture.N3;
+import static io.quorate.raft.protocol.RaftFixture.append;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.raft.message.RaftMessage.AppendOk;
+import io.quorate.raft.message.RaftMessage.RequestVote;
+import io.quorate.raft.message.RaftMessage.TimeoutNow;
+import io.quorate.raft.message.RaftMessage.VoteReply;
+import org.junit.jupiter.api.Test;
+
+/** Tests leadership transfer (dissertation §3.10), on request and after a disk stall. */
+class LeadershipTransferTest {
+  /**
+   * Dissertation §3.10: the leader stops proposing, catches the target up, and sends TimeoutNow.
+   */
+  @Test
+  void sendsTimeoutNowWhenTargetHasCaughtUp() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x").persist();
+    leader.transfer(N2);
+    assertThat(leader.saturated()).isTrue();
+    assertThat(leader.sentTo(N2, TimeoutNow.class)).isEmpty();
+    leader.propose("late");
+    assertThat(leader.out().rejected.get(0).leader()).isEqualTo(N2);
+    leader.acknowledge(N2, 3);
+    assertThat(leader.sentTo(N2, TimeoutNow.class)).containsExactly(new TimeoutNow(1));
+    leader.acknowledge(N2, 3);
+    assertThat(leader.sentTo(N2, TimeoutNow.class)).as("sent only once").hasSize(1);
+  }
+
+  /** Dissertation §3.10: the target starts an election immediately, without a pre-vote. */
+  @Test
+  void targetCampaignsAtOnce() {
+    RaftFixture target = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    target.receive(N2, new TimeoutNow(1)).persist();
+    RequestVote request = target.lastTo(N3, RequestVote.class);
+    assertThat(request).isEqualTo(new RequestVote(2, 0, 0, true, request.nonce()));
+    RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    follower.receive(N3, new TimeoutNow(1)).assertIgnored("TimeoutNow");
+    assertThat(follower.status().epoch()).isEqualTo(1);
+  }
+
+  /**
+   * Dissertation §4.2.3: during a transfer, voters grant their votes even though the leader is
+   * active.
+   */
+  @Test
+  void votersDoNotWaitForATransfer() {
+    RaftFixture voter = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
+    voter.receive(N3, new RequestVote(2, 0, 0, true)).persist();
+    assertThat(voter.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true));
+  }
+
+  /** The old leader becomes a follower and completes the admin request. */
+  @Test
+  void completesAdminRequestAfterTransfer() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    long request = leader.transfer(N2);
+    leader.receive(N2, new RequestVote(2, 2, 1, true)).persist();
+    assertThat(leader.status().role()).isEqualTo(Role.FOLLOWER);
+    assertThat(leader.out().admins).containsEntry(request, "done");
+    assertThat(leader.lastTo(N2, VoteReply.class).granted()).isTrue();
+  }
+
+  /** Dissertation §3.10: the leader aborts the transfer after an election timeout and resumes. */
+  @Test
+  void transferIsAbortedInTime() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
+    long request = leader.transfer(N2);
+    for (int i = 0; i < 8; i++) {
+      leader.tick().acknowledge(N3, 2);
+    }
+    assertThat(leader.out().admins).containsEntry(request, "INDETERMINATE");
+    assertThat(leader.saturated()).isFalse();
+    leader.propose("goes on");
+    assertThat(leader.status().lastSlot()).isEqualTo(3);
+  }
+
+  /** The default target is the most up-to-date follower. Invalid requests are rejected. */
+  @Test
+  void defaultsToMostUpToDateFollower() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x").persist();
+    leader.acknowledge(N3, 3).acknowledge(N2, 2);
+    leader.transfer(null);
+    assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
+    long again = leader.transfer(N2);
+    assertThat(leader.out().admins).containsEntry(again, "OVERLOADED");
+    long self = leader.transfer(N1);
+    assertThat(leader.out().admins).containsEntry(self, "done");
+    RaftFixture other = RaftFixture.ofThree().start().leadAndCommit();
+    long unknown = other.transfer(NodeId.of("n9"));
+    assertThat(other.out().admins).containsEntry(unknown, "UNSUPPORTED");
+    RaftFixture follower = RaftFixture.ofThree().start();
+    long notLeader = follower.transfer(N2);
+    assertThat(follower.out().admins).containsEntry(notLeader, "NOT_LEADER");
+  }
+
+  @Test
+  void groupOfOneCannotHandOver() {
+    RaftFixture alone = RaftFixture.ofGroup(1).start().tick().persist().persist();
+    long request = alone.transfer(null);
+    assertThat(alone.out().admins).containsEntry(request, "UNSUPPORTED");
+  }
+
+  @Test
+  void stalledDiskTriggersTransfer() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("stuck");
+    for (int i = 0; i < 41; i++) {
+      leader.tick().acknowledge(N2, 3).acknowledge(N3, 3);
+    }
+    assertThat(leader.out().commits).as("committed by the followers").containsExactly(3L);
+    assertThat(leader.sentTo(N2, TimeoutNow.class)).hasSize(1);
+  }
+
+  /**
+   * If the transfer times out, the leader steps down and does not campaign until its disk recovers.
+   */
+  @Test
+  void stalledDiskStepsDownAndStaysDown() {
+    RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("stuck");
+    for (int i = 0; i < 60 && leader.status().role() == Role.LEADER; i++) {
+      leader.tick();
+      if (leader.status().role() == Role.LEADER) {
+        leader.receive(N2, new AppendOk(1, 2, 0)).receive(N3, new AppendOk(1, 2, 0));
+      }
+    }
+    assertThat(leader.status().roleReason()).contains("disk");
+    leader.tick().tick();
+    assertThat(leader.status().phase()).isEqualTo("follower");
+    leader.persist().tick();
+    assertThat(leader.status().phase()).isEqualTo("pre-candidate");
+  }
+}

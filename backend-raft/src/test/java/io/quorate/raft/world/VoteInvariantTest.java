@@ -1,0 +1,85 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.world;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.raft.message.RaftMessage.AppendOk;
+import io.quorate.raft.message.RaftMessage.RequestVote;
+import io.quorate.raft.message.RaftMessage.TermQuery;
+import io.quorate.raft.message.RaftMessage.VoteReply;
+import io.quorate.raft.protocol.log.HardState;
+import org.junit.jupiter.api.Test;
+
+/** Tests the invariant checker directly, because correct Raft never triggers it in a simulation. */
+final class VoteInvariantTest {
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+
+  private final VoteInvariant rules = new VoteInvariant();
+
+  @Test // Paper §5.2: at most one vote per term.
+  void twoVotesInATermAreFound() {
+    rules.onLeave(N1, N2, new VoteReply(4, true));
+
+    assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessage("n1 in term 4 voted twice; its first vote was for n2");
+  }
+
+  @Test // §5.2: a candidate votes for itself
+  void detectsCandidateVotingForAnother() {
+    rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
+
+    assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("n1 in term 4 voted twice; its first vote was for n1");
+  }
+
+  @Test // §5.2: a vote that is not durable is a violation even if no crash follows.
+  void detectsVoteThatIsNotDurable() {
+    byte[] termOnly = new HardState(4, null).encode();
+
+    assertThatThrownBy(() -> rules.onPromise(N1, N2, new VoteReply(4, true), termOnly))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining(
+            "n1 sent a message in term 4 with a vote for n2 before persisting it");
+    assertThatThrownBy(() -> rules.onPromise(N1, N2, new AppendOk(5, 1, 1), termOnly))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("n1 sent a message in term 5 before persisting it");
+    assertThatCode(
+            () -> {
+              rules.onPromise(N1, N2, new VoteReply(4, true), new HardState(4, N2).encode());
+              rules.onPromise(N1, N2, new VoteReply(4, true), new HardState(5, N3).encode());
+              rules.onPromise(N1, N2, new AppendOk(4, 1, 1), termOnly);
+            })
+        .doesNotThrowAnyException();
+  }
+
+  @Test // A campaign that no voter joined ends when the candidate loses its disk.
+  void diskLossCancelsOnlySelfVote() {
+    rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
+    rules.onLeave(N1, N2, new VoteReply(3, true));
+    rules.onPromise(N1, N2, new TermQuery(0, 1), HardState.LOST.encode());
+
+    assertThatCode(() -> rules.onLeave(N1, N3, new VoteReply(4, true))).doesNotThrowAnyException();
+    assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(3, true)))
+        .isInstanceOf(InvariantViolation.class);
+  }
+
+  @Test
+  void allowsRepeatedVotesRejectionsAndNewTerms() {
+    assertThatCode(
+            () -> {
+              rules.onLeave(N1, N2, new VoteReply(4, true));
+              rules.onLeave(N1, N2, new VoteReply(4, true));
+              rules.onLeave(N1, N3, new VoteReply(4, false));
+              rules.onLeave(N1, N3, new VoteReply(5, true));
+            })
+        .doesNotThrowAnyException();
+  }
+}

@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.aws;
+
+import java.net.URI;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The location of a bucket and the options for accessing it.
+ *
+ * @param bucket the bucket name
+ * @param region the region, or null to take it from the environment or profile
+ * @param endpoint the endpoint, or null for the region's AWS endpoint
+ * @param pathStyle whether the bucket name goes in the path instead of the host name
+ * @param keys the credentials, or null for the SDK's default chain (environment, profile, instance
+ *     role)
+ * @param checksums whether writes carry {@code x-amz-checksum-crc32c}, so that the store rejects
+ *     data corrupted in transit; older servers do not accept this header
+ * @param quotedEtags whether the ETag in {@code If-Match} is quoted; Amazon S3 accepts both forms,
+ *     but Ceph's gateway only the unquoted one
+ */
+public record BucketConfig(
+    String bucket,
+    @Nullable String region,
+    @Nullable URI endpoint,
+    boolean pathStyle,
+    @Nullable AccessKeys keys,
+    boolean checksums,
+    boolean quotedEtags) {
+
+  /** An access key and its secret. */
+  public record AccessKeys(String access, String secret) {
+    @Override
+    public String toString() {
+      return access;
+    }
+  }
+
+  /** Returns the settings for an Amazon S3 bucket, using the SDK's defaults. */
+  public static BucketConfig amazon(String bucket, @Nullable String region) {
+    return new BucketConfig(bucket, region, null, false, null, true, false);
+  }
+
+  /** Returns the settings for path-style access to a bucket at a custom endpoint. */
+  public static BucketConfig at(URI endpoint, String bucket) {
+    return new BucketConfig(bucket, null, endpoint, true, null, true, false);
+  }
+
+  /** Returns a copy with the given region. Null selects the region from the environment. */
+  public BucketConfig withRegion(@Nullable String other) {
+    return new BucketConfig(bucket, other, endpoint, pathStyle, keys, checksums, quotedEtags);
+  }
+
+  /** Returns a copy with the given credentials. Null selects the SDK's default chain. */
+  public BucketConfig withKeys(@Nullable AccessKeys other) {
+    return new BucketConfig(bucket, region, endpoint, pathStyle, other, checksums, quotedEtags);
+  }
+
+  /** Returns a copy with checksums enabled or disabled. */
+  public BucketConfig withChecksums(boolean enabled) {
+    return new BucketConfig(bucket, region, endpoint, pathStyle, keys, enabled, quotedEtags);
+  }
+
+  /** Returns a copy that sends quoted or unquoted ETags. */
+  public BucketConfig withQuotedEtags(boolean enabled) {
+    return new BucketConfig(bucket, region, endpoint, pathStyle, keys, checksums, enabled);
+  }
+
+  /** Returns the bucket's name and location for use in messages. */
+  public String location() {
+    if (endpoint != null) {
+      return bucket + " at " + endpoint;
+    }
+    return region == null ? bucket : bucket + " in " + region;
+  }
+}

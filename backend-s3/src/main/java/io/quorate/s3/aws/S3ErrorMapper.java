@@ -1,0 +1,263 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.aws;
+
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.http.SdkHttpResponse;
+import software.amazon.awssdk.services.s3.model.S3Exception;
+
+/**
+ * Maps store errors to results. An error that cannot be classified with certainty has an unknown
+ * outcome: the request may have been executed.
+ */
+final class S3ErrorMapper {
+  private static final int DEPTH_MAX = 20;
+
+  private final String location;
+
+  S3ErrorMapper(BucketConfig access) {
+    location = access.location() + EnvironmentProxy.describe(access.endpoint());
+  }
+
+  /** Returns the result for a failed request. */
+  ObjectResult of(ObjectRequest request, Throwable failure) {
+    Throwable cause = failure;
+    if (failure instanceof CompletionException && failure.getCause() != null) {
+      cause = failure.getCause();
+    }
+    if (cause instanceof S3Exception error) {
+      return ofResponse(request, error);
+    }
+    if (CredentialErrors.isCauseOf(cause)) {
+      // A configured provider may recover, such as after an outage or a session renewal.
+      return CredentialErrors.reason(cause)
+          .<ObjectResult>map(
+              reason -> new ObjectResult.Unclear(location + ": no credentials: " + reason))
+          .orElseGet(() ->
+              refused(
+                  "no credentials found; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or "
+                      + "configure a profile or an instance role"));
+    }
+    return new ObjectResult.Unclear(location + ": " + rootCauseMessage(cause));
+  }
+
+  private ObjectResult ofResponse(ObjectRequest request, S3Exception error) {
+    String code = code(error);
+    int status = error.statusCode();
+    if (status == 304) {
+      boolean conditional = request instanceof ObjectRequest.Get get && get.unlessEtag() != null;
+      return conditional ? new ObjectResult.Unchanged() : unclear(error);
+    }
+    if (code.isEmpty()) {
+      return ofGatewayResponse(error);
+    }
+    ObjectResult byCode = ofCode(request, code, error);
+    if (byCode != null) {
+      return byCode;
+    }
+    return switch (status) {
+      case 412 -> new ObjectResult.PreconditionFailed();
+      case 429, 503 -> new ObjectResult.Throttled();
+      case 401, 403 -> forbidden(request, error);
+      case 507 -> full(error);
+      case 301, 302, 307, 308 -> redirected(error);
+      case 405, 501 ->
+          refused(
+              "unsupported request (%s); use a server that supports conditional writes"
+                  .formatted(errorText(error)));
+      case 400, 411, 413, 414, 416 ->
+          refused(
+              "invalid request (%s); correct the problem that the server reports"
+                  .formatted(errorText(error)));
+      default -> unclear(error); // other kinds of 404, 409, 500
+    };
+  }
+
+  /**
+   * Classifies a response without an S3 error code. Stores include a code in every error, so this
+   * comes from an intermediary, such as a restarting gateway, a proxy or an HTML error page. An
+   * intermediary may throttle or redirect, but knows nothing about objects.
+   */
+  private ObjectResult ofGatewayResponse(S3Exception error) {
+    return switch (error.statusCode()) {
+      case 412 -> new ObjectResult.PreconditionFailed(); // inconclusive from any sender
+      case 429, 503 -> new ObjectResult.Throttled();
+      case 507 -> full(error);
+      case 413 ->
+          refused(
+              "the request is too large for a proxy or gateway (%s); raise its size limit"
+                  .formatted(errorText(error)));
+      case 301, 308 -> redirected(error);
+      default -> unclear(error);
+    };
+  }
+
+  /** Classifies an error by its code. Returns null if the HTTP status must decide. */
+  private @Nullable ObjectResult ofCode(ObjectRequest request, String code, S3Exception error) {
+    return switch (code) {
+      case "NoSuchKey" -> noSuchKey(request, error);
+      case "ConditionalRequestConflict", "OperationAborted" -> new ObjectResult.Conflict();
+      case "SlowDown",
+          "Throttling",
+          "ThrottlingException",
+          "TooManyRequests",
+          "RequestLimitExceeded",
+          "ServiceUnavailable" ->
+          new ObjectResult.Throttled();
+      // These have status 400 but affect only this attempt.
+      case "RequestTimeout",
+          "IncompleteBody",
+          "BadDigest",
+          "XAmzContentSHA256Mismatch",
+          "InvalidDigest" ->
+          unclear(error);
+      // Returned for a new bucket until its name has propagated.
+      case "TemporaryRedirect" -> unclear(error);
+      case "NoSuchBucket" ->
+          refused("the bucket does not exist; create it, or correct its name or region");
+      case "RequestTimeTooSkewed" ->
+          refused(
+              "the local clock differs too much from the server's (%s); set the clock"
+                  .formatted(errorText(error)));
+      case "SignatureDoesNotMatch", "InvalidAccessKeyId", "AuthorizationQueryParametersError" ->
+          refused(
+              "invalid credentials (%s); check the access key and its secret"
+                  .formatted(errorText(error)));
+      // Ceph's quota error, and MinIO's errors for a bucket quota and for full disks.
+      case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" -> full(error);
+      case "InvalidObjectState" ->
+          refused(
+              "%s is archived (%s); restore it, and exclude the prefix from lifecycle rules"
+                  .formatted(request.key(), errorText(error)));
+      case "ExpiredToken", "InvalidToken", "TokenRefreshRequired" ->
+          refused("the session token has expired (%s); renew it".formatted(errorText(error)));
+      case "PermanentRedirect",
+          "AuthorizationHeaderMalformed",
+          "IllegalLocationConstraintException" ->
+          redirected(error);
+      default -> null;
+    };
+  }
+
+  private ObjectResult noSuchKey(ObjectRequest request, S3Exception error) {
+    return switch (request) {
+      case ObjectRequest.Get get -> new ObjectResult.Absent();
+      case ObjectRequest.Replace replace -> new ObjectResult.Absent();
+      case ObjectRequest.Delete delete -> new ObjectResult.Deleted();
+      case ObjectRequest.Create create -> unclear(error);
+      case ObjectRequest.Put put -> unclear(error);
+      case ObjectRequest.List list -> unclear(error);
+    };
+  }
+
+  private ObjectResult forbidden(ObjectRequest request, S3Exception error) {
+    String action =
+        switch (request) {
+          case ObjectRequest.Get get -> "s3:GetObject";
+          case ObjectRequest.Create create -> "s3:PutObject";
+          case ObjectRequest.Replace replace -> "s3:PutObject";
+          case ObjectRequest.Put put -> "s3:PutObject";
+          case ObjectRequest.Delete delete -> "s3:DeleteObject";
+          case ObjectRequest.List list -> "s3:ListBucket";
+        };
+    String errorText = errorText(error);
+    String permissions =
+        "s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix and s3:ListBucket";
+    permissions += " on the bucket (without it, a missing object is reported as access denied)";
+    if (errorText.contains("kms:")) {
+      permissions = "kms:Decrypt and kms:GenerateDataKey on the key that encrypts the bucket";
+    } else if (errorText.contains("s3express:")) {
+      permissions = "s3express:CreateSession on the bucket";
+    }
+    return refused(
+        "access denied for %s on %s (%s); grant %s"
+            .formatted(action, request.key(), errorText, permissions));
+  }
+
+  private ObjectResult redirected(S3Exception error) {
+    Optional<String> region = header(error, "x-amz-bucket-region");
+    if (region.isPresent()) {
+      return refused("wrong region; set the region to %s".formatted(region.get()));
+    }
+    return refused(
+        header(error, "Location")
+            .map(to -> "the endpoint redirects to %s; correct the endpoint".formatted(to))
+            .orElse(
+                "wrong region or endpoint (%s); check both settings".formatted(errorText(error))));
+  }
+
+  private ObjectResult full(S3Exception error) {
+    return new ObjectResult.Refused(
+        "bucket %s: out of space (%s); free some space or raise its quota"
+            .formatted(location, errorText(error)),
+        true);
+  }
+
+  private ObjectResult refused(String reason) {
+    return new ObjectResult.Refused("bucket " + location + ": " + reason);
+  }
+
+  private ObjectResult unclear(S3Exception error) {
+    return new ObjectResult.Unclear(location + ": " + errorText(error));
+  }
+
+  /**
+   * Returns true if a successful response is an HTML page, such as a gateway's login or maintenance
+   * page. Such a response does not confirm the request.
+   */
+  static boolean isHtml(SdkHttpResponse response) {
+    return response
+        .firstMatchingHeader("Content-Type")
+        .filter(type -> type.toLowerCase(Locale.ROOT).startsWith("text/html"))
+        .isPresent();
+  }
+
+  private static String code(S3Exception error) {
+    AwsErrorDetails details = error.awsErrorDetails();
+    String code = details == null ? null : details.errorCode();
+    return code == null ? "" : code;
+  }
+
+  /** Returns the response's error code and message, or its status if it has no code. */
+  private static String errorText(S3Exception error) {
+    AwsErrorDetails details = error.awsErrorDetails();
+    String message = details == null ? null : details.errorMessage();
+    String code = code(error);
+    if (!code.isEmpty()) {
+      return message == null || message.isBlank() ? code : code + ": " + message.strip();
+    }
+    return "HTTP "
+        + error.statusCode()
+        + " without an S3 error code"
+        + header(error, "Server").map(name -> ", from " + name).orElse("");
+  }
+
+  private static Optional<String> header(S3Exception error, String name) {
+    return Optional.ofNullable(error.awsErrorDetails())
+        .map(AwsErrorDetails::sdkHttpResponse)
+        .flatMap(response -> response.firstMatchingHeader(name));
+  }
+
+  /** Returns the root cause's message. The SDK wraps network errors several times. */
+  private static String rootCauseMessage(Throwable failure) {
+    Throwable cause = failure;
+    for (int depth = 0; depth < DEPTH_MAX && cause.getCause() != null; depth++) {
+      cause = cause.getCause();
+    }
+    String message = cause.getMessage();
+    if (message != null && !message.isBlank()) {
+      return message;
+    }
+    return cause
+        .getClass()
+        .getSimpleName()
+        .replaceAll("(?<=[a-z])(?=[A-Z])", " ")
+        .toLowerCase(Locale.ROOT);
+  }
+}

@@ -1,0 +1,104 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.BlockingStore;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
+/** Splits a stream into parts and uploads each as an object, several at a time. Not thread-safe. */
+final class PartsOutputStream extends OutputStream {
+  private static final int IN_FLIGHT_MAX = 3;
+
+  /** Builds the upload request for each part. */
+  interface RequestFactory {
+    /** Returns the request for a part, numbered from 0. The bytes are not modified afterwards. */
+    ObjectRequest write(int part, byte[] bytes);
+  }
+
+  private final BlockingStore calls;
+  private final int partBytes;
+  private final RequestFactory requestFactory;
+  private final ArrayDeque<BlockingStore.PendingRequest> inFlight = new ArrayDeque<>();
+  private byte[] part = {};
+  private int filled;
+  private int parts;
+  private long sizeBytes;
+
+  PartsOutputStream(BlockingStore calls, int partBytes, RequestFactory requestFactory) {
+    this.calls = calls;
+    this.partBytes = partBytes;
+    this.requestFactory = requestFactory;
+  }
+
+  /** Returns the number of parts so far, which is final once the stream is closed. */
+  int parts() {
+    return parts;
+  }
+
+  long sizeBytes() {
+    return sizeBytes;
+  }
+
+  @Override
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
+  }
+
+  @Override
+  public void write(byte[] bytes, int offset, int length) throws IOException {
+    sizeBytes += length;
+    int from = offset;
+    int left = length;
+    while (left > 0) {
+      if (part.length == 0) {
+        part = new byte[partBytes];
+      }
+      int piece = Math.min(left, partBytes - filled);
+      System.arraycopy(bytes, from, part, filled, piece);
+      filled += piece;
+      from += piece;
+      left -= piece;
+      if (filled == partBytes) {
+        put(part);
+      }
+    }
+  }
+
+  private void put(byte[] bytes) throws IOException {
+    part = new byte[0];
+    filled = 0;
+    finish(IN_FLIGHT_MAX - 1);
+    inFlight.add(calls.begin(requestFactory.write(parts++, bytes)));
+  }
+
+  /** Waits until at most {@code left} uploads are in flight. */
+  private void finish(int left) throws IOException {
+    while (inFlight.size() > left) {
+      ObjectResult unused = calls.finish(inFlight.element());
+      inFlight.remove(); // not earlier: awaitUploads() must still see it after an interrupt
+    }
+  }
+
+  /** Waits for all uploads to succeed or fail, so that the parts can then be deleted. */
+  void awaitUploads() {
+    for (BlockingStore.PendingRequest begun = inFlight.poll();
+        begun != null;
+        begun = inFlight.poll()) {
+      ObjectResult unused = begun.response().join(); // bounded by the store's timeout
+    }
+  }
+
+  /** Uploads the remaining bytes and waits until all parts are stored. */
+  @Override
+  public void close() throws IOException {
+    if (filled > 0) {
+      put(Arrays.copyOf(part, filled));
+    }
+    finish(0);
+  }
+}

@@ -1,0 +1,248 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.snapshot.BlockInputStream;
+import io.quorate.node.backup.DamagedBackup;
+import io.quorate.node.plugin.BackupStore;
+import io.quorate.s3.attempt.BlockingStore;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores backups in a bucket.
+ *
+ * <pre>
+ * {prefix}/{name}/{attempt}-{part}
+ * {prefix}/{name}/manifest           written last: "parts=ATTEMPT NUMBER", then the manifest
+ * </pre>
+ *
+ * <p>A backup exists only once its manifest does, regardless of which parts are present.
+ */
+public final class S3BackupStore implements BackupStore {
+  private static final int PART_BYTES = 8 << 20;
+  private static final String MANIFEST = "/manifest";
+  private static final String HEADER_PREFIX = "parts=";
+  private static final Pattern OWN_KEY = Pattern.compile("manifest|[0-9a-f-]{36}-[0-9]{6,}");
+
+  private final ObjectStore store;
+  private final BlockingStore calls;
+  private final String address;
+  private final String base;
+
+  /**
+   * Creates a backup store that takes ownership of an open object store.
+   *
+   * @param address the location, for use in messages
+   * @param prefix the prefix of all keys, without a trailing slash; may be empty
+   */
+  public S3BackupStore(ObjectStore store, String address, String prefix) {
+    this.store = store;
+    this.calls = BlockingStore.forBackups(store);
+    this.address = address;
+    this.base = prefix.isEmpty() ? "" : prefix + "/";
+  }
+
+  @Override
+  public String describe(String name) {
+    return address + "/" + name;
+  }
+
+  @Override
+  public SortedMap<String, Boolean> list() throws IOException {
+    SortedMap<String, Boolean> found = new TreeMap<>();
+    for (ObjectResult.Item item : calls.list(base)) {
+      String key = item.key();
+      String[] names = key.substring(base.length()).split("/", -1);
+      if (names.length == 2) {
+        found.merge(names[0], MANIFEST.equals("/" + names[1]), Boolean::logicalOr);
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public Draft create(String name, byte[] manifest) throws IOException {
+    refuseExisting(name);
+    return new BackupUpload(name, manifest);
+  }
+
+  private void refuseExisting(String name) throws IOException {
+    if (calls.get(base + name + MANIFEST) != null) {
+      throw new IOException(describe(name) + " already exists; choose another name");
+    }
+  }
+
+  private static String part(String attempt, int number) {
+    return "/" + attempt + "-" + String.format(Locale.ROOT, "%06d", number);
+  }
+
+  @Override
+  public byte @Nullable [] manifest(String name) throws IOException {
+    byte[] object = calls.get(base + name + MANIFEST);
+    return object == null
+        ? null
+        : Arrays.copyOfRange(object, firstLine(object).length() + 1, object.length);
+  }
+
+  /**
+   * Returns the header line that names the parts. Without a newline, the header is taken to fill
+   * the object, so the manifest is empty.
+   */
+  private static String firstLine(byte[] object) {
+    String text = new String(object, StandardCharsets.ISO_8859_1);
+    int end = text.indexOf('\n');
+    return end < 0 ? text.substring(0, Math.max(0, text.length() - 1)) : text.substring(0, end);
+  }
+
+  @Override
+  public InputStream content(String name) throws IOException {
+    byte[] object = calls.get(base + name + MANIFEST);
+    if (object == null) {
+      throw new IOException("there is no backup " + describe(name));
+    }
+    String[] words = firstLine(object).split(" ", -1);
+    try {
+      if (words.length == 2 && words[0].startsWith(HEADER_PREFIX)) {
+        return new PartsInputStream(
+            name, words[0].substring(HEADER_PREFIX.length()), Integer.parseInt(words[1], 10));
+      }
+    } catch (NumberFormatException e) {
+      // Reported below, like any other malformed header.
+    }
+    throw new DamagedBackup(describe(name), "the header of its manifest is malformed");
+  }
+
+  @Override
+  public void delete(String name) throws IOException {
+    calls.delete(base + name + MANIFEST); // first, so that no partial backup looks complete
+    for (String key : keysOf(name)) {
+      calls.delete(key);
+    }
+  }
+
+  /** Lists the objects of one backup, but not those of backups that use its name as a prefix. */
+  private List<String> keysOf(String name) throws IOException {
+    String prefix = base + name + "/";
+    return calls.list(prefix).stream()
+        .map(ObjectResult.Item::key)
+        .filter(key -> OWN_KEY.matcher(key.substring(prefix.length())).matches())
+        .toList();
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+
+  /** Uploaded parts, which become a backup when the manifest is written. */
+  private final class BackupUpload implements Draft {
+    private final String name;
+    private final byte[] manifest;
+    private final String attempt = UUID.randomUUID().toString();
+    private final PartsOutputStream out;
+
+    /** Whether a manifest that names these parts exists, or may still appear. */
+    private boolean referenced;
+
+    BackupUpload(String name, byte[] manifest) {
+      this.name = name;
+      this.manifest = manifest;
+      this.out =
+          new PartsOutputStream(
+              calls,
+              PART_BYTES,
+              (part, bytes) -> new ObjectRequest.Put(base + name + part(attempt, part), bytes));
+    }
+
+    @Override
+    public OutputStream content() {
+      return out;
+    }
+
+    @Override
+    public void publish() throws IOException {
+      out.close();
+      ByteArrayOutputStream object = new ByteArrayOutputStream();
+      object.writeBytes(
+          (HEADER_PREFIX + attempt + " " + out.parts() + "\n")
+              .getBytes(StandardCharsets.ISO_8859_1));
+      object.writeBytes(manifest);
+      // An unanswered request may still execute. Delete the parts only after a definite rejection.
+      referenced = true;
+      if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
+        referenced = false;
+        throw new IOException(describe(name) + " was created concurrently by another writer");
+      }
+      // The backup is complete, whether or not this succeeds.
+      BlockingStore.cleanUp(() -> {
+        for (String key : keysOf(name)) {
+          if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
+            calls.delete(key); // left by an attempt that can no longer be published
+          }
+        }
+      });
+    }
+
+    @Override
+    public void close() {
+      if (!referenced) {
+        BlockingStore.cleanUp(() -> {
+          out.awaitUploads();
+          for (int part = 0; part < out.parts(); part++) {
+            calls.delete(base + name + part(attempt, part));
+          }
+        });
+      }
+    }
+  }
+
+  /** Reads the parts in sequence and prefetches the next one. */
+  private final class PartsInputStream extends BlockInputStream {
+    private final String name;
+    private final String attempt;
+    private final int parts;
+    private BlockingStore.@Nullable PendingRequest prefetched;
+    private int next;
+
+    PartsInputStream(String name, String attempt, int parts) {
+      this.name = name;
+      this.attempt = attempt;
+      this.parts = parts;
+    }
+
+    private ObjectRequest get(int number) {
+      return new ObjectRequest.Get(base + name + part(attempt, number), null);
+    }
+
+    @Override
+    protected byte @Nullable [] nextBlock() throws IOException {
+      if (next == parts) {
+        return null;
+      }
+      BlockingStore.PendingRequest begun = prefetched == null ? calls.begin(get(next)) : prefetched;
+      ObjectResult result = calls.finish(begun);
+      prefetched = next + 1 < parts ? calls.begin(get(next + 1)) : null;
+      if (!(result instanceof ObjectResult.Found found)) {
+        throw new DamagedBackup(
+            describe(name), "part " + (next + 1) + " of " + parts + " is missing");
+      }
+      next++;
+      return found.bytes();
+    }
+  }
+}

@@ -1,0 +1,215 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.folder;
+
+import io.quorate.core.log.Checksums;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.InFlightRequests;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object store in a local directory, shared by any number of processes on one machine.
+ * Acknowledged writes are synced and survive {@code kill -9} and power failure. Files appear
+ * atomically and are never modified in place. Do not use it on network file systems, whose locks
+ * and renames have weaker guarantees.
+ *
+ * <p>As on most S3 servers, equal contents have equal ETags.
+ */
+public final class DirectoryObjectStore implements ObjectStore {
+  private static final int THREADS = 8;
+  private static final int QUEUE_MAX = 4096;
+  private static final int PAGE_KEYS = 1000;
+  private static final int CLOSE_SECONDS = 10;
+
+  private final Path directory;
+  private final ObjectFiles files;
+  private final StripedFileLocks locks;
+  private final InFlightRequests attempts = new InFlightRequests();
+  private final ThreadPoolExecutor workers;
+  private final AtomicBoolean closed = new AtomicBoolean();
+  private volatile @Nullable String broken;
+
+  private DirectoryObjectStore(Path directory, ObjectFiles files, StripedFileLocks locks) {
+    this.directory = directory;
+    this.files = files;
+    this.locks = locks;
+    ThreadFactory threads = Thread.ofPlatform().daemon().name("folder-", 0).factory();
+    workers =
+        new ThreadPoolExecutor(
+            THREADS, THREADS, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUE_MAX), threads);
+    workers.allowCoreThreadTimeOut(true);
+  }
+
+  /**
+   * Opens a directory, creating it if necessary.
+   *
+   * @throws IOException if the directory cannot be used; the message names it
+   */
+  public static DirectoryObjectStore open(Path directory) throws IOException {
+    try {
+      Files.createDirectories(directory);
+      Path real = directory.toRealPath();
+      return new DirectoryObjectStore(real, new ObjectFiles(real), StripedFileLocks.open(real));
+    } catch (IOException e) {
+      throw new IOException(
+          "cannot store objects in %s (%s); choose a writable directory"
+              .formatted(directory, ObjectFiles.reason(e)),
+          e);
+    }
+  }
+
+  @Override
+  public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+    CompletableFuture<ObjectResult> response = attempts.begin(request, timeoutNanos, listener);
+    try {
+      workers.execute(() -> {
+        // Skip a request that timed out in the queue.
+        if (!response.isDone()) {
+          response.complete(execute(request));
+        }
+      });
+    } catch (RejectedExecutionException e) {
+      response.complete(new ObjectResult.Throttled());
+    }
+  }
+
+  private ObjectResult execute(ObjectRequest request) {
+    String fault = broken;
+    if (fault != null) {
+      return new ObjectResult.Refused(fault);
+    }
+    try {
+      if (request instanceof ObjectRequest.List list) {
+        return list(list.key(), list.continuation());
+      }
+      List<String> names = KeyPaths.names(request.key());
+      if (!KeyPaths.fits(names)) {
+        return new ObjectResult.Refused(
+            "key %s has a segment that is too long for a file name; use a shorter prefix"
+                .formatted(request.key()));
+      }
+      return locks.with(request.key(), lock -> execute(request, names, lock));
+    } catch (ObjectFiles.SyncFailedException e) {
+      broken =
+          "fsync failed in %s (%s); check the disk, then restart"
+              .formatted(directory, ObjectFiles.reason(e));
+      return new ObjectResult.Unclear(broken);
+    } catch (AccessDeniedException e) {
+      return new ObjectResult.Refused(
+          "permission denied for %s; give this process read and write access"
+              .formatted(ObjectFiles.reason(e)));
+    } catch (IOException | RuntimeException e) {
+      if (ObjectFiles.isFull(e)) {
+        return new ObjectResult.Refused(
+            "the disk of %s is full; free some space".formatted(directory), true);
+      }
+      return new ObjectResult.Unclear("%s: %s".formatted(directory, ObjectFiles.reason(e)));
+    }
+  }
+
+  private ObjectResult execute(ObjectRequest request, List<String> names, int lock)
+      throws IOException {
+    return switch (request) {
+      case ObjectRequest.Get get -> read(names, get.unlessEtag());
+      case ObjectRequest.Create create ->
+          files.exists(names)
+              ? new ObjectResult.PreconditionFailed()
+              : write(names, create.bytes(), lock);
+      case ObjectRequest.Replace replace -> {
+        ObjectFiles.ObjectContent existing = files.read(names);
+        if (existing == null) {
+          yield new ObjectResult.Absent();
+        }
+        yield existing.etag().equals(replace.etag())
+            ? write(names, replace.bytes(), lock)
+            : new ObjectResult.PreconditionFailed();
+      }
+      case ObjectRequest.Put put -> write(names, put.bytes(), lock);
+      case ObjectRequest.Delete delete -> {
+        files.delete(names);
+        yield new ObjectResult.Deleted();
+      }
+      case ObjectRequest.List list ->
+          throw new IllegalStateException("a LIST request cannot be executed under a key lock");
+    };
+  }
+
+  private ObjectResult read(List<String> names, @Nullable String unlessEtag) throws IOException {
+    ObjectFiles.ObjectContent existing = files.read(names);
+    if (existing == null) {
+      return new ObjectResult.Absent();
+    }
+    return existing.etag().equals(unlessEtag)
+        ? new ObjectResult.Unchanged()
+        : new ObjectResult.Found(existing.bytes(), existing.etag());
+  }
+
+  private ObjectResult write(List<String> names, byte[] bytes, int lock) throws IOException {
+    files.write(names, bytes, lock);
+    return new ObjectResult.Stored(Checksums.etag(bytes));
+  }
+
+  private ObjectResult list(String prefix, @Nullable String continuation) throws IOException {
+    List<String> after = continuation == null ? List.of() : List.of(continuation.split("/"));
+    List<ObjectResult.Item> items = new ArrayList<>();
+    while (true) {
+      List<ObjectFiles.ListedFile> locations =
+          files.walk(KeyPaths.directories(prefix), after, PAGE_KEYS);
+      for (ObjectFiles.ListedFile location : locations) {
+        if (items.size() == PAGE_KEYS) {
+          return new ObjectResult.Listed(items, String.join("/", after));
+        }
+        after = location.names();
+        String key = KeyPaths.key(after);
+        if (key.startsWith(prefix)) {
+          items.add(new ObjectResult.Item(key, location.sizeBytes()));
+        }
+      }
+      if (locations.size() <= PAGE_KEYS) {
+        return new ObjectResult.Listed(items, null);
+      }
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> counters() {
+    return attempts.counters();
+  }
+
+  @Override
+  public void close() {
+    if (closed.getAndSet(true)) {
+      return; // The locks are shared and must be released only once.
+    }
+    workers.shutdown();
+    try {
+      // Let running requests finish and deliver their results. A request that hangs keeps its lock
+      // until the process exits.
+      if (workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
+        locks.close();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } catch (IOException e) {
+      // The lock file is empty, so a failed close loses no data.
+      broken = ObjectFiles.reason(e);
+    }
+    attempts.close();
+  }
+}

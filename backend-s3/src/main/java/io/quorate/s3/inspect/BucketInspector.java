@@ -1,0 +1,149 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.inspect;
+
+import io.quorate.api.GroupId;
+import io.quorate.core.log.Entry;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import java.io.IOException;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Describes and verifies a group's objects in a store. It blocks while it reads the log from the
+ * watermark and both snapshots, at a cost of one GET per object.
+ *
+ * <p>Inspection is read-only and may run while replicas are running. If it finds damage and the
+ * root has changed meanwhile, it starts again, for at most three rounds.
+ */
+public final class BucketInspector {
+  private static final int ROUNDS_MAX = 3;
+
+  private final BlockingStore reader;
+  private final ObjectKeys keys;
+  private final GroupId group;
+
+  private BucketInspector(BlockingStore reader, ObjectKeys keys, GroupId group) {
+    this.reader = reader;
+    this.keys = keys;
+    this.group = group;
+  }
+
+  /**
+   * Inspects a group.
+   *
+   * @param prefix the configured key prefix
+   * @param nowNanos the current Unix time, used to count the objects written in the last hour
+   * @throws IOException if the store does not respond, in which case nothing is verified
+   */
+  public static InspectionReport inspect(
+      ObjectStore store, String prefix, GroupId group, long nowNanos) throws IOException {
+    ObjectKeys keys = new ObjectKeys(prefix, group);
+    BucketInspector inspector =
+        new BucketInspector(BlockingStore.forInspection(store), keys, group);
+    InspectionReport report = inspector.round(nowNanos);
+    for (int round = 1; round < ROUNDS_MAX && inspector.isOutdated(report); round++) {
+      report = inspector.round(nowNanos);
+    }
+    return report;
+  }
+
+  /**
+   * Passes the undamaged entries of the log to {@code entries}, in order.
+   *
+   * @return descriptions of the damage. Objects that a running group deletes meanwhile count as
+   *     missing
+   * @throws IOException if the store does not answer
+   */
+  public static List<String> readLog(
+      ObjectStore store, String prefix, GroupId group, Consumer<Entry> entries) throws IOException {
+    ObjectKeys keys = new ObjectKeys(prefix, group);
+    BucketInspector inspector =
+        new BucketInspector(BlockingStore.forInspection(store), keys, group);
+    ReportBuilder findings = new ReportBuilder();
+    try {
+      RootManifest root = inspector.root();
+      if (root == null) {
+        inspector.noRoot(findings);
+      } else {
+        new BucketLogVerifier(root, keys, inspector.reader, findings, 0, entries).walk();
+      }
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+    }
+    return findings.report(0).damage();
+  }
+
+  /** Returns true if the reported damage may be due to a concurrent change of the root. */
+  private boolean isOutdated(InspectionReport report) throws IOException {
+    if (report.damage().isEmpty() || report.rootVersion() == 0) {
+      return false;
+    }
+    try {
+      RootManifest now = root();
+      return now == null || now.version() != report.rootVersion();
+    } catch (CorruptObjectException e) {
+      return true;
+    }
+  }
+
+  private @Nullable RootManifest root() throws IOException, CorruptObjectException {
+    byte[] object = reader.get(keys.root());
+    return object == null ? null : RootManifest.decode(keys.root(), group, object);
+  }
+
+  private InspectionReport round(long nowNanos) throws IOException {
+    ReportBuilder findings = new ReportBuilder();
+    RootManifest root;
+    try {
+      root = root();
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+      return findings.report(0);
+    }
+    if (root == null) {
+      noRoot(findings);
+      return findings.report(0);
+    }
+    describe(root, findings);
+    new BucketLogVerifier(root, keys, reader, findings, nowNanos, entry -> {}).walk();
+    new SnapshotVerifier(root, keys, reader, findings).check();
+    return findings.report(root.version());
+  }
+
+  private void noRoot(ReportBuilder findings) throws IOException {
+    findings.fact("root", "none");
+    int others = reader.list(keys.log()).size() + reader.list(keys.snapshots()).size();
+    if (others > 0) {
+      findings.damage(
+          "object %s is missing, but the group has %s other objects"
+              .formatted(keys.root(), others));
+    } else {
+      findings.note("no objects under " + keys.prefix() + ": the group has not been created");
+    }
+  }
+
+  private void describe(RootManifest root, ReportBuilder findings) {
+    findings.fact("root", keys.root());
+    findings.fact("group", root.name() + " " + root.group());
+    findings.fact("version", root.version());
+    findings.fact("epoch", root.epoch());
+    findings.fact("leader", root.leader().node() + " " + root.leader().incarnation());
+    for (EpochSegment segment : root.segments()) {
+      String to = segment.open() ? "open" : "to slot " + (segment.end() - 1);
+      findings.fact(
+          "segment", "epoch " + segment.epoch() + " from slot " + segment.start() + ", " + to);
+    }
+    findings.fact("watermark", "slot " + root.truncateSlot());
+    if (root.state() == RootManifest.GroupState.TOMBSTONE) {
+      findings.note("the group was destroyed");
+    }
+  }
+}

@@ -1,0 +1,293 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.inspect;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SealedEpoch;
+import io.quorate.s3.layout.SnapshotLocation;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies the log from the watermark to its end: every object is intact, every entry links to its
+ * predecessor and every ended epoch has its seal. It then classifies the other listed objects.
+ */
+final class BucketLogVerifier {
+  /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */
+  private static final int IN_FLIGHT_MAX = 16;
+
+  private static final int READ_AT_ONCE = 16;
+  private static final long HOUR_NANOS = 3_600_000_000_000L;
+
+  private final RootManifest root;
+  private final ObjectKeys keys;
+  private final BlockingStore reader;
+  private final ReportBuilder findings;
+  private final long hourAgoNanos;
+  private final Consumer<Entry> visitor;
+  private @Nullable ChainHash last;
+  private long entries;
+  private long bytes;
+  private long end;
+
+  BucketLogVerifier(
+      RootManifest root,
+      ObjectKeys keys,
+      BlockingStore reader,
+      ReportBuilder findings,
+      long nowNanos,
+      Consumer<Entry> visitor) {
+    this.visitor = visitor;
+    this.root = root;
+    this.keys = keys;
+    this.reader = reader;
+    this.findings = findings;
+    this.hourAgoNanos = nowNanos - HOUR_NANOS;
+  }
+
+  void walk() throws IOException {
+    last = hashBelow(root.truncateSlot());
+    for (EpochSegment segment : root.segments()) {
+      walk(segment);
+    }
+    findings.fact("entries", entries + " (" + bytes + " bytes)");
+    findings.fact("last slot", end - 1);
+    for (SealedEpoch sealed : root.history()) {
+      verifySeal(sealed);
+    }
+    classifyOtherObjects();
+  }
+
+  /** Returns H(slot − 1) from a snapshot, or null if no snapshot ends there. */
+  private @Nullable ChainHash hashBelow(long slot) {
+    for (SnapshotLocation location : snapshots()) {
+      if (location.slot() == slot - 1) {
+        return location.hash();
+      }
+    }
+    return null;
+  }
+
+  private List<SnapshotLocation> snapshots() {
+    List<SnapshotLocation> locations = new ArrayList<>();
+    if (root.snapshot() != null) {
+      locations.add(root.snapshot());
+    }
+    if (root.previousSnapshot() != null) {
+      locations.add(root.previousSnapshot());
+    }
+    return locations;
+  }
+
+  private void walk(EpochSegment segment) throws IOException {
+    long slot = Math.max(segment.start(), root.truncateSlot());
+    if (slot == segment.start()) {
+      ChainHash reached = last;
+      if (reached != null && !reached.equals(segment.parent())) {
+        findings.damage(
+            "%s: %s does not link to the preceding slot %s, whose hash is %s"
+                .formatted(keys.root(), segment, slot - 1, reached));
+      }
+      last = segment.parent();
+    }
+    boolean more = true;
+    while (more && (segment.open() || slot < segment.end())) {
+      long to = slot + READ_AT_ONCE;
+      if (!segment.open()) {
+        to = Math.min(to, segment.end());
+      }
+      List<String> names = new ArrayList<>();
+      for (long each = slot; each < to; each++) {
+        names.add(keys.slot(segment.epoch(), each));
+      }
+      List<byte @Nullable []> objects = reader.getAll(names);
+      for (int i = 0; i < objects.size() && more; i++) {
+        more = checkSlot(segment, slot, names.get(i), objects.get(i));
+        slot += more ? 1 : 0;
+      }
+    }
+    end = slot;
+  }
+
+  /** Checks one slot's object and returns true if the segment continues after it. */
+  private boolean checkSlot(EpochSegment segment, long slot, String key, byte @Nullable [] object) {
+    if (object == null) {
+      if (segment.open()) {
+        return false;
+      }
+      findings.damage("object " + key + " is missing, but slot " + slot + " is part of the log");
+      last = null;
+      return true;
+    }
+    bytes += object.length;
+    try {
+      LogObject stored = LogObject.decode(key, root.group(), segment.epoch(), slot, object);
+      return switch (stored) {
+        case LogObject.Data data -> {
+          link(key, data.entry());
+          yield true;
+        }
+        case LogObject.Seal seal -> atSeal(segment, key, seal);
+      };
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+      last = null;
+      return true;
+    }
+  }
+
+  private boolean atSeal(EpochSegment segment, String key, LogObject.Seal seal) {
+    if (segment.open()) {
+      findings.note(
+          "epoch %s is sealed at slot %s, and no replica has taken over yet"
+              .formatted(segment.epoch(), seal.slot()));
+      count(seal.timeNanos());
+      return false;
+    }
+    findings.damage(
+        "object %s is a seal, but the root expects entries up to slot %s of epoch %s"
+            .formatted(key, segment.end() - 1, segment.epoch()));
+    last = null;
+    return true;
+  }
+
+  private void link(String key, Entry entry) {
+    visitor.accept(entry);
+    entries++;
+    count(entry.timeNanos());
+    ChainHash before = last;
+    if (before != null && !before.equals(entry.parentHash())) {
+      findings.damage(
+          "object %s does not link to the previous slot: its parent hash is %s, expected %s"
+              .formatted(key, entry.parentHash(), before));
+    }
+    last = entry.hash();
+    for (SnapshotLocation location : snapshots()) {
+      if (location.slot() == entry.slot() && !location.hash().equals(entry.hash())) {
+        findings.damage(
+            "snapshot %s ends with hash %s, but object %s has hash %s"
+                .formatted(location.directoryName(), location.hash(), key, entry.hash()));
+      }
+    }
+  }
+
+  private void count(long timeNanos) {
+    if (timeNanos >= hourAgoNanos) {
+      findings.created();
+    }
+  }
+
+  private void verifySeal(SealedEpoch sealed) throws IOException {
+    String key = keys.slot(sealed.epoch(), sealed.end());
+    byte[] object = reader.get(key);
+    if (object == null) {
+      findings.damage(
+          "object %s is missing: it is the seal that ends epoch %s and must never be deleted"
+              .formatted(key, sealed.epoch()));
+      return;
+    }
+    try {
+      if (LogObject.decode(key, root.group(), sealed.epoch(), sealed.end(), object)
+          instanceof LogObject.Seal seal) {
+        count(seal.timeNanos());
+      } else {
+        findings.damage(
+            "object " + key + " is an entry, but the root expects the seal that ends its epoch");
+      }
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  /**
+   * Classifies the other listed objects. A listing may be incomplete, so it proves only presence.
+   */
+  private void classifyOtherObjects() throws IOException {
+    long orphans = 0;
+    long leftovers = 0;
+    long forgotten = 0;
+    long unrecognized = 0;
+    List<Long> afterEnd = new ArrayList<>();
+    for (ObjectResult.Item item : reader.list(keys.log())) {
+      if (!(keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey at)) {
+        unrecognized++;
+        continue;
+      }
+      SealedEpoch sealed = root.endOf(at.epoch());
+      if (at.epoch() > root.epoch()) {
+        findings.damage(
+            "object %s has epoch %s, but the root has epoch %s: the root was rolled back"
+                .formatted(item.key(), at.epoch(), root.epoch()));
+      } else if (at.epoch() == root.epoch()) {
+        if (at.slot() > end) {
+          afterEnd.add(at.slot());
+        }
+      } else if (sealed != null && at.slot() > sealed.end()) {
+        orphans++;
+      } else if (sealed == null) {
+        forgotten++;
+      } else if (at.slot() < root.truncateSlot() && at.slot() < sealed.end()) {
+        leftovers++;
+      }
+    }
+    findings.fact("seals", root.history().size());
+    findings.note(
+        orphans,
+        "orphans: objects written after their epoch's seal, which are not part of the log");
+    findings.note(leftovers, "objects below the truncation watermark, waiting to be deleted");
+    findings.note(forgotten, "objects from epochs that are no longer in the root's history");
+    findings.note(unrecognized, "unrecognized keys under " + keys.log());
+    checkGap(afterEnd);
+  }
+
+  /**
+   * Checks for a gap in the log. Slots just past the end may be in flight or unacknowledged, but an
+   * entry beyond the maximum window proves that an object was lost.
+   */
+  private void checkGap(List<Long> afterEnd) throws IOException {
+    SnapshotLocation snapshot = root.snapshot();
+    String key = keys.slot(root.epoch(), end);
+    if (snapshot != null && snapshot.slot() >= end && end >= root.truncateSlot()) {
+      findings.damage(
+          "object %s is missing, but a snapshot covers the log up to slot %s"
+              .formatted(key, snapshot.slot()));
+      return;
+    }
+    for (long slot : afterEnd) {
+      if (slot >= end + IN_FLIGHT_MAX && isEntry(slot)) {
+        findings.damage(
+            "object %s is missing, but it must have been durable before slot %s was written"
+                .formatted(key, slot));
+        return;
+      }
+    }
+    findings.note(
+        afterEnd.size(),
+        "objects after slot " + end + ", where the log ends (in-flight writes or orphans)");
+  }
+
+  private boolean isEntry(long slot) throws IOException {
+    String key = keys.slot(root.epoch(), slot);
+    byte[] object = reader.get(key);
+    try {
+      return object != null
+          && LogObject.decode(key, root.group(), root.epoch(), slot, object)
+              instanceof LogObject.Data;
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+      return false;
+    }
+  }
+}

@@ -1,0 +1,93 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.inspect;
+
+import io.quorate.core.log.Checksums;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.layout.SnapshotManifest;
+import io.quorate.s3.layout.SnapshotPart;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies the full content of the root's snapshots and counts unreferenced snapshot objects. */
+final class SnapshotVerifier {
+  private final RootManifest root;
+  private final ObjectKeys keys;
+  private final BlockingStore reader;
+  private final ReportBuilder findings;
+
+  SnapshotVerifier(
+      RootManifest root, ObjectKeys keys, BlockingStore reader, ReportBuilder findings) {
+    this.root = root;
+    this.keys = keys;
+    this.reader = reader;
+    this.findings = findings;
+  }
+
+  void check() throws IOException {
+    check("snapshot", root.snapshot());
+    check("snapshot before", root.previousSnapshot());
+    long unreferenced = 0;
+    for (ObjectResult.Item item : reader.list(keys.snapshots())) {
+      boolean named =
+          keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SnapshotKey at
+              && (at.belongsTo(root.snapshot()) || at.belongsTo(root.previousSnapshot()));
+      unreferenced += named ? 0 : 1;
+    }
+    findings.note(unreferenced, "unreferenced snapshot objects (uploads in progress or abandoned)");
+  }
+
+  private void check(String name, @Nullable SnapshotLocation location) throws IOException {
+    if (location == null) {
+      findings.fact(name, "none");
+      return;
+    }
+    String verdict = "complete";
+    try {
+      verify(location);
+    } catch (CorruptObjectException e) {
+      findings.damage(String.valueOf(e.getMessage()));
+      verdict = "damaged";
+    }
+    findings.fact(
+        name,
+        "to slot %s, epoch %s, %s bytes, %s"
+            .formatted(location.slot(), location.epoch(), location.sizeBytes(), verdict));
+  }
+
+  private void verify(SnapshotLocation location) throws IOException, CorruptObjectException {
+    String key = keys.manifest(location);
+    SnapshotManifest manifest = SnapshotManifest.decode(key, root.group(), location, present(key));
+    MessageDigest sum = Checksums.sha256();
+    long size = 0;
+    List<ObjectResult.Item> parts = reader.list(keys.parts(location));
+    char zero = parts.isEmpty() ? '0' : ObjectKeys.zeroIn(parts.getFirst().key());
+    for (int part = 0; part < manifest.parts(); part++) {
+      String partKey = keys.part(location, part, zero);
+      byte[] bytes = SnapshotPart.decode(partKey, root.group(), location, part, present(partKey));
+      sum.update(bytes);
+      size += bytes.length;
+    }
+    if (size != location.sizeBytes()
+        || !MessageDigest.isEqual(sum.digest(), manifest.snapshot().sha256())) {
+      throw new CorruptObjectException(
+          key, "the parts (" + size + " bytes) do not match the size or SHA-256 in the manifest");
+    }
+  }
+
+  private byte[] present(String key) throws IOException, CorruptObjectException {
+    byte[] object = reader.get(key);
+    if (object == null) {
+      throw new CorruptObjectException(key, "it is missing, but the root references its snapshot");
+    }
+    return object;
+  }
+}

@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.core.log.ChainHash;
+
+/**
+ * The slots of one epoch.
+ *
+ * @param start the first slot
+ * @param end the slot of the seal, one past the last entry, or {@link #OPEN} for the current epoch
+ * @param parent H(start − 1)
+ */
+public record EpochSegment(long epoch, long start, long end, ChainHash parent) {
+  /** The end of a segment that is not sealed. */
+  public static final long OPEN = 0;
+
+  /** Rejects values that the protocol cannot produce. */
+  public EpochSegment {
+    if (epoch < 1 || start < 1 || (end != OPEN && end < start)) {
+      throw new IllegalArgumentException(
+          "invalid segment: epoch " + epoch + ", start slot " + start + ", end slot " + end);
+    }
+  }
+
+  /** Returns true if this segment has no recorded end. */
+  public boolean open() {
+    return end == OPEN;
+  }
+
+  /** Returns true if this segment contains the slot. */
+  public boolean holds(long slot) {
+    return slot >= start && (open() || slot < end);
+  }
+
+  /** Returns a copy that is sealed at {@code end}. */
+  public EpochSegment sealedAt(long end) {
+    return new EpochSegment(epoch, start, end, parent);
+  }
+}

@@ -1,0 +1,14 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.api.NodeId;
+import java.util.UUID;
+
+/**
+ * The owner of an epoch.
+ *
+ * @param incarnation a random ID generated when the replica starts, so that a restarted node is a
+ *     different leader
+ */
+public record LeaderId(NodeId node, UUID incarnation) {}

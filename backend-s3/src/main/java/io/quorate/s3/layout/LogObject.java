@@ -1,0 +1,147 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.CorruptEntry;
+import io.quorate.core.log.Entry;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The content of a slot: an entry or a seal. */
+public sealed interface LogObject {
+
+  /** Returns the epoch in this object's key. */
+  long epoch();
+
+  /** Returns the slot in this object's key. */
+  long slot();
+
+  /**
+   * Encodes this object deterministically.
+   *
+   * @param group the random ID generated when the group was created
+   */
+  byte[] bytes(UUID group);
+
+  /**
+   * An entry. The root determines whether it is part of the log.
+   *
+   * @param writer the incarnation of the leader that wrote it
+   */
+  record Data(Entry entry, UUID writer) implements LogObject {
+    @Override
+    public long epoch() {
+      return entry.epoch();
+    }
+
+    @Override
+    public long slot() {
+      return entry.slot();
+    }
+
+    @Override
+    public byte[] bytes(UUID group) {
+      return new ObjectHeader(ObjectHeader.ObjectType.DATA, group, epoch(), slot(), 0, writer)
+          .wrap(entry.frame());
+    }
+  }
+
+  /**
+   * A fence that prevents the epoch's leader from writing this slot, and therefore from
+   * acknowledging it or any later slot. A seal alone does not determine what is in the log; the
+   * root does.
+   *
+   * @param sealer the incarnation of the replica that wrote it
+   * @param rootVersion the version of the root known to the writer
+   * @param timeNanos the writer's wall-clock time, for diagnostics only
+   */
+  record Seal(
+      long epoch, long slot, UUID sealer, long rootVersion, SealReason reason, long timeNanos)
+      implements LogObject {
+    @Override
+    public byte[] bytes(UUID group) {
+      ByteWriter fields = new ByteWriter();
+      fields.putLong(rootVersion).putInt(reason.number()).putLong(timeNanos);
+      return new ObjectHeader(ObjectHeader.ObjectType.SEAL, group, epoch, slot, 0, sealer)
+          .wrap(fields.toBytes());
+    }
+  }
+
+  /** Why a seal was written. The numbers are part of the format. */
+  enum SealReason {
+    /** A replica is taking over from a leader that is presumed to have failed. */
+    TAKEOVER(1),
+    /** The leader ended its own epoch. */
+    HANDOVER(2);
+
+    private final int number;
+
+    SealReason(int number) {
+      this.number = number;
+    }
+
+    int number() {
+      return number;
+    }
+
+    private static @Nullable SealReason ofNumber(int number) {
+      for (SealReason reason : values()) {
+        if (reason.number == number) {
+          return reason;
+        }
+      }
+      return null;
+    }
+  }
+
+  /**
+   * Decodes and validates the object stored in a slot.
+   *
+   * @param object the complete object, which must not be modified afterwards
+   * @throws CorruptObjectException if it is corrupt or belongs to another group or key
+   */
+  static LogObject decode(String key, UUID group, long epoch, long slot, byte[] object)
+      throws CorruptObjectException {
+    ObjectHeader envelope = ObjectHeader.of(key, object);
+    envelope.expect(key, group, epoch, slot, 0);
+    return switch (envelope.kind()) {
+      case DATA -> data(key, envelope, object);
+      case SEAL -> seal(key, envelope, object);
+      case ROOT, MANIFEST, PART, NODE ->
+          throw new CorruptObjectException(
+              key, "expected an entry or a seal, found " + envelope.kind());
+    };
+  }
+
+  private static Data data(String key, ObjectHeader envelope, byte[] object)
+      throws CorruptObjectException {
+    try {
+      Entry entry = Entry.decode(ObjectHeader.body(object));
+      entry.verifyBody();
+      entry.verifyHashes();
+      if (entry.epoch() != envelope.epoch() || entry.slot() != envelope.slot()) {
+        throw new CorruptObjectException(
+            key, entry + " does not match the epoch and slot in the object header");
+      }
+      return new Data(entry, envelope.writer());
+    } catch (CorruptEntry e) {
+      throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static Seal seal(String key, ObjectHeader envelope, byte[] object)
+      throws CorruptObjectException {
+    var fields = ObjectHeader.fields(key, object);
+    long rootVersion = fields.getLong();
+    int number = fields.getInt();
+    long timeNanos = fields.getLong();
+    fields.end();
+    SealReason reason = SealReason.ofNumber(number);
+    if (reason == null) {
+      throw new CorruptObjectException(key, "unknown seal reason " + number);
+    }
+    return new Seal(
+        envelope.epoch(), envelope.slot(), envelope.writer(), rootVersion, reason, timeNanos);
+  }
+}

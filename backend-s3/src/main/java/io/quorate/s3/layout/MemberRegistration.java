@@ -1,0 +1,47 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ByteWriter;
+import java.util.UUID;
+
+/**
+ * A small object that publishes a replica's address. Registrations determine which replicas
+ * communicate and do not affect safety.
+ *
+ * @param address the host and port, or empty to use each replica's configured address for the node
+ * @param incarnation the incarnation that wrote the object
+ * @param own true if the replica wrote it; false if the leader wrote it on behalf of a replica
+ *     whose release does not register
+ */
+public record MemberRegistration(NodeId node, String address, UUID incarnation, boolean own) {
+
+  /** Encodes this registration as an object. */
+  public byte[] bytes(UUID group) {
+    ByteWriter fields = new ByteWriter();
+    fields.putText(node.value()).putText(address).putInt(own ? 1 : 0);
+    return new ObjectHeader(ObjectHeader.ObjectType.NODE, group, 0, 0, 0, incarnation)
+        .wrap(fields.toBytes());
+  }
+
+  /**
+   * Decodes a registration, ignoring any trailing fields added by later releases.
+   *
+   * @throws CorruptObjectException if it is corrupt or belongs to another group or replica
+   */
+  public static MemberRegistration decode(String key, UUID group, NodeId node, byte[] object)
+      throws CorruptObjectException {
+    ObjectHeader envelope = ObjectHeader.of(key, object);
+    envelope.expect(key, group, 0, 0, 0);
+    if (envelope.kind() != ObjectHeader.ObjectType.NODE) {
+      throw new CorruptObjectException(key, "expected a registration, found " + envelope.kind());
+    }
+    var fields = ObjectHeader.fields(key, object);
+    String name = fields.getText();
+    if (!name.equals(node.value())) {
+      throw new CorruptObjectException(key, "the registration belongs to another node, " + name);
+    }
+    return new MemberRegistration(node, fields.getText(), envelope.writer(), fields.getFlag());
+  }
+}

@@ -1,0 +1,352 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.api.GroupId;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.ChainHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The group's metadata: its leader, the slots of each epoch, the latest snapshots and the
+ * truncation watermark. The root is the only mutable object in the protocol's state, and is always
+ * replaced as a whole by compare-and-set.
+ *
+ * @param name the configured group name
+ * @param group a random ID generated at creation, which distinguishes groups with the same name
+ * @param nonce a random value that is new for each logical replacement and reused by its retries.
+ *     No two roots have the same bytes, and a writer that reads its own nonce knows that it
+ *     succeeded
+ * @param version a counter incremented by each replacement
+ * @param epoch the epoch of the last segment
+ * @param leader the owner of that epoch
+ * @param segments the segments that reach {@code truncateSlot} or beyond, ascending and contiguous;
+ *     the last one is open
+ * @param snapshot the latest complete snapshot, or null if there is none
+ * @param previousSnapshot the preceding snapshot, kept for slow readers, or null if there is none
+ * @param truncateSlot the watermark; objects in lower slots are absent or must be ignored
+ * @param history the ends of the last {@link #HISTORY_MAX} epochs, in ascending order
+ * @param leaseMillis how long the leader may rely on one confirmation of its leadership, and so how
+ *     long its successor must wait; 0 if leases are disabled
+ * @param timeFloorNanos the earliest consensus time of the next leader's first entry
+ * @param state whether the group is active or destroyed
+ */
+public record RootManifest(
+    GroupId name,
+    UUID group,
+    UUID nonce,
+    long version,
+    long epoch,
+    LeaderId leader,
+    List<EpochSegment> segments,
+    @Nullable SnapshotLocation snapshot,
+    @Nullable SnapshotLocation previousSnapshot,
+    long truncateSlot,
+    List<SealedEpoch> history,
+    long leaseMillis,
+    long timeFloorNanos,
+    GroupState state) {
+
+  /** The maximum number of ended epochs in the history. */
+  public static final int HISTORY_MAX = 64;
+
+  /** The lifecycle state of a group. The numbers are part of the format. */
+  public enum GroupState {
+    /** The group is in use. */
+    ACTIVE(1),
+    /** The group was destroyed. Its root remains to prevent accidental re-creation. */
+    TOMBSTONE(2);
+
+    private final int number;
+
+    GroupState(int number) {
+      this.number = number;
+    }
+
+    int number() {
+      return number;
+    }
+
+    static @Nullable GroupState ofNumber(int number) {
+      for (GroupState state : values()) {
+        if (state.number == number) {
+          return state;
+        }
+      }
+      return null;
+    }
+  }
+
+  /** Rejects values that the protocol cannot produce. */
+  public RootManifest {
+    segments = List.copyOf(segments);
+    history = List.copyOf(history);
+    String fault = fault(epoch, segments, history);
+    if (fault == null && (version < 1 || truncateSlot < 1 || leaseMillis < 0)) {
+      fault =
+          "value out of range: version "
+              + version
+              + ", watermark "
+              + truncateSlot
+              + ", lease "
+              + leaseMillis
+              + " ms";
+    }
+    if (fault == null && snapshot != null && truncateSlot > snapshot.slot() + 1) {
+      fault = "watermark " + truncateSlot + " is beyond the snapshot at slot " + snapshot.slot();
+    }
+    if (fault == null && snapshot == null && (truncateSlot != 1 || previousSnapshot != null)) {
+      fault =
+          "watermark "
+              + truncateSlot
+              + " or a previous snapshot is set, but there is no current snapshot";
+    }
+    if (fault != null) {
+      throw new IllegalArgumentException("invalid root of group " + name + ": " + fault);
+    }
+  }
+
+  private static @Nullable String fault(
+      long epoch, List<EpochSegment> segments, List<SealedEpoch> history) {
+    if (segments.isEmpty() || history.size() > HISTORY_MAX) {
+      return "no segments or too much history: "
+          + segments.size()
+          + " segments, "
+          + history.size()
+          + " ended epochs";
+    }
+    for (int i = 0; i < segments.size(); i++) {
+      EpochSegment segment = segments.get(i);
+      boolean last = i == segments.size() - 1;
+      if (segment.open() != last || (last && segment.epoch() != epoch)) {
+        return "unexpected "
+            + segment
+            + " at position "
+            + i
+            + " of "
+            + segments.size()
+            + " in epoch "
+            + epoch;
+      }
+      if (!last) {
+        EpochSegment next = segments.get(i + 1);
+        if (next.epoch() <= segment.epoch() || next.start() != segment.end()) {
+          return next + " is not contiguous with " + segment;
+        }
+      }
+    }
+    for (int i = 0; i < history.size(); i++) {
+      long below = i + 1 < history.size() ? history.get(i + 1).epoch() : epoch;
+      if (history.get(i).epoch() >= below) {
+        return "history is out of order: " + history.get(i) + " precedes epoch " + below;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the root of a new group, in which {@code creator} owns epoch 1 from slot 1. */
+  public static RootManifest first(
+      GroupId name, UUID group, UUID nonce, LeaderId creator, long leaseMillis, long timeNanos) {
+    return new RootManifest(
+        name,
+        group,
+        nonce,
+        1,
+        1,
+        creator,
+        List.of(new EpochSegment(1, 1, EpochSegment.OPEN, ChainHash.ROOT)),
+        null,
+        null,
+        1,
+        List.of(),
+        leaseMillis,
+        timeNanos,
+        GroupState.ACTIVE);
+  }
+
+  /**
+   * Returns the root of a new group that starts after an already uploaded snapshot. The group has
+   * no active leader: {@code first} takes over when it starts, or another replica if it does not.
+   */
+  public static RootManifest fromSnapshot(
+      GroupId name,
+      UUID group,
+      UUID nonce,
+      long epoch,
+      LeaderId first,
+      SnapshotLocation snapshot,
+      long timeNanos) {
+    long start = snapshot.slot() + 1;
+    return new RootManifest(
+        name,
+        group,
+        nonce,
+        1,
+        epoch,
+        first,
+        List.of(new EpochSegment(epoch, start, EpochSegment.OPEN, snapshot.hash())),
+        snapshot,
+        null,
+        start,
+        List.of(),
+        0,
+        timeNanos,
+        GroupState.ACTIVE);
+  }
+
+  /** Returns the segment of the current epoch. */
+  public EpochSegment open() {
+    return segments.get(segments.size() - 1);
+  }
+
+  /** Returns the segment that contains the slot, or null if it precedes all retained segments. */
+  public @Nullable EpochSegment segmentOf(long slot) {
+    for (EpochSegment segment : segments) {
+      if (segment.holds(slot)) {
+        return segment;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the end of an epoch, or null if it has not ended or is no longer in the history. */
+  public @Nullable SealedEpoch endOf(long ended) {
+    for (SealedEpoch sealed : history) {
+      if (sealed.epoch() == ended) {
+        return sealed;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Returns the root after a takeover. The open segment ends at {@code end}, where the next epoch
+   * begins. An empty segment is dropped, but its epoch's end is still recorded in the history.
+   *
+   * @param end the slot of the seal
+   * @param hash H(end − 1)
+   * @param floorNanos the earliest consensus time of the new epoch's first entry
+   */
+  public RootManifest takenOver(
+      UUID otherNonce,
+      LeaderId successor,
+      long end,
+      ChainHash hash,
+      long otherLeaseMillis,
+      long floorNanos) {
+    EpochSegment ending = open();
+    Check.that(
+        end >= ending.start(),
+        "a segment that starts at slot %s cannot end at slot %s",
+        ending.start(),
+        end);
+    List<EpochSegment> chain = new ArrayList<>(segments);
+    chain.remove(chain.size() - 1);
+    if (end > ending.start()) {
+      chain.add(ending.sealedAt(end));
+    }
+    chain.add(new EpochSegment(epoch + 1, end, EpochSegment.OPEN, hash));
+    List<SealedEpoch> ended = new ArrayList<>(history);
+    ended.add(new SealedEpoch(epoch, end, hash));
+    if (ended.size() > HISTORY_MAX) {
+      ended.remove(0);
+    }
+    return new RootManifest(
+        name,
+        group,
+        otherNonce,
+        version + 1,
+        epoch + 1,
+        successor,
+        chain,
+        snapshot,
+        previousSnapshot,
+        truncateSlot,
+        ended,
+        otherLeaseMillis,
+        Math.max(timeFloorNanos, floorNanos),
+        state);
+  }
+
+  /**
+   * Returns the root after publishing a snapshot. The watermark rises at most to the slot after the
+   * previous snapshot, so readers of that snapshot still find the entries that follow it. It also
+   * stays low enough to retain the last {@code retainSlots} slots covered by the new snapshot.
+   */
+  public RootManifest published(UUID otherNonce, SnapshotLocation location, long retainSlots) {
+    SnapshotLocation before = snapshot;
+    long watermark = truncateSlot;
+    if (before != null) {
+      long slot = location.slot();
+      Check.that(
+          slot > before.slot(),
+          "snapshot slot %s is not after the previous snapshot slot %s",
+          slot,
+          before.slot());
+      watermark = Math.max(watermark, Math.min(before.slot(), location.slot() - retainSlots) + 1);
+    }
+    List<EpochSegment> chain = new ArrayList<>();
+    for (EpochSegment segment : segments) {
+      if (segment.open() || segment.end() > watermark) {
+        chain.add(segment);
+      }
+    }
+    return new RootManifest(
+        name,
+        group,
+        otherNonce,
+        version + 1,
+        epoch,
+        leader,
+        chain,
+        location,
+        before,
+        watermark,
+        history,
+        leaseMillis,
+        timeFloorNanos,
+        state);
+  }
+
+  /** Returns the next version of this root, with the given nonce and lease. */
+  public RootManifest withLease(UUID otherNonce, long otherLeaseMillis) {
+    return new RootManifest(
+        name,
+        group,
+        otherNonce,
+        version + 1,
+        epoch,
+        leader,
+        segments,
+        snapshot,
+        previousSnapshot,
+        truncateSlot,
+        history,
+        otherLeaseMillis,
+        timeFloorNanos,
+        state);
+  }
+
+  /** Encodes this root deterministically. */
+  public byte[] bytes() {
+    return RootManifestCodec.encode(this);
+  }
+
+  /**
+   * Decodes and validates a root.
+   *
+   * @throws CorruptObjectException if it is corrupt, has an unknown format or names another group
+   */
+  public static RootManifest decode(String key, GroupId name, byte[] object)
+      throws CorruptObjectException {
+    return RootManifestCodec.decode(key, name, object);
+  }
+
+  /** Returns true if both roots result from the same replacement. */
+  public boolean sameAs(RootManifest other) {
+    return version == other.version && nonce.equals(other.nonce) && group.equals(other.group);
+  }
+}

@@ -1,0 +1,132 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.ChainHash;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** The binary encoding of the root. Changing its fields requires a new envelope format version. */
+final class RootManifestCodec {
+  private static final int SEGMENT_BYTES = 3 * Long.BYTES + ChainHash.BYTES;
+  private static final int SEALED_BYTES = 2 * Long.BYTES + ChainHash.BYTES;
+
+  private RootManifestCodec() {}
+
+  static byte[] encode(RootManifest root) {
+    ByteWriter fields = new ByteWriter();
+    fields.putText(root.name().value()).putUuid(root.nonce()).putText(root.leader().node().value());
+    fields.putInt(root.segments().size());
+    for (EpochSegment segment : root.segments()) {
+      fields.putLong(segment.epoch()).putLong(segment.start()).putLong(segment.end());
+      fields.putHash(segment.parent());
+    }
+    place(fields, root.snapshot());
+    place(fields, root.previousSnapshot());
+    fields.putLong(root.truncateSlot());
+    fields.putInt(root.history().size());
+    for (SealedEpoch sealed : root.history()) {
+      fields.putLong(sealed.epoch()).putLong(sealed.end()).putHash(sealed.hash());
+    }
+    fields.putLong(root.leaseMillis()).putLong(root.timeFloorNanos());
+    fields.putInt(root.state().number());
+    return new ObjectHeader(
+            ObjectHeader.ObjectType.ROOT,
+            root.group(),
+            root.epoch(),
+            root.version(),
+            0,
+            root.leader().incarnation())
+        .wrap(fields.toBytes());
+  }
+
+  static RootManifest decode(String key, GroupId name, byte[] object)
+      throws CorruptObjectException {
+    ObjectHeader envelope = ObjectHeader.of(key, object);
+    if (envelope.kind() != ObjectHeader.ObjectType.ROOT) {
+      throw new CorruptObjectException(key, "expected a root, found " + envelope.kind());
+    }
+    var fields = ObjectHeader.fields(key, object);
+    try {
+      GroupId found = GroupId.of(fields.getText());
+      if (!found.equals(name)) {
+        throw new CorruptObjectException(
+            key, "the root belongs to group " + found + ", expected " + name);
+      }
+      return fields(key, found, envelope, fields);
+    } catch (IllegalArgumentException e) {
+      throw new CorruptObjectException(key, String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private static RootManifest fields(
+      String key, GroupId name, ObjectHeader envelope, ByteReader<CorruptObjectException> fields)
+      throws CorruptObjectException {
+    UUID nonce = fields.getUuid();
+    LeaderId leader = new LeaderId(NodeId.of(fields.getText()), envelope.writer());
+    List<EpochSegment> segments = new ArrayList<>();
+    for (int left = fields.getCount(SEGMENT_BYTES); left > 0; left--) {
+      segments.add(
+          new EpochSegment(fields.getLong(), fields.getLong(), fields.getLong(), fields.getHash()));
+    }
+    SnapshotLocation snapshot = place(fields);
+    SnapshotLocation previous = place(fields);
+    long truncateSlot = fields.getLong();
+    List<SealedEpoch> history = new ArrayList<>();
+    for (int left = fields.getCount(SEALED_BYTES); left > 0; left--) {
+      history.add(new SealedEpoch(fields.getLong(), fields.getLong(), fields.getHash()));
+    }
+    long leaseMillis = fields.getLong();
+    long timeFloorNanos = fields.getLong();
+    int number = fields.getInt();
+    fields.end();
+    RootManifest.GroupState state = RootManifest.GroupState.ofNumber(number);
+    if (state == null) {
+      throw new CorruptObjectException(key, "unknown group state " + number);
+    }
+    return new RootManifest(
+        name,
+        envelope.group(),
+        nonce,
+        envelope.slot(),
+        envelope.epoch(),
+        leader,
+        segments,
+        snapshot,
+        previous,
+        truncateSlot,
+        history,
+        leaseMillis,
+        timeFloorNanos,
+        state);
+  }
+
+  private static void place(ByteWriter fields, @Nullable SnapshotLocation location) {
+    if (location == null) {
+      fields.putInt(0);
+      return;
+    }
+    fields.putInt(1).putLong(location.slot()).putLong(location.epoch()).putLong(location.nonce());
+    fields.putHash(location.hash()).putLong(location.lastIndex()).putLong(location.sizeBytes());
+  }
+
+  private static @Nullable SnapshotLocation place(ByteReader<CorruptObjectException> fields)
+      throws CorruptObjectException {
+    if (!fields.getFlag()) {
+      return null;
+    }
+    return new SnapshotLocation(
+        fields.getLong(),
+        fields.getLong(),
+        fields.getLong(),
+        fields.getHash(),
+        fields.getLong(),
+        fields.getLong());
+  }
+}

@@ -1,0 +1,21 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.layout;
+
+import io.quorate.core.log.ChainHash;
+
+/**
+ * The end of an epoch. A deposed leader uses it to determine which of its slots are in the log.
+ *
+ * @param end the slot of the seal, one past the epoch's last entry
+ * @param hash H(end − 1)
+ */
+public record SealedEpoch(long epoch, long end, ChainHash hash) {
+  /** Rejects values that the protocol cannot produce. */
+  public SealedEpoch {
+    if (epoch < 1 || end < 1) {
+      throw new IllegalArgumentException(
+          "epoch and end slot must be positive, were " + epoch + " and " + end);
+    }
+  }
+}

@@ -1,0 +1,213 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.probe;
+
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectRequest.Create;
+import io.quorate.core.protocol.ObjectRequest.Get;
+import io.quorate.core.protocol.ObjectRequest.Put;
+import io.quorate.core.protocol.ObjectRequest.Replace;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.ObjectResult.Found;
+import io.quorate.core.protocol.ObjectResult.Stored;
+import io.quorate.s3.probe.ProbeClient.CheckFailedException;
+import io.quorate.s3.probe.ProbeClient.InconclusiveException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * Probe checks that race concurrent requests. Only definite results count as violations, because a
+ * writer with an unknown outcome may or may not have won.
+ */
+final class ConcurrencyChecks {
+  /** The larger of two body sizes. Larger requests take longer and so overlap more. */
+  private static final int LARGE_BYTES = 16_384;
+
+  /** Number of rounds that run regardless of the race's time limit. */
+  private static final int ROUNDS_MIN = 10;
+
+  /** Number of objects used in rotation, because some stores limit the write rate per key. */
+  private static final int OBJECTS = ROUNDS_MIN;
+
+  private final ProbeClient calls;
+  private final ProbeOptions options;
+
+  ConcurrencyChecks(ProbeClient calls, ProbeOptions options) {
+    this.calls = calls;
+    this.options = options;
+  }
+
+  /** The accumulated results of one race. */
+  private final class RaceResults {
+    private final long startNanos = System.nanoTime();
+    private int rounds;
+    private int twoWinners;
+    private int lost;
+    private int undecided;
+
+    boolean more() {
+      long spentNanos = System.nanoTime() - startNanos;
+      return rounds < options.rounds()
+          && (rounds < ROUNDS_MIN || spentNanos < options.raceTime().toNanos());
+    }
+
+    /** Evaluates a round from the writers' results and the object's final content. */
+    void recordRound(List<byte[]> bodies, List<ObjectResult> results, byte[] existing) {
+      rounds++;
+      int winner = -1;
+      int winners = 0;
+      for (int i = 0; i < results.size(); i++) {
+        if (results.get(i) instanceof Stored) {
+          winner = i;
+          winners++;
+        }
+      }
+      if (winners > 1) {
+        twoWinners++;
+      } else if (winners == 0) {
+        undecided++;
+      } else if (!Arrays.equals(bodies.get(winner), existing)) {
+        lost++;
+      }
+    }
+
+    String verdict(String race) throws CheckFailedException, InconclusiveException {
+      if (twoWinners > 0 || lost > 0) {
+        throw new CheckFailedException(
+            ("in %s rounds, %s writers raced to %s: %s rounds had several winners and "
+                    + "%s lost the winner's data")
+                .formatted(rounds, options.writers(), race, twoWinners, lost));
+      }
+      if (undecided == rounds) {
+        throw new InconclusiveException("no write was confirmed in %s rounds".formatted(rounds));
+      }
+      return "%s rounds of %s writers".formatted(rounds, options.writers());
+    }
+  }
+
+  String atomicCreate() throws CheckFailedException, InconclusiveException {
+    RaceResults tally = new RaceResults();
+    while (tally.more()) {
+      String key = calls.key("race-create-" + tally.rounds);
+      List<byte[]> bodies = bodies(tally.rounds);
+      List<ObjectRequest> requests = new ArrayList<>();
+      bodies.forEach(body -> requests.add(new Create(key, body)));
+      List<ObjectResult> results = calls.attempts(requests);
+      if (results.stream().noneMatch(Stored.class::isInstance)
+          && calls.sendWithRetries(new Get(key, null)) instanceof ObjectResult.Absent) {
+        refuseIfRefused(results);
+        tally.recordRound(bodies, results, new byte[0]);
+      } else {
+        tally.recordRound(bodies, results, calls.read(key).bytes());
+      }
+    }
+    return tally.verdict("create one key");
+  }
+
+  String atomicReplace() throws CheckFailedException, InconclusiveException {
+    List<String> keys = written("race-replace-");
+    RaceResults tally = new RaceResults();
+    while (tally.more()) {
+      String key = keys.get(tally.rounds % OBJECTS);
+      String etag = calls.read(key).etag();
+      List<byte[]> bodies = bodies(tally.rounds);
+      List<ObjectRequest> requests = new ArrayList<>();
+      bodies.forEach(body -> requests.add(new Replace(key, body, etag)));
+      List<ObjectResult> results = calls.attempts(requests);
+      refuseIfRefused(results);
+      tally.recordRound(bodies, results, calls.read(key).bytes());
+    }
+    return tally.verdict("replace one object");
+  }
+
+  /** Checks that a read during a write returns the complete old or new content and its ETag. */
+  String wholeReads() throws CheckFailedException, InconclusiveException {
+    RaceResults tally = new RaceResults();
+    List<String> keys = written("race-read-");
+    while (tally.more()) {
+      int turn = tally.rounds % OBJECTS;
+      String key = keys.get(turn);
+      Found before = calls.read(key);
+      Put write = new Put(key, body(tally.rounds, 1 + tally.rounds));
+      List<ObjectRequest> requests = new ArrayList<>();
+      for (int reader = 0; reader < options.writers() / 2; reader++) {
+        requests.add(new Get(key, null));
+      }
+      requests.add(requests.size() / 2, write);
+      List<ObjectResult> results = calls.attempts(requests);
+      refuseIfRefused(results);
+      Found after = calls.read(key);
+      for (ObjectResult result : results) {
+        requireWhole(result, before, new Found(write.bytes(), after.etag()));
+      }
+      if (results.get(options.writers() / 4).isTransient()) {
+        // The write may still be executed, so later rounds use a new key.
+        String fresh = calls.key("race-read-again-" + tally.rounds);
+        calls.sendOnce(new Put(fresh, ProbeClient.bytes("before")));
+        keys.set(turn, fresh);
+      }
+      tally.rounds++;
+    }
+    return "%s rounds of %s readers and one writer".formatted(tally.rounds, options.writers() / 2);
+  }
+
+  /** Creates the objects for a race and returns their keys. */
+  private List<String> written(String name) throws InconclusiveException {
+    // No racer writes these bytes. Otherwise the ETag would not change and two could validly win.
+    byte[] before = ProbeClient.bytes("before");
+    List<String> keys = new ArrayList<>();
+    List<ObjectRequest> writes = new ArrayList<>();
+    for (int i = 0; i < OBJECTS; i++) {
+      keys.add(calls.key(name + i));
+      writes.add(new Put(keys.get(i), before));
+    }
+    calls.sendOnce(writes);
+    return keys;
+  }
+
+  private static void requireWhole(ObjectResult result, Found before, Found after)
+      throws CheckFailedException {
+    if (result instanceof ObjectResult.Absent) {
+      throw new CheckFailedException("an object was missing while it was being overwritten");
+    }
+    if (!(result instanceof Found found)) {
+      return;
+    }
+    boolean old = Arrays.equals(found.bytes(), before.bytes());
+    boolean fresh = Arrays.equals(found.bytes(), after.bytes());
+    if (!old && !fresh) {
+      throw new CheckFailedException(
+          "a read during a write returned neither the old nor the new object");
+    }
+    if (!found.etag().equals((old ? before : after).etag())) {
+      throw new CheckFailedException(
+          "a read during a write returned the content of one version and the ETag of another");
+    }
+  }
+
+  private static void refuseIfRefused(List<ObjectResult> results) throws InconclusiveException {
+    for (ObjectResult result : results) {
+      if (result instanceof ObjectResult.Refused refused) {
+        throw new InconclusiveException(refused);
+      }
+    }
+  }
+
+  private List<byte[]> bodies(int round) {
+    List<byte[]> bodies = new ArrayList<>();
+    for (int writer = 0; writer < options.writers(); writer++) {
+      bodies.add(body(round, writer));
+    }
+    return bodies;
+  }
+
+  private static byte[] body(int round, int writer) {
+    byte[] text = ProbeClient.bytes("round " + round + " writer " + writer + " ");
+    byte[] body = new byte[writer % 2 == 0 ? text.length : LARGE_BYTES + writer];
+    for (int i = 0; i < body.length; i++) {
+      body[i] = text[i % text.length];
+    }
+    return body;
+  }
+}

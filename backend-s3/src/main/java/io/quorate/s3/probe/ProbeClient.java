@@ -1,0 +1,280 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.probe;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a probe's requests under its own prefix and tracks the keys that need cleanup. */
+final class ProbeClient {
+  /** The default size of a snapshot part. Gateways may treat large bodies differently. */
+  static final int LARGE_BYTES = 8 << 20;
+
+  /** Attempts without a definite result after which the store is considered unavailable. */
+  private static final int ATTEMPTS_MAX = 8;
+
+  /** Initial delay between throttled writes to a key. R2 and GCS allow one per second. */
+  private static final long SPACING_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(125);
+
+  private static final long SPACING_MAX_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final int DELETES_AT_ONCE = 64;
+  private static final int DELETE_PASSES = 3;
+
+  private final ObjectStore store;
+  private final String prefix;
+  private final long timeMaxNanos;
+  private final long startNanos = System.nanoTime();
+  private long timeoutNanos;
+  private final TreeSet<String> written = new TreeSet<>();
+  private final Map<String, Long> lastWriteNanos = new HashMap<>();
+  private long spacingNanos;
+  private int generation;
+  private boolean hasTried;
+
+  /** The first error since the last definite result, or null if there has been none. */
+  private @Nullable String lastError;
+
+  ProbeClient(ObjectStore store, String prefix, ProbeOptions options) {
+    this.store = store;
+    this.prefix = prefix;
+    this.timeoutNanos = options.attemptTimeout().toNanos();
+    this.timeMaxNanos = options.timeMax().toNanos();
+  }
+
+  /** Thrown when the store gives no usable result. */
+  static final class InconclusiveException extends Exception {
+    private final boolean isFinal;
+    private final boolean isRefusal;
+
+    InconclusiveException(String message) {
+      this(message, false);
+    }
+
+    private InconclusiveException(String message, boolean isFinal) {
+      super(message);
+      this.isFinal = isFinal;
+      this.isRefusal = false;
+    }
+
+    InconclusiveException(ObjectResult result) {
+      super(describe(result));
+      this.isRefusal = result instanceof ObjectResult.Refused;
+      this.isFinal = isRefusal;
+    }
+
+    /** Returns true if the store refused the request. */
+    boolean isRefusal() {
+      return isRefusal;
+    }
+
+    /** Returns true if retrying cannot help. */
+    boolean isFinal() {
+      return isFinal;
+    }
+  }
+
+  /** Maps all names to new, unused keys. */
+  void useFreshKeys() {
+    generation++;
+  }
+
+  String key(String name) {
+    return prefix + generation + "/" + name;
+  }
+
+  /** Makes one attempt. */
+  ObjectResult attempt(ObjectRequest request) throws InconclusiveException {
+    return attempts(List.of(request)).get(0);
+  }
+
+  /**
+   * Sends all requests concurrently, once each, unless the probe has timed out. The probe's first
+   * call always sends, so that there is something to report.
+   */
+  List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
+    if (hasTried && System.nanoTime() - startNanos >= timeMaxNanos) {
+      throw new InconclusiveException(
+          "the probe timed out" + (lastError == null ? "" : "; error: " + lastError), true);
+    }
+    hasTried = true;
+    return submitted(requests);
+  }
+
+  private List<ObjectResult> submitted(List<ObjectRequest> requests) {
+    awaitRateLimit(requests);
+    List<CompletableFuture<ObjectResult>> answers = new ArrayList<>();
+    for (ObjectRequest request : requests) {
+      if (request.mutates() && !(request instanceof ObjectRequest.Delete)) {
+        written.add(request.key());
+      }
+      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+      answers.add(response);
+      store.submit(request, timeoutNanos(request), response::complete);
+    }
+    List<ObjectResult> results = answers.stream().map(CompletableFuture::join).toList();
+    updateRateLimit(requests, results);
+    boolean unclear = results.stream().allMatch(ObjectResult.Unclear.class::isInstance);
+    if (!unclear) {
+      lastError = null;
+    } else if (lastError == null) {
+      lastError = describe(results.get(0));
+    }
+    if (unclear) {
+      timeoutNanos =
+          Math.min(
+              2 * timeoutNanos, Math.max(timeoutNanos, timeMaxNanos / 4)); // the store may be slow
+    }
+    return results;
+  }
+
+  /** Returns the request's timeout. A large write may use all of the probe's remaining time. */
+  private long timeoutNanos(ObjectRequest request) {
+    boolean large = request instanceof ObjectRequest.Put put && put.bytes().length >= LARGE_BYTES;
+    long leftNanos = timeMaxNanos - (System.nanoTime() - startNanos);
+    return large ? Math.max(timeoutNanos, leftNanos) : timeoutNanos;
+  }
+
+  /** Waits until the estimated per-key rate limit allows the keys to be written again. */
+  private void awaitRateLimit(List<ObjectRequest> requests) {
+    if (spacingNanos == 0) {
+      return;
+    }
+    for (ObjectRequest request : requests) {
+      Long last = request.mutates() ? lastWriteNanos.get(request.key()) : null;
+      while (last != null && System.nanoTime() - last < spacingNanos) {
+        LockSupport.parkNanos(spacingNanos - (System.nanoTime() - last));
+      }
+    }
+  }
+
+  /**
+   * Increases the delay between writes to a key if the store throttled a repeated write. Races on
+   * one key are ignored, because they reveal nothing about that limit.
+   */
+  private void updateRateLimit(List<ObjectRequest> requests, List<ObjectResult> results) {
+    boolean race = requests.stream().map(ObjectRequest::key).distinct().count() < requests.size();
+    boolean tooSoon = false;
+    for (int i = 0; i < requests.size() && !race; i++) {
+      tooSoon |=
+          results.get(i) instanceof ObjectResult.Throttled
+              && requests.get(i).mutates()
+              && lastWriteNanos.containsKey(requests.get(i).key());
+    }
+    if (tooSoon) {
+      spacingNanos = Math.clamp(2 * spacingNanos, SPACING_MIN_NANOS, SPACING_MAX_NANOS);
+    }
+    long nowNanos = System.nanoTime();
+    for (ObjectRequest request : requests) {
+      if (request.mutates()) {
+        lastWriteNanos.put(request.key(), nowNanos);
+      }
+    }
+  }
+
+  /**
+   * Attempts a write once and requires a definite result. A write with an unknown outcome may
+   * execute at any later time, which makes its key unusable for the check.
+   */
+  ObjectResult sendOnce(ObjectRequest write) throws InconclusiveException {
+    return sendOnce(List.of(write)).get(0);
+  }
+
+  /** Retries an idempotent request, a limited number of times, until it has a definite result. */
+  ObjectResult sendWithRetries(ObjectRequest request) throws InconclusiveException {
+    ObjectResult result = attempt(request);
+    for (int attempt = 1; attempt < ATTEMPTS_MAX && result.isTransient(); attempt++) {
+      result = attempt(request);
+    }
+    requireDefinite(result);
+    return result;
+  }
+
+  /** Sends the writes concurrently, once each, and requires a definite result for all. */
+  List<ObjectResult> sendOnce(List<ObjectRequest> writes) throws InconclusiveException {
+    List<ObjectResult> results = attempts(writes);
+    for (ObjectResult result : results) {
+      requireDefinite(result);
+    }
+    return results;
+  }
+
+  private static void requireDefinite(ObjectResult result) throws InconclusiveException {
+    if (result.isTransient() || result instanceof ObjectResult.Refused) {
+      throw new InconclusiveException(result);
+    }
+  }
+
+  /** Reads an object that must exist. */
+  ObjectResult.Found read(String key) throws InconclusiveException, CheckFailedException {
+    ObjectResult result = sendWithRetries(new ObjectRequest.Get(key, null));
+    if (result instanceof ObjectResult.Found found) {
+      return found;
+    }
+    throw new CheckFailedException(
+        "reading an object after writing it returned: " + describe(result));
+  }
+
+  /** Thrown when the store violates a requirement. */
+  static final class CheckFailedException extends Exception {
+    CheckFailedException(String message) {
+      super(message);
+    }
+  }
+
+  /** Describes a result for use in messages. */
+  static String describe(ObjectResult result) {
+    return switch (result) {
+      case ObjectResult.Unclear unclear -> unclear.what();
+      case ObjectResult.Refused refused -> refused.what();
+      case ObjectResult.Throttled throttled -> "throttled";
+      case ObjectResult.Conflict conflict -> "conflict (409)";
+      case ObjectResult.Stored stored -> "stored";
+      case ObjectResult.Deleted deleted -> "deleted";
+      case ObjectResult.Found found -> "found (%s bytes)".formatted(found.bytes().length);
+      case ObjectResult.Unchanged unchanged -> "unchanged (304)";
+      case ObjectResult.Absent absent -> "absent (404)";
+      case ObjectResult.PreconditionFailed failed -> "precondition failed (412)";
+      case ObjectResult.Listed listed -> "listed (%s keys)".formatted(listed.items().size());
+    };
+  }
+
+  static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  /** Deletes the probe's objects and returns the keys that could not be deleted. */
+  List<String> cleanUp() {
+    List<String> left = List.copyOf(written);
+    for (int pass = 0; pass < DELETE_PASSES && !left.isEmpty(); pass++) {
+      left = delete(left);
+    }
+    return left;
+  }
+
+  private List<String> delete(List<String> keys) {
+    List<String> left = new ArrayList<>();
+    for (int from = 0; from < keys.size(); from += DELETES_AT_ONCE) {
+      List<String> some = keys.subList(from, Math.min(keys.size(), from + DELETES_AT_ONCE));
+      List<ObjectRequest> deletes = new ArrayList<>();
+      some.forEach(key -> deletes.add(new ObjectRequest.Delete(key)));
+      List<ObjectResult> results = submitted(deletes);
+      for (int i = 0; i < some.size(); i++) {
+        if (!(results.get(i) instanceof ObjectResult.Deleted)) {
+          left.add(some.get(i));
+        }
+      }
+    }
+    return left;
+  }
+}

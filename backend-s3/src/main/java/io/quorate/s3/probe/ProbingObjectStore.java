@@ -1,0 +1,146 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.probe;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A store wrapper that allows a group to be created only after a successful probe. An existing root
+ * is taken as proof of an earlier probe, so reading it is enough even if the store is now degraded.
+ *
+ * <p>Submitting a request never blocks: the replica itself waits for an unresponsive store and
+ * reports that. Thread-safe.
+ */
+public final class ProbingObjectStore implements ObjectStore {
+  private static final int ATTEMPTS_MAX = 4;
+  private static final long ATTEMPT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+  private final ObjectStore store;
+  private final String location;
+  private final String root;
+  private final String scratch;
+  private final ProbeOptions options;
+  private final Executor executor;
+  private final AtomicBoolean probing = new AtomicBoolean();
+  private volatile boolean trusted;
+  private volatile @Nullable String failure;
+  private volatile String lastResult = "";
+  private int probes;
+
+  /**
+   * Wraps a store that has not been probed.
+   *
+   * @param location the store's name, for use in messages
+   * @param root the key of the group's root
+   * @param scratch the key prefix that a probe may use
+   * @param executor the executor that runs the blocking probe while the replica waits
+   */
+  public ProbingObjectStore(
+      ObjectStore store,
+      String location,
+      String root,
+      String scratch,
+      ProbeOptions options,
+      Executor executor) {
+    this.store = store;
+    this.location = location;
+    this.root = root;
+    this.scratch = scratch;
+    this.options = options;
+    this.executor = executor;
+  }
+
+  /**
+   * Looks for the group's root and probes the store if there is none. It blocks for at most a few
+   * seconds on a slow or unresponsive store, plus the duration of any probe.
+   *
+   * @return the reason why the store is unusable, or empty if it is usable or that is not yet known
+   */
+  public Optional<String> checkAtStartup() {
+    boolean refused = false;
+    for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+      store.submit(
+          new ObjectRequest.Get(root, null), ATTEMPT_TIMEOUT_NANOS << attempt, response::complete);
+      switch (response.join()) {
+        case ObjectResult.Found found -> {
+          trusted = true;
+          return Optional.empty();
+        }
+        case ObjectResult.Absent absent -> {
+          return probe();
+        }
+        case ObjectResult.Refused no -> {
+          if (refused) {
+            return Optional.of(no.what()); // refused twice
+          }
+          refused = true;
+        }
+        default -> {}
+      }
+    }
+    return Optional.empty();
+  }
+
+  private synchronized Optional<String> probe() {
+    ProbeReport report = StoreProbe.run(store, scratch, options.withLongerTimeouts(probes++));
+    Optional<String> refusal = report.refusal(location);
+    trusted = refusal.isEmpty();
+    lastResult = refusal.orElse("");
+    failure = report.failed() ? lastResult : null;
+    return report.failed() || report.refused() ? refusal : Optional.empty();
+  }
+
+  @Override
+  public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+    boolean createsGroup = request instanceof ObjectRequest.Create && request.key().equals(root);
+    if (trusted || !createsGroup) {
+      store.submit(request, timeoutNanos, listener);
+      return;
+    }
+    String reason = failure;
+    if (reason != null) {
+      listener.onDone(new ObjectResult.Refused(reason));
+      return;
+    }
+    if (probing.compareAndSet(false, true)) {
+      try {
+        executor.execute(this::probeInBackground);
+      } catch (RejectedExecutionException e) {
+        probing.set(false); // the store was closed
+      }
+    }
+    listener.onDone(
+        new ObjectResult.Unclear(
+            "probing the store before creating the group"
+                + (lastResult.isEmpty() ? "" : "; last result: " + lastResult)));
+  }
+
+  private void probeInBackground() {
+    try {
+      var unused = probe();
+    } finally {
+      probing.set(false);
+    }
+  }
+
+  @Override
+  public SortedMap<String, Long> counters() {
+    return store.counters();
+  }
+
+  @Override
+  public void close() {
+    store.close();
+  }
+}

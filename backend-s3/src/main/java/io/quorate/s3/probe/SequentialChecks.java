@@ -1,0 +1,194 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.probe;
+
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectRequest.Create;
+import io.quorate.core.protocol.ObjectRequest.Delete;
+import io.quorate.core.protocol.ObjectRequest.Get;
+import io.quorate.core.protocol.ObjectRequest.Put;
+import io.quorate.core.protocol.ObjectRequest.Replace;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.ObjectResult.Absent;
+import io.quorate.core.protocol.ObjectResult.Found;
+import io.quorate.core.protocol.ObjectResult.Listed;
+import io.quorate.core.protocol.ObjectResult.PreconditionFailed;
+import io.quorate.core.protocol.ObjectResult.Stored;
+import io.quorate.core.protocol.ObjectResult.Unchanged;
+import io.quorate.s3.probe.ProbeClient.CheckFailedException;
+import io.quorate.s3.probe.ProbeClient.InconclusiveException;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+
+/** Probe checks that do not race on a key. Each returns a summary of what it observed. */
+final class SequentialChecks {
+  /** Number of keys to try, because stale reads may be intermittent. */
+  private static final int KEY_COUNT = 8;
+
+  private final ProbeClient calls;
+
+  SequentialChecks(ProbeClient calls) {
+    this.calls = calls;
+  }
+
+  /** Runs each step on all keys together, because some stores limit the write rate per key. */
+  String readAfterWrite() throws CheckFailedException, InconclusiveException {
+    // Read the keys before they exist, to detect negative caching.
+    for (int turn = 0; turn < KEY_COUNT; turn++) {
+      require(
+          calls.sendWithRetries(new Get(readKey(turn), null)) instanceof Absent,
+          "a key that was never written already exists");
+    }
+    writeAndRead("first", "after its first write");
+    writeAndRead("second, which is longer", "after it was overwritten");
+    calls.sendOnce(onEach(turn -> new Delete(readKey(turn))));
+    for (int turn = 0; turn < KEY_COUNT; turn++) {
+      ObjectResult gone = calls.sendWithRetries(new Get(readKey(turn), null));
+      require(
+          gone instanceof Absent,
+          "reading a deleted object returned: " + ProbeClient.describe(gone));
+    }
+    return "%s keys written, overwritten and deleted".formatted(KEY_COUNT);
+  }
+
+  private void writeAndRead(String text, String when)
+      throws CheckFailedException, InconclusiveException {
+    calls.sendOnce(onEach(turn -> new Put(readKey(turn), ProbeClient.bytes(text + turn))));
+    for (int turn = 0; turn < KEY_COUNT; turn++) {
+      requireBytes(readKey(turn), ProbeClient.bytes(text + turn), when);
+    }
+  }
+
+  private String readKey(int turn) {
+    return calls.key("read-" + turn);
+  }
+
+  private static List<ObjectRequest> onEach(IntFunction<ObjectRequest> request) {
+    return IntStream.range(0, KEY_COUNT).mapToObj(request).toList();
+  }
+
+  /** Checks a large object, because gateways have their own size limits and timeouts. */
+  String largeObjects() throws CheckFailedException, InconclusiveException {
+    byte[] bytes = new byte[ProbeClient.LARGE_BYTES];
+    new Random(1).nextBytes(bytes);
+    String key = calls.key("large");
+    calls.sendOnce(new Put(key, bytes));
+    requireBytes(key, bytes, "after a write of %s MiB".formatted(ProbeClient.LARGE_BYTES >> 20));
+    return "%s MiB written and read".formatted(ProbeClient.LARGE_BYTES >> 20);
+  }
+
+  private void requireBytes(String key, byte[] bytes, String when)
+      throws CheckFailedException, InconclusiveException {
+    Found found = calls.read(key);
+    require(Arrays.equals(found.bytes(), bytes), "an object had the wrong content " + when);
+  }
+
+  String createOnly() throws CheckFailedException, InconclusiveException {
+    byte[] first = ProbeClient.bytes("first");
+    List<String> keys = List.of(calls.key("create"), calls.key("create-same"));
+    calls.sendOnce(List.of(new Create(keys.get(0), first), new Create(keys.get(1), first)));
+    List<ObjectResult> again =
+        calls.sendOnce(
+            List.of(
+                new Create(keys.get(0), ProbeClient.bytes("second")),
+                new Create(keys.get(1), first)));
+    for (int i = 0; i < keys.size(); i++) {
+      require(
+          again.get(i) instanceof PreconditionFailed,
+          "creating an existing object returned: " + ProbeClient.describe(again.get(i)));
+      requireBytes(keys.get(i), first, "after a second create");
+    }
+    return "a second create returns 412";
+  }
+
+  String compareAndSet() throws CheckFailedException, InconclusiveException {
+    byte[] one = ProbeClient.bytes("one");
+    byte[] two = ProbeClient.bytes("two");
+    String right = calls.key("replace");
+    String wrong = calls.key("replace-wrongly");
+    String gone = calls.key("replace-nothing");
+    calls.sendOnce(List.of(new Put(right, one), new Put(wrong, one), new Put(gone, one)));
+    String etag = calls.read(right).etag();
+    List<ObjectResult> results =
+        calls.sendOnce(
+            List.of(
+                new Replace(right, two, etag),
+                new Replace(wrong, two, "\"" + "0".repeat(32) + "\""),
+                new Delete(gone)));
+    require(
+        results.get(0) instanceof Stored,
+        ("a replace with the current ETag returned: %s; try toggling quoted-etags, "
+                + "because servers differ in whether ETags must be quoted")
+            .formatted(ProbeClient.describe(results.get(0))));
+    requireBytes(right, two, "after it was replaced");
+    require(
+        results.get(1) instanceof PreconditionFailed,
+        "a replace with a wrong ETag returned: " + ProbeClient.describe(results.get(1)));
+    requireBytes(wrong, one, "after a replace with a wrong ETag");
+    ObjectResult onNothing = calls.sendOnce(new Replace(gone, two, etag));
+    require(
+        onNothing instanceof Absent || onNothing instanceof PreconditionFailed,
+        "replacing a missing object returned: " + ProbeClient.describe(onNothing));
+    require(
+        calls.sendWithRetries(new Get(gone, null)) instanceof Absent,
+        "replacing a missing object created it");
+    return "a wrong ETag returns 412, a missing object "
+        + (onNothing instanceof Absent ? "404" : "412");
+  }
+
+  String etags() throws CheckFailedException, InconclusiveException {
+    String key = calls.key("etag");
+    Set<String> etags = new HashSet<>();
+    for (int turn = 0; turn < KEY_COUNT; turn++) {
+      // Overwrite only one key, because some stores limit the write rate per key.
+      String name = turn < 2 ? key : key + turn;
+      ObjectResult written = calls.sendOnce(new Put(name, ProbeClient.bytes("turn " + turn)));
+      String etag = calls.read(name).etag();
+      require(
+          written instanceof Stored stored && stored.etag().equals(etag),
+          "a read returned ETag %s, which does not match the write's result: %s"
+              .formatted(etag, ProbeClient.describe(written)));
+      require(etags.add(etag), "different contents have the same ETag " + etag);
+    }
+    return "%s contents have distinct ETags".formatted(KEY_COUNT);
+  }
+
+  String conditionalRead() throws CheckFailedException, InconclusiveException {
+    String key = calls.key("unless");
+    calls.sendOnce(new Put(key, ProbeClient.bytes("one")));
+    String etag = calls.read(key).etag();
+    ObjectResult same = calls.sendWithRetries(new Get(key, etag));
+    require(
+        same instanceof Unchanged,
+        "a read with the current ETag returned: " + ProbeClient.describe(same));
+    calls.sendOnce(new Put(key, ProbeClient.bytes("two")));
+    ObjectResult changed = calls.sendWithRetries(new Get(key, etag));
+    require(
+        changed instanceof Found,
+        "a read with an old ETag returned: " + ProbeClient.describe(changed));
+    return "an unchanged object returns 304";
+  }
+
+  String list() throws CheckFailedException, InconclusiveException {
+    String key = calls.key("list/one");
+    calls.sendOnce(new Put(key, ProbeClient.bytes("one")));
+    // Directory buckets can list only prefixes that end in a slash.
+    ObjectResult result = calls.sendWithRetries(new ObjectRequest.List(calls.key("list/"), null));
+    boolean found =
+        result instanceof Listed listed
+            && listed.items().stream().anyMatch(item -> item.key().equals(key));
+    require(found, "an existing key was missing from the listing");
+    return "a new key is listed under its prefix";
+  }
+
+  private static void require(boolean holds, String otherwise) throws CheckFailedException {
+    if (!holds) {
+      throw new CheckFailedException(otherwise);
+    }
+  }
+}

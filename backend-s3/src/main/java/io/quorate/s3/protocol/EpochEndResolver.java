@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SealedEpoch;
+import io.quorate.s3.protocol.append.AppendPipeline;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootReader;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.TimerQueue;
+
+/**
+ * Finds the end of the epoch of a sealed or deposed leader. The end determines which of its
+ * in-flight slots are in the log and which never will be.
+ */
+final class EpochEndResolver {
+  private static final long UNKNOWN = 0;
+  private static final long FORGOTTEN = -1;
+
+  private final RootCache view;
+  private final RootReader reader;
+  private final S3Log log;
+  private final long epoch;
+  private final AppendPipeline pipeline;
+  private final TimerQueue.Action found;
+  private long slot = UNKNOWN;
+  private boolean confirming;
+  private boolean stopped;
+
+  /**
+   * Creates an instance that is idle until {@code seek} is called.
+   *
+   * @param found called once the search is complete
+   */
+  EpochEndResolver(
+      StoreContext store, S3Log log, long epoch, AppendPipeline pipeline, TimerQueue.Action found) {
+    this.view = store.view();
+    this.reader = store.reader();
+    this.log = log;
+    this.epoch = epoch;
+    this.pipeline = pipeline;
+    this.found = found;
+  }
+
+  /** Returns true if the end was found, or can no longer be determined. */
+  boolean isKnown() {
+    return slot != UNKNOWN;
+  }
+
+  /** Returns the first slot after this epoch, or a value of 0 or less if it is unknown. */
+  long slot() {
+    return slot;
+  }
+
+  /** Cancels the search. */
+  void stop() {
+    stopped = true;
+  }
+
+  /** Records that this leader has itself sealed the slot after its last entry. */
+  void sealedAt(long own) {
+    slot = own;
+  }
+
+  /** Determines the end of the epoch if enough information is available. */
+  void seek(Now now, Effects out) {
+    if (isKnown() || stopped) {
+      return;
+    }
+    RootManifest root = view.known();
+    if (root.epoch() > epoch) {
+      SealedEpoch ended = root.endOf(epoch);
+      if (ended == null) {
+        forget(now, out);
+      } else {
+        end(ended.end(), now, out);
+      }
+      return;
+    }
+    long sealedAt = pipeline.sealedAt();
+    if (confirming || sealedAt == Long.MAX_VALUE || !pipeline.isDurableBelow(sealedAt)) {
+      return;
+    }
+    // The seal may have been created late, in a slot that the successor has already truncated.
+    // Rule: Ask the root about seals and gaps.
+    confirming = true;
+    reader.read(
+        (sentNanos, then, effects) -> {
+          confirming = false;
+          boolean open = !stopped && !isKnown();
+          if (open && view.known().epoch() == epoch) {
+            end(sealedAt, then, effects);
+          } else if (open) {
+            seek(then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  /** Commits all slots below {@code end} and fails the rest, which can never be committed. */
+  private void end(long end, Now now, Effects out) {
+    Check.that(
+        end > log.committed().slot() && end <= log.head().slot() + 1,
+        "epoch end %s is out of range: commit slot %s, last slot %s",
+        end,
+        log.committed().slot(),
+        log.head().slot());
+    slot = end;
+    pipeline.close();
+    log.commitTo(end - 1, out);
+    if (log.head().slot() >= end) {
+      out.notCommitted(
+          end,
+          new Refusal(
+              RefusalCode.NOT_COMMITTED,
+              null,
+              "the leader's epoch ended before the command was committed"));
+      log.dropUncommitted();
+    }
+    found.run(now, out);
+  }
+
+  /** Gives up because the epoch is too old to appear in the root's history. */
+  private void forget(Now now, Effects out) {
+    slot = FORGOTTEN;
+    pipeline.close();
+    log.dropUncommitted();
+    found.run(now, out);
+  }
+}

@@ -1,0 +1,462 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.Trace;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.claim.GroupBootstrap;
+import io.quorate.s3.protocol.claim.TakeoverAttempt;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.members.MemberRegistry;
+import io.quorate.s3.protocol.members.MembershipView;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootReader;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.TimerQueue;
+import io.quorate.s3.protocol.tail.LogFetcher;
+import io.quorate.s3.protocol.tail.SnapshotDownload;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The behaviour of a replica that owns no epoch (phases COLD to CASING). It reads the log, serves
+ * follower reads and takes over when the leader fails.
+ *
+ * <p>Invariant: a {@link TakeoverAttempt} exists only in SEALING or CASING, and everything it
+ * depends on was read after its root.
+ */
+final class FollowerState implements TakeoverAttempt.Listener {
+  private final StoreContext store;
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final RootReader reader;
+  private final TimerQueue timers;
+  private final S3Log log;
+  private final MemberRegistry registry;
+  private final MembershipView memberView;
+  private final SoftState state;
+  private final RoleTransitions roles;
+  private final LeaderFailureDetector detector;
+  private final LogReceiver receiver;
+  private final FollowerReads reads;
+  private final TransferNotifier notice;
+  private final PushFlowControl credit;
+  private long round;
+  private @Nullable LeaderLivenessCheck suspicion;
+  private @Nullable TakeoverAttempt claim;
+  private boolean readingRoot;
+
+  FollowerState(
+      StoreContext store,
+      S3Log log,
+      MemberRegistry registry,
+      MembershipView memberView,
+      SoftState state,
+      RoleTransitions roles) {
+    this.store = store;
+    this.registry = registry;
+    this.memberView = memberView;
+    this.context = store.context();
+    this.view = store.view();
+    this.reader = store.reader();
+    this.timers = store.timers();
+    this.log = log;
+    this.state = state;
+    this.roles = roles;
+    this.detector = new LeaderFailureDetector(context, memberView, registry, log);
+    this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEnd);
+    this.reads = new FollowerReads(context, view, state);
+    this.notice = new TransferNotifier(timers);
+    this.credit = new PushFlowControl(context.config().requests().getBytesInFlightMax());
+  }
+
+  /** Reads the root at process startup. */
+  void start(Now now, Effects out) {
+    state.become(ReplicaPhase.COLD, 0, null, "reading the root", out);
+    reader.read((sentNanos, then, effects) -> onFirstRoot(then, effects), now, out);
+  }
+
+  private void onFirstRoot(Now now, Effects out) {
+    if (view.root() != null) {
+      followOrTakeOver("found an existing group", now, out);
+      return;
+    }
+    state.become(ReplicaPhase.BOOTSTRAP, 0, null, "no root found, creating the group", out);
+    new GroupBootstrap(store, this::onGroupCreated, now).send(now, out);
+  }
+
+  private void onGroupCreated(Now now, Effects out) {
+    RootManifest root = view.known();
+    boolean mine = root.leader().incarnation().equals(context.incarnation());
+    if (mine && root.version() == 1) {
+      win(0, now, out);
+    } else {
+      followOrTakeOver("another replica created the group", now, out);
+    }
+  }
+
+  /** Follows the leader in the latest known root, or claims a new epoch if it names this node. */
+  private void followOrTakeOver(String reason, Now now, Effects out) {
+    RootManifest root = view.known();
+    if (root.leader().node().equals(context.self())) {
+      // Requests still in flight from that process must be treated as those of another writer.
+      // Rule: Take a new epoch at each start.
+      claim("epoch " + root.epoch() + " was previously led by this node", now, out);
+    } else {
+      follow(reason, now, out);
+    }
+  }
+
+  private void follow(String reason, Now now, Effects out) {
+    cancelPending();
+    claim = null;
+    RootManifest root = view.known();
+    NodeId node = root.leader().node();
+    detector.begin(now);
+    state.become(
+        ReplicaPhase.FOLLOWER,
+        root.epoch(),
+        node.equals(context.self()) ? null : node,
+        reason,
+        out);
+    receiver.begin(now, out);
+  }
+
+  /** Resumes following after this replica's own epoch has ended. */
+  void resume(long epoch, @Nullable PendingTransfer handover, String reason, Now now, Effects out) {
+    RootManifest root = view.known();
+    if (handover != null) {
+      long end = log.committed().slot() + 1;
+      follow("transferred leadership to " + handover.successor(), now, out);
+      long timeoutNanos = context.config().timing().failureTimeout().toNanos();
+      notice.begin(handover, epoch, end, timeoutNanos, now);
+    } else if (root.epoch() > epoch) {
+      followOrTakeOver(reason, now, out);
+    } else {
+      follow(reason, now, out);
+      // The replica that wrote the seal may have crashed, and the epoch accepts no more writes.
+      later(
+          context.jitterNanos(context.config().timing().rankStagger().toNanos()),
+          now,
+          (then, more) ->
+              claim("epoch " + epoch + " is sealed and no replica has taken over", then, more));
+    }
+  }
+
+  /** Invalidates the pending callbacks and ends any suspicion in progress. */
+  private void cancelPending() {
+    round++;
+    LeaderLivenessCheck running = suspicion;
+    if (running != null) {
+      running.end();
+      suspicion = null;
+    }
+  }
+
+  /** Schedules an action that runs only if this replica still follows the same leader. */
+  private void later(long nanos, Now now, TimerQueue.Action what) {
+    long expectedRound = round;
+    timers.at(
+        now.monotonicNanos() + nanos,
+        (then, out) -> {
+          if (round == expectedRound && state.phase() == ReplicaPhase.FOLLOWER) {
+            what.run(then, out);
+          }
+        });
+  }
+
+  /**
+   * Suspects the leader early when its connection breaks. If its process has died, there is no need
+   * to wait for the failure timeout; a live leader is heard again within a heartbeat or two.
+   */
+  void onDisconnected(NodeId peer, Now now) {
+    RootManifest root = view.root();
+    if (root != null
+        && state.phase() == ReplicaPhase.FOLLOWER
+        && peer.equals(root.leader().node())
+        && detector.onDisconnect(now)) {
+      S3Config.Timing timing = context.config().timing();
+      long rank = memberView.rank(root.leader().node());
+      long wait = timing.heartbeatInterval().toNanos() + rank * timing.rankStagger().toNanos();
+      later(wait, now, this::suspectMissing);
+    }
+  }
+
+  private void suspectMissing(Now now, Effects out) {
+    if (detector.isMissing()) {
+      suspect("lost the connection to the leader and received no heartbeat", now, out);
+    }
+  }
+
+  private void suspect(String reason, Now now, Effects out) {
+    cancelPending();
+    receiver.stop();
+    state.enter(ReplicaPhase.SUSPECT, reason);
+    LeaderLivenessCheck begun = new LeaderLivenessCheck(store, log, receiver);
+    suspicion = begun;
+    begun.begin(memberView, now, out);
+  }
+
+  /** Records direct or indirect evidence that the leader is alive. */
+  private void onLeaderAlive(String reason, Now now) {
+    detector.markAlive(now);
+    if (state.phase() == ReplicaPhase.SUSPECT) {
+      cancelPending();
+      state.enter(ReplicaPhase.FOLLOWER, reason);
+    }
+  }
+
+  private void onLeaderMessage(String reason, Now now) {
+    detector.onLeaderMessage(now);
+    onLeaderAlive(reason, now);
+  }
+
+  private void claim(String reason, Now now, Effects out) {
+    cancelPending();
+    long expectedRound = round;
+    long epoch = view.known().epoch();
+    claim = null;
+    receiver.stop();
+    state.become(ReplicaPhase.SEALING, epoch, null, reason, out);
+    reader.read(
+        (sentNanos, then, effects) -> {
+          if (round != expectedRound) {
+            return;
+          }
+          if (view.known().epoch() != epoch) {
+            followOrTakeOver("epoch " + view.known().epoch() + " has started", then, effects);
+            return;
+          }
+          claim = new TakeoverAttempt(store, log, this);
+          receiver.readToEnd(then, effects);
+        },
+        now,
+        out);
+  }
+
+  @Override
+  public void onReplacingRoot(Now now, Effects out) {
+    state.enter(ReplicaPhase.CASING, state.reason());
+  }
+
+  @Override
+  public void onWon(long leaseMillis, Now now, Effects out) {
+    win(leaseMillis, now, out);
+  }
+
+  private void win(long leaseMillis, Now now, Effects out) {
+    cancelPending();
+    claim = null;
+    receiver.stop();
+    reads.rejectAll(Refusal.notLeader(null), out);
+    notice.end(
+        Refusal.of(
+            RefusalCode.NOT_READY,
+            "leadership transfer failed: this replica became the leader again"),
+        out);
+    roles.onWon(leaseMillis, now, out);
+  }
+
+  @Override
+  public void onLost(String reason, Now now, Effects out) {
+    claim = null;
+    receiver.stop();
+    followOrTakeOver(reason, now, out);
+  }
+
+  /**
+   * Handles a newer root. This is no evidence that the leader is alive: the root is read so rarely
+   * that its writer may have died long ago.
+   */
+  void onNewRoot(Now now, Effects out) {
+    RootManifest root = view.known();
+    notice.onEpoch(root.epoch(), out);
+    TakeoverAttempt running = claim;
+    if (running != null) {
+      running.onNewRoot(now, out);
+      return;
+    }
+    if (state.phase() != ReplicaPhase.FOLLOWER && state.phase() != ReplicaPhase.SUSPECT) {
+      return; // the callback of the pending root read handles it
+    }
+    if (root.epoch() > state.epoch()) {
+      followOrTakeOver("epoch " + root.epoch() + " is led by " + root.leader().node(), now, out);
+    }
+  }
+
+  /** Called when the log has been read to its end; see {@link LogFetcher.Listener#onEnd}. */
+  private void onEnd(boolean sealed, long sentNanos, Now now, Effects out) {
+    reads.onEnd(sentNanos, log.committed().slot(), now, out);
+    TakeoverAttempt running = claim;
+    LeaderLivenessCheck check = suspicion;
+    if (running != null) {
+      running.onEnd(sealed, now, out);
+    } else if (check == null) {
+      receiver.pollLater(now);
+    } else if (check.isDeciding()) {
+      decide(check, now, out);
+    }
+  }
+
+  private void decide(LeaderLivenessCheck check, Now now, Effects out) {
+    boolean quiet = detector.isMissing() || detector.isQuiet(now);
+    if (quiet && !check.logHasGrown()) {
+      claim(state.reason(), now, out);
+      return;
+    }
+    cancelPending();
+    state.enter(ReplicaPhase.FOLLOWER, "no heartbeat from the leader, but the log is growing");
+    out.trace(new Trace.Noted("s3 no takeover", state.reason()));
+    if (detector.isMissing()) {
+      // That may have been the leader's last write. Check again soon: a live leader keeps writing.
+      long soon = context.config().timing().heartbeatInterval().toNanos() / 5;
+      later(soon, now, this::suspectMissing);
+    }
+  }
+
+  SnapshotDownload download() {
+    return receiver.download();
+  }
+
+  /** Called when the state machine has applied more entries. */
+  void onApplied(Now now, Effects out) {
+    receiver.onLogMoved(now, out);
+  }
+
+  void onMessage(NodeId from, S3Message message, Now now, Effects out) {
+    if (state.phase() == ReplicaPhase.COLD || state.phase() == ReplicaPhase.BOOTSTRAP) {
+      return; // the root must be read first
+    }
+    long epoch = view.known().epoch();
+    if (message.epoch() > epoch) {
+      refreshRoot(now, out);
+    }
+    switch (message) {
+      case S3Message.Push push -> onPush(from, push, now, out);
+      case S3Message.Heartbeat beat -> onHeartbeat(from, beat, now, out);
+      case S3Message.HandOver order -> onHandOver(from, order, now, out);
+      case S3Message.Ping ping -> {
+        boolean heard =
+            ping.epoch() == epoch
+                && state.phase() == ReplicaPhase.FOLLOWER
+                && !detector.isMissing()
+                && detector.isHeard(now);
+        out.send(new Outgoing(from, new S3Message.Pong(epoch, heard)));
+      }
+      case S3Message.Pong pong -> {
+        if (pong.heard() && pong.epoch() == epoch) {
+          onLeaderAlive(from + " is still in contact with the leader", now);
+        }
+      }
+      case S3Message.ReadIndexReply reply -> reads.onReply(from, reply, now, out);
+      case S3Message.PushCredit ignored -> ignore(from, message, out);
+      case S3Message.ReadIndex ignored -> ignore(from, message, out);
+    }
+  }
+
+  private static void ignore(NodeId from, S3Message message, Effects out) {
+    out.trace(new Trace.Ignored(from, message.name(), "this replica is not the leader"));
+  }
+
+  private void refreshRoot(Now now, Effects out) {
+    if (!readingRoot) {
+      readingRoot = true;
+      reader.read((sentNanos, then, effects) -> readingRoot = false, now, out);
+    }
+  }
+
+  private boolean isLeader(NodeId from, long epoch) {
+    RootManifest root = view.known();
+    return epoch == root.epoch() && from.equals(root.leader().node());
+  }
+
+  private void onPush(NodeId from, S3Message.Push push, Now now, Effects out) {
+    if (isLeader(from, push.epoch())) {
+      onLeaderMessage("received a message from the leader", now);
+    }
+    if (receiver.take(from, push, now, out)) {
+      if (credit.take(push.entry().sizeBytes())) {
+        sendCredit(from, out);
+      }
+      receiver.onLogMoved(now, out);
+    }
+  }
+
+  private void sendCredit(NodeId to, Effects out) {
+    out.send(new Outgoing(to, credit.renew(view.known().epoch(), log, registry.registers())));
+  }
+
+  private void onHeartbeat(NodeId from, S3Message.Heartbeat beat, Now now, Effects out) {
+    sendCredit(from, out); // also notifies a stale leader of the newer epoch
+    if (!isLeader(from, beat.epoch())) {
+      return;
+    }
+    onLeaderMessage("received a message from the leader", now);
+    registry.compare(beat.members(), now, out);
+    receiver.onHeartbeat(beat.committed(), now, out);
+  }
+
+  private void onHandOver(NodeId from, S3Message.HandOver order, Now now, Effects out) {
+    if (!isLeader(from, order.epoch())) {
+      return;
+    }
+    onLeaderMessage("the leader is transferring leadership", now);
+    if (order.successor().equals(context.self()) && state.phase() == ReplicaPhase.FOLLOWER) {
+      claim("leadership transfer from " + from, now, out);
+    }
+  }
+
+  void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
+    boolean waits = reads.add(readId, consistency, log.committed().slot(), now, out);
+    if (waits && state.phase() == ReplicaPhase.FOLLOWER && !receiver.download().active()) {
+      receiver.readToEnd(now, out);
+    }
+  }
+
+  /** Runs periodic work, once per heartbeat interval. */
+  void onHeartbeatTick(Now now, Effects out) {
+    reads.tick(now, out);
+    if (view.root() == null) {
+      return;
+    }
+    S3Config.Timing timing = context.config().timing();
+    long nowNanos = now.monotonicNanos();
+    if (nowNanos - reader.answeredNanos() >= timing.rootPollInterval().toNanos()) {
+      refreshRoot(now, out);
+    }
+    if (state.phase() != ReplicaPhase.FOLLOWER) {
+      return;
+    }
+    if (receiver.isIdle() && (detector.isSilent(now) || reads.waitForEnd())) {
+      receiver.readToEnd(now, out);
+    }
+    RootManifest root = view.known();
+    boolean unheard = !detector.isHeard(now);
+    if (unheard) {
+      registry.onLeaderSilent(now, out);
+    }
+    if (!context.address().isEmpty() && (unheard || registry.leaderLags())) {
+      out.send(new Outgoing(root.leader().node(), new S3Message.Ping(root.epoch())));
+    }
+    checkLeaderTimeout(now, out);
+  }
+
+  /** Suspects the leader as soon as its timeout expires. */
+  private void checkLeaderTimeout(Now now, Effects out) {
+    long left = detector.remainingNanos(view.known(), now);
+    if (left <= 0) {
+      suspect("no heartbeat from the leader within the failure timeout", now, out);
+    } else if (left < context.config().timing().heartbeatInterval().toNanos()) {
+      later(left, now, this::checkLeaderTimeout);
+    }
+  }
+}

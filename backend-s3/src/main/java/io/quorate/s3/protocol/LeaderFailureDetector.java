@@ -1,0 +1,121 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Now;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.members.MemberRegistry;
+import io.quorate.s3.protocol.members.MembershipView;
+import io.quorate.s3.protocol.store.ReplicaContext;
+
+/** A follower's failure detector: tracks the last contact with the leader and its timeout. */
+final class LeaderFailureDetector {
+  private static final long NEVER = Long.MIN_VALUE / 2;
+
+  private final ReplicaContext context;
+  private final S3Config.Timing timing;
+  private final MembershipView memberView;
+  private final MemberRegistry registry;
+  private final S3Log log;
+  private long sinceNanos;
+  private long lastContactNanos;
+  private long directContactNanos = NEVER;
+  private long grownNanos;
+  private boolean missing;
+
+  LeaderFailureDetector(
+      ReplicaContext context, MembershipView memberView, MemberRegistry registry, S3Log log) {
+    this.context = context;
+    this.timing = context.config().timing();
+    this.memberView = memberView;
+    this.registry = registry;
+    this.log = log;
+  }
+
+  /** Resets the timers when this replica starts following a leader. */
+  void begin(Now now) {
+    sinceNanos = now.monotonicNanos();
+    lastContactNanos = now.monotonicNanos();
+    directContactNanos = NEVER;
+    grownNanos = now.monotonicNanos();
+    missing = false;
+  }
+
+  /** Records direct or indirect evidence that the leader is alive. */
+  void markAlive(Now now) {
+    lastContactNanos = now.monotonicNanos();
+    missing = false;
+  }
+
+  /** Records a message from the leader itself. Only direct contact may be reported to peers. */
+  void onLeaderMessage(Now now) {
+    directContactNanos = now.monotonicNanos();
+  }
+
+  /** Records that the log has grown. */
+  void onLogGrowth(Now now) {
+    grownNanos = now.monotonicNanos();
+  }
+
+  /**
+   * Records a broken connection to the leader. The break is ignored until the leader has been
+   * followed for one failure timeout, so that flapping connections do not cause repeated takeovers.
+   *
+   * @return false if the break is ignored
+   */
+  boolean onDisconnect(Now now) {
+    boolean counts = now.monotonicNanos() - sinceNanos >= timing.failureTimeout().toNanos();
+    missing |= counts;
+    return counts;
+  }
+
+  /** Returns true if the connection broke and nothing has shown the leader to be alive since. */
+  boolean isMissing() {
+    return missing;
+  }
+
+  /** Returns true if this replica heard directly from the leader within the failure timeout. */
+  boolean isHeard(Now now) {
+    return now.monotonicNanos() - directContactNanos < timing.failureTimeout().toNanos();
+  }
+
+  /** Returns true if two heartbeats were missed. */
+  boolean isSilent(Now now) {
+    return now.monotonicNanos() - lastContactNanos > 2 * timing.heartbeatInterval().toNanos();
+  }
+
+  /** Returns true if the log has not grown for {@code log-idle-timeout}. */
+  boolean isQuiet(Now now) {
+    return now.monotonicNanos() - grownNanos >= timing.tailQuiet().toNanos();
+  }
+
+  /** Returns the time until the leader is suspected, or {@link Long#MAX_VALUE} if not yet known. */
+  long remainingNanos(RootManifest root, Now now) {
+    // Rule: Hear the leader before missing it.
+    long listensSince = Math.max(lastContactNanos, registry.settledNanos());
+    if (listensSince > now.monotonicNanos()) {
+      return Long.MAX_VALUE;
+    }
+    long quietAt = grownNanos + timing.tailQuiet().toNanos();
+    return Math.max(listensSince + timeoutNanos(root), quietAt) - now.monotonicNanos();
+  }
+
+  private long timeoutNanos(RootManifest root) {
+    NodeId leader = root.leader().node();
+    long rank = memberView.rank(leader); // the number of replicas that time out before this one
+    long timeoutNanos = timing.failureTimeout().toNanos() + rank * timing.rankStagger().toNanos();
+    if (directContactNanos == NEVER && registry.knows(leader)) {
+      // Either the leader stopped without deregistering, or it has not connected yet because this
+      // process has only just started.
+      timeoutNanos += timing.failureTimeout().toNanos();
+    }
+    if (log.committed().slot() < root.open().start()) {
+      // A new leader writes nothing until the previous leader's lease has expired.
+      timeoutNanos += context.config().leaseWaitNanos(root.leaseMillis());
+    }
+    return timeoutNanos;
+  }
+}

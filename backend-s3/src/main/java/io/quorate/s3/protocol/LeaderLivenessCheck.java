@@ -1,0 +1,83 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.members.MembershipView;
+import io.quorate.s3.protocol.store.StoreContext;
+
+/**
+ * One check of whether the leader has failed. It asks all members whether they hear from the
+ * leader, and reads the log twice, one heartbeat interval apart, to see whether it grows. Rule:
+ * Take over only from a silent leader.
+ */
+final class LeaderLivenessCheck {
+  private final StoreContext store;
+  private final S3Log log;
+  private final LogReceiver receiver;
+  private boolean ended;
+  private boolean deciding;
+  private long slot;
+
+  LeaderLivenessCheck(StoreContext store, S3Log log, LogReceiver receiver) {
+    this.store = store;
+    this.log = log;
+    this.receiver = receiver;
+  }
+
+  /** Pings the other members and starts reading the log. */
+  void begin(MembershipView memberView, Now now, Effects out) {
+    S3Message.Ping ping = new S3Message.Ping(store.view().known().epoch());
+    for (NodeId member : memberView.others()) {
+      out.send(new Outgoing(member, ping));
+    }
+    // Read older entries now, so that the second read does not mistake them for new writes. A live
+    // leader has until that read to respond, even if it was this replica that was paused.
+    readToEnd(now, out);
+    long heartbeat = store.context().config().timing().heartbeatInterval().toNanos();
+    store
+        .timers()
+        .at(
+            now.monotonicNanos() + heartbeat,
+            (then, effects) -> {
+              if (!ended) {
+                deciding = true;
+                slot = log.committed().slot();
+                readToEnd(then, effects);
+              }
+            });
+  }
+
+  private void readToEnd(Now now, Effects out) {
+    store
+        .reader()
+        .read(
+            (sentNanos, then, effects) -> {
+              if (!ended) {
+                receiver.readToEnd(then, effects);
+              }
+            },
+            now,
+            out);
+  }
+
+  /** Ends the check once the suspicion is confirmed or refuted. */
+  void end() {
+    ended = true;
+  }
+
+  /** Returns true once the second, deciding read of the log has started. */
+  boolean isDeciding() {
+    return deciding;
+  }
+
+  /** Returns true if the log has grown since the leader's time to respond expired. */
+  boolean logHasGrown() {
+    return log.committed().slot() > slot;
+  }
+}

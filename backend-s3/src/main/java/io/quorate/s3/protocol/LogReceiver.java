@@ -1,0 +1,177 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Trace;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.tail.LogFetcher;
+import io.quorate.s3.protocol.tail.SnapshotDownload;
+
+/**
+ * Receives the log on a replica that owns no epoch. Normally the leader pushes entries. Missing
+ * entries are read from the bucket, or replaced by a snapshot if they have been truncated.
+ */
+final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receiver {
+
+  /** A listener that is notified when the end of the log is reached. */
+  interface EndOfLogListener {
+    /** See {@link LogFetcher.Listener#onEnd}. */
+    void onEnd(boolean sealed, long sentNanos, Now now, Effects out);
+  }
+
+  private final StoreContext store;
+  private final S3Config.Requests limits;
+  private final S3Log log;
+  private final SoftState state;
+  private final LeaderFailureDetector detector;
+  private final RoleTransitions roles;
+  private final EndOfLogListener endListener;
+  private final LogFetcher puller;
+  private final SnapshotDownload download;
+  private long slotAtHeartbeat = -1;
+  private long pollNanos;
+  private boolean pollDue;
+
+  LogReceiver(
+      StoreContext store,
+      S3Log log,
+      SoftState state,
+      LeaderFailureDetector detector,
+      RoleTransitions roles,
+      EndOfLogListener endListener) {
+    this.store = store;
+    this.limits = store.context().config().requests();
+    this.log = log;
+    this.state = state;
+    this.detector = detector;
+    this.roles = roles;
+    this.endListener = endListener;
+    this.puller = new LogFetcher(store, log, this);
+    this.download = new SnapshotDownload(store, log, this);
+    this.pollNanos = limits.tailPollMin().toNanos();
+  }
+
+  /** Starts catching up when this replica starts following a leader. */
+  void begin(Now now, Effects out) {
+    slotAtHeartbeat = -1;
+    readToEnd(now, out);
+  }
+
+  /** Reads the log from the bucket to its end. */
+  void readToEnd(Now now, Effects out) {
+    puller.pullToEnd(now, out);
+  }
+
+  void stop() {
+    puller.stop();
+  }
+
+  /** Returns true if no read or download is in progress or scheduled. */
+  boolean isIdle() {
+    return !puller.running() && !download.active() && !pollDue;
+  }
+
+  SnapshotDownload download() {
+    return download;
+  }
+
+  /**
+   * Appends a pushed entry if it links to the local log. A pushed entry is always committed,
+   * however late it arrives.
+   *
+   * @return true if the entry was appended
+   */
+  boolean take(NodeId from, S3Message.Push push, Now now, Effects out) {
+    Entry entry = push.entry();
+    if (!log.committed().linksTo(entry)) {
+      out.trace(
+          new Trace.Ignored(
+              from,
+              push.name(),
+              "slot " + entry.slot() + " does not follow slot " + log.committed().slot()));
+      return false;
+    }
+    log.appendCommitted(entry, out);
+    detector.onLogGrowth(now);
+    return true;
+  }
+
+  /** Pulls entries up to the leader's commit slot if pushes are not keeping up. */
+  void onHeartbeat(long committed, Now now, Effects out) {
+    long behind = committed - log.committed().slot();
+    boolean fed = slotAtHeartbeat >= 0 && slotAtHeartbeat < log.committed().slot();
+    slotAtHeartbeat = log.committed().slot();
+    boolean pulls = behind > 0 && (!fed || behind > limits.getsInFlightMax());
+    if (pulls && state.phase() == ReplicaPhase.FOLLOWER && !download.active()) {
+      puller.pullTo(committed, now, out);
+    }
+  }
+
+  /** Resumes pulling after the log has grown or applied entries have freed buffer space. */
+  void onLogMoved(Now now, Effects out) {
+    puller.onLogMoved(now, out);
+  }
+
+  @Override
+  public void onPulled(Now now, Effects out) {
+    detector.onLogGrowth(now);
+    pollNanos = limits.tailPollMin().toNanos();
+  }
+
+  @Override
+  public void onEnd(boolean sealed, long sentNanos, Now now, Effects out) {
+    endListener.onEnd(sealed, sentNanos, now, out);
+  }
+
+  /** Schedules a poll of the bucket, the only source of entries while the leader is silent. */
+  void pollLater(Now now) {
+    if (pollDue || !detector.isSilent(now)) {
+      return;
+    }
+    pollDue = true;
+    store
+        .timers()
+        .at(
+            now.monotonicNanos() + pollNanos / 2 + store.context().jitterNanos(pollNanos / 2),
+            (then, out) -> {
+              pollDue = false;
+              if (state.phase() == ReplicaPhase.FOLLOWER && detector.isSilent(then)) {
+                readToEnd(then, out);
+              }
+            });
+    pollNanos = Math.min(2 * pollNanos, limits.tailPollMax().toNanos());
+  }
+
+  @Override
+  public void onBehind(Now now, Effects out) {
+    download.begin(now, out);
+  }
+
+  @Override
+  public void onDownloaded(SnapshotRef snapshot, Now now, Effects out) {
+    if (state.phase().ownsEpoch()) {
+      return;
+    }
+    if (snapshot.slot() > log.committed().slot()) {
+      log.reset(snapshot);
+      out.install(snapshot);
+      roles.onInstall(snapshot);
+    }
+    readToEnd(now, out);
+  }
+
+  @Override
+  public void onOvertaken(Now now, Effects out) {
+    if (!state.phase().ownsEpoch()) {
+      readToEnd(now, out);
+    }
+  }
+}

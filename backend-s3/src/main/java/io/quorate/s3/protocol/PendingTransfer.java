@@ -1,0 +1,22 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.s3.protocol.append.TransferSealWriter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One attempt to transfer leadership.
+ *
+ * @param requestId the ID of the admin request
+ * @param deadlineNanos the deadline to start sealing, after which the leader aborts the transfer
+ * @param seal null until no slots are in flight
+ */
+record PendingTransfer(
+    NodeId successor, long requestId, long deadlineNanos, @Nullable TransferSealWriter seal) {
+  /** Returns a copy in the sealing state, in which the leader can no longer resume. */
+  PendingTransfer sealing(TransferSealWriter own) {
+    return new PendingTransfer(successor, requestId, deadlineNanos, own);
+  }
+}

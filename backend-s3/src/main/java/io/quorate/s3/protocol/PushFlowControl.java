@@ -1,0 +1,29 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.log.S3Log;
+
+/** Flow control that limits how many bytes the leader may push to this replica. */
+final class PushFlowControl {
+  private final long maxBytes;
+  private long takenBytes;
+
+  PushFlowControl(long maxBytes) {
+    this.maxBytes = maxBytes;
+  }
+
+  /** Records pushed bytes and returns true if it is time to send the leader new credit. */
+  boolean take(int bytes) {
+    takenBytes += bytes;
+    return takenBytes > maxBytes / 4;
+  }
+
+  /** Resets the count of pushed bytes and returns the credit message for the leader. */
+  S3Message.PushCredit renew(long epoch, S3Log log, boolean registers) {
+    takenBytes = 0;
+    long bytes = Math.max(0, maxBytes - log.unappliedBytes());
+    return new S3Message.PushCredit(epoch, log.committed().slot(), bytes, registers);
+  }
+}

@@ -1,0 +1,78 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.Role;
+
+/**
+ * The phases of a replica. {@code docs/protocol/s3.md} gives the invariants of each.
+ *
+ * <pre>
+ * from        to          when
+ * COLD        FOLLOWER    the root names another node
+ * COLD        SEALING     the root names an earlier process of this node
+ * COLD        BOOTSTRAP   there is no root
+ * BOOTSTRAP   LEADING     this replica created the group
+ * BOOTSTRAP   FOLLOWER    another replica created the group
+ * FOLLOWER    SUSPECT     the leader is silent, or the connection to it broke
+ * FOLLOWER    SEALING     the leader hands over to this replica
+ * SUSPECT     FOLLOWER    the leader is alive, or there is a new leader
+ * SUSPECT     SEALING     there is no evidence that the leader is alive
+ * SEALING     CASING      the end of the old epoch is fixed
+ * SEALING     FOLLOWER    the root has changed
+ * CASING      WAIT_LEASE  the claim succeeded, and the previous leader had a lease
+ * CASING      LEADING     the claim succeeded
+ * CASING      FOLLOWER    the root has changed
+ * WAIT_LEASE  LEADING     the lease has expired
+ * LEADING     DRAINING    an operator requests a leadership transfer
+ * LEADING     STALLED     the store is unresponsive
+ * STALLED     LEADING     the store responds, and all in-flight slots are durable
+ * DRAINING    LEADING     the in-flight commands did not complete in time
+ * DRAINING    FOLLOWER    the epoch is sealed for the successor
+ * DRAINING    STALLED     the store is unresponsive
+ * any owner   RESOLVING   a seal or a later epoch is found
+ * RESOLVING   FOLLOWER    the end of the epoch is known
+ * </pre>
+ *
+ * <p>If the root names an earlier process of this node, the next phase is SEALING instead of
+ * FOLLOWER.
+ */
+enum ReplicaPhase {
+  /** The replica has not read the root yet. */
+  COLD(Role.RECOVERING),
+  /** The replica is creating the group. */
+  BOOTSTRAP(Role.CANDIDATE),
+  /** Another replica is believed to be the leader. */
+  FOLLOWER(Role.FOLLOWER),
+  /** The leader is silent, and the replica is checking whether it has failed. */
+  SUSPECT(Role.FOLLOWER),
+  /** The replica is finding the end of the log and sealing it. */
+  SEALING(Role.CANDIDATE),
+  /** The replica is replacing the root with a compare-and-set. */
+  CASING(Role.CANDIDATE),
+  /** The replica owns the epoch and is waiting for the previous leader's lease to expire. */
+  WAIT_LEASE(Role.CANDIDATE),
+  /** The replica is the leader and orders commands. */
+  LEADING(Role.LEADER),
+  /** The replica owns the epoch but rejects requests because the store is unresponsive. */
+  STALLED(Role.FOLLOWER),
+  /** The leader is handing over: it drains its in-flight slots, then seals the next slot. */
+  DRAINING(Role.LEADER),
+  /** The leader was sealed or deposed and is determining which of its slots are in the log. */
+  RESOLVING(Role.LEADER);
+
+  private final Role role;
+
+  ReplicaPhase(Role role) {
+    this.role = role;
+  }
+
+  Role role() {
+    return role;
+  }
+
+  /** Returns true if the replica owns an epoch or is determining where its epoch ended. */
+  boolean ownsEpoch() {
+    return compareTo(WAIT_LEASE) >= 0;
+  }
+}

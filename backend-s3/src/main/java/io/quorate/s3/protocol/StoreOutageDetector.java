@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.core.protocol.Now;
+import io.quorate.s3.protocol.append.AppendPipeline;
+import io.quorate.s3.protocol.store.RootReader;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+
+/**
+ * Detects that the store has not responded to the leader for {@code step-down-after}. Another
+ * replica may still be able to reach it.
+ */
+final class StoreOutageDetector {
+  private final StoreRequestTracker requests;
+  private final RootReader reader;
+  private final AppendPipeline pipeline;
+  private final long timeoutNanos;
+
+  StoreOutageDetector(StoreContext store, AppendPipeline pipeline) {
+    this.requests = store.requests();
+    this.reader = store.reader();
+    this.pipeline = pipeline;
+    this.timeoutNanos = store.context().config().timing().stepDownAfter().toNanos();
+  }
+
+  /** Returns true if the store has been unresponsive for {@code step-down-after}. */
+  boolean hasTimedOut(Now now) {
+    return sinceNanos() <= now.monotonicNanos() - timeoutNanos;
+  }
+
+  /** Returns when the silence began. A full store is not silent, and is full for all replicas. */
+  private long sinceNanos() {
+    long oldest = pipeline.full().isEmpty() ? pipeline.oldestNanos() : Long.MAX_VALUE;
+    return Math.min(
+        requests.noWriteSince(oldest, timeoutNanos),
+        requests.noReadSince(reader.failingSinceNanos(), timeoutNanos));
+  }
+
+  /** Returns true if no slot is in flight and reads of the root succeed. */
+  boolean hasRecovered() {
+    return pipeline.isEmpty() && reader.failingSinceNanos() == Long.MAX_VALUE;
+  }
+
+  /** Returns a description of the outage for status and error messages. */
+  String describe() {
+    return "the store has not responded for " + timeoutNanos / 1_000_000 + " ms" + errorSuffix();
+  }
+
+  /** Returns the latest store error prefixed with a colon, or an empty string if there is none. */
+  String errorSuffix() {
+    String lastError = requests.lastError();
+    return lastError == null ? "" : ": " + lastError;
+  }
+}

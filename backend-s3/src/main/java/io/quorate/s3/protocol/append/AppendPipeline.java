@@ -1,0 +1,379 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.append;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.protocol.pacing.BatchScheduler;
+import io.quorate.s3.protocol.pacing.LatencyEstimate;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import io.quorate.s3.protocol.store.TimerQueue;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.UUID;
+
+/**
+ * Writes the slots of one epoch to the bucket, several at a time.
+ *
+ * <p>Rule: Send the same bytes again. Rule: Read back what is unclear. Rule: Acknowledge without
+ * gaps. Invariants: slots are consecutive; no slot at or above a seal is ever reported as stored.
+ */
+public final class AppendPipeline {
+  /** Maximum jitter added to the retry delay after a conflicting write to the same key. */
+  private static final long CONFLICT_NANOS = 45_000_000;
+
+  private static final long CONFLICT_LEAST_NANOS = 5_000_000;
+
+  private static final long HEDGE_MAX_NANOS = 2_500_000_000L;
+
+  /** Callbacks to the leader of the epoch. */
+  public interface Listener {
+    /**
+     * Called when this slot and all earlier ones are durable, and therefore committed.
+     *
+     * @param firstSentNanos when the slot's first attempt was sent
+     */
+    void onStored(long slot, long firstSentNanos, Now now, Effects out);
+
+    /** Called when a seal is found in an in-flight slot. The slot's outcome is not yet known. */
+    void onSeal(Now now, Effects out);
+  }
+
+  private static final class InFlightSlot {
+    final long slot;
+    final String key;
+    final byte[] bytes;
+    final int commands;
+    final long firstSentNanos;
+    int attempts;
+
+    /** Number of attempts that timed out. Each one increases the next timeout. */
+    int timeouts;
+
+    boolean durable;
+    boolean readingBack;
+    boolean resendDue;
+    long lastSentNanos;
+
+    /** Whether the PUT budget was low when the last attempt was sent. */
+    boolean budgetLow;
+
+    /** Number of attempts in flight. */
+    int open;
+
+    /** Whether an attempt may have been executed, or may still be. */
+    boolean maybeExecuted;
+
+    /** The error text if the last response reported a full store; empty otherwise. */
+    String full = "";
+
+    InFlightSlot(long slot, String key, byte[] bytes, int commands, long firstSentNanos) {
+      this.slot = slot;
+      this.key = key;
+      this.bytes = bytes;
+      this.commands = commands;
+      this.firstSentNanos = firstSentNanos;
+    }
+  }
+
+  private final ReplicaContext context;
+  private final UUID group;
+  private final long epoch;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
+  private final Listener leader;
+  private final BatchScheduler scheduler;
+  private final LatencyEstimate latency = new LatencyEstimate();
+  private final ArrayDeque<InFlightSlot> inFlight = new ArrayDeque<>();
+  private long bytesInFlight;
+  private long sealedAt = Long.MAX_VALUE;
+  private boolean closed;
+
+  /** Creates the pipeline for an epoch that this incarnation owns. */
+  public AppendPipeline(StoreContext store, long epoch, Listener leader) {
+    this.context = store.context();
+    this.group = store.view().known().group();
+    this.epoch = epoch;
+    this.requests = store.requests();
+    this.timers = store.timers();
+    this.leader = leader;
+    this.scheduler = new BatchScheduler(context.config().append());
+  }
+
+  /** Encodes an entry and sends it. All retries use the same bytes. */
+  public void add(Entry entry, Now now, Effects out) {
+    Check.that(
+        !closed && sealedAt == Long.MAX_VALUE,
+        "cannot add slot %s: the pipeline is closed or sealed at slot %s",
+        entry.slot(),
+        sealedAt);
+    InFlightSlot last = inFlight.peekLast();
+    Check.that(
+        last == null || entry.slot() == last.slot + 1,
+        "slot %s does not follow the last in-flight slot",
+        entry.slot());
+    Check.that(entry.epoch() == epoch, "entry has epoch %s, expected %s", entry.epoch(), epoch);
+    InFlightSlot slot =
+        new InFlightSlot(
+            entry.slot(),
+            context.keys().slot(epoch, entry.slot()),
+            new LogObject.Data(entry, context.incarnation()).bytes(group),
+            entry.count(),
+            now.monotonicNanos());
+    inFlight.add(slot);
+    bytesInFlight += slot.bytes.length;
+    scheduler.onSent(now.monotonicNanos());
+    send(slot, now, out);
+  }
+
+  /** Returns when the next batch may be sent; see {@link BatchScheduler#nextAt}. */
+  public long nextSendNanos(boolean full, Now now) {
+    return scheduler.nextAt(full, inFlight.size(), bytesInFlight, now.monotonicNanos());
+  }
+
+  /** Records the number of commands waiting for the next batch. */
+  public void onGathered(int commands) {
+    scheduler.gathered(commands);
+  }
+
+  /** Records that the state machine has applied all slots up to {@code slot}. */
+  public void onApplied(long slot, Now now) {
+    scheduler.applied(slot, now.monotonicNanos());
+  }
+
+  /** Returns the current limit on in-flight slots. */
+  public int window() {
+    return scheduler.window();
+  }
+
+  /** Returns the number of in-flight slots. */
+  public int inFlight() {
+    return inFlight.size();
+  }
+
+  /** Returns true if no slot is in flight. */
+  public boolean isEmpty() {
+    return inFlight.isEmpty();
+  }
+
+  /** Returns the lowest slot in which a seal was found, or {@link Long#MAX_VALUE} if none. */
+  public long sealedAt() {
+    return sealedAt;
+  }
+
+  /** Returns true if all slots below {@code slot} are known to be durable. */
+  public boolean isDurableBelow(long slot) {
+    InFlightSlot oldest = inFlight.peekFirst();
+    return oldest == null || oldest.slot >= slot;
+  }
+
+  /** Returns when the oldest in-flight slot was first sent, or {@link Long#MAX_VALUE} if none. */
+  public long oldestNanos() {
+    InFlightSlot oldest = inFlight.peekFirst();
+    return oldest == null ? Long.MAX_VALUE : oldest.firstSentNanos;
+  }
+
+  /** Closes the pipeline. In-flight writes may still execute later; their results are ignored. */
+  public void close() {
+    closed = true;
+    inFlight.clear();
+    bytesInFlight = 0;
+  }
+
+  /**
+   * Returns the error text if the store is too full for the oldest slot, which blocks all commits,
+   * or an empty string otherwise.
+   */
+  public String full() {
+    InFlightSlot oldest = inFlight.peekFirst();
+    return oldest == null ? "" : oldest.full;
+  }
+
+  /**
+   * Returns true if the store is full and has definitely rejected every attempt for the oldest
+   * slot, so that no in-flight slot can be part of the log yet.
+   */
+  public boolean isDefinitelyUnwritten() {
+    InFlightSlot oldest = inFlight.peekFirst();
+    return oldest != null && !oldest.full.isEmpty() && !oldest.maybeExecuted && oldest.open == 0;
+  }
+
+  private void send(InFlightSlot slot, Now now, Effects out) {
+    S3Config.Requests config = context.config().requests();
+    boolean hedged = config.hedge() && latency.hedgeDelayNanos() != Long.MAX_VALUE;
+    // Hedging covers lost responses, so the timeout can be long enough for slow ones.
+    long most = config.attemptTimeoutMax().toNanos();
+    long least = hedged ? most : config.attemptTimeoutMin().toNanos();
+    slot.attempts++;
+    slot.open++;
+    slot.lastSentNanos = now.monotonicNanos();
+    if (slot.attempts > 1) {
+      scheduler.onRetry(now.monotonicNanos());
+    }
+    slot.budgetLow = scheduler.isBudgetLow(now.monotonicNanos());
+    requests.attempt(
+        new ObjectRequest.Create(slot.key, slot.bytes),
+        slot.timeouts + 1,
+        latency.timeoutNanos(least, most),
+        (result, sentNanos, then, effects) -> onResponse(slot, result, sentNanos, then, effects),
+        now,
+        out);
+    scheduleHedge(slot, now);
+  }
+
+  private boolean isResolved(InFlightSlot slot) {
+    return closed || slot.durable || slot.slot >= sealedAt;
+  }
+
+  private void onResponse(
+      InFlightSlot slot, ObjectResult result, long sentNanos, Now now, Effects out) {
+    long nowNanos = now.monotonicNanos();
+    slot.open--;
+    slot.timeouts += requests.isTimeout(result, sentNanos, now) ? 1 : 0;
+    slot.maybeExecuted |= !(result instanceof ObjectResult.Refused);
+    slot.full = result instanceof ObjectResult.Refused no && no.full() ? no.what() : "";
+    if (result instanceof ObjectResult.Stored) { // a lost response is not a latency sample
+      latency.add(nowNanos - sentNanos);
+    }
+    if (isResolved(slot)) {
+      return;
+    }
+    switch (result) {
+      case ObjectResult.Stored stored -> {
+        scheduler.stored();
+        becomeDurable(slot, now, out);
+      }
+      case ObjectResult.Conflict conflict ->
+          resendIn(slot, CONFLICT_LEAST_NANOS + context.jitterNanos(CONFLICT_NANOS), now);
+      case ObjectResult.Throttled throttled -> {
+        scheduler.throttled(sentNanos, nowNanos);
+        resendIn(slot, requests.backoffNanos(slot.attempts), now);
+      }
+      case ObjectResult.Refused refused ->
+          resendIn(slot, requests.backoffNanos(slot.attempts + 4), now);
+      default -> readBack(slot, now, out); // 412, 500 or timeout: the outcome is unknown
+    }
+  }
+
+  /** Reads the slot's key to learn whether it holds our own write, a seal or nothing. */
+  private void readBack(InFlightSlot slot, Now now, Effects out) {
+    if (slot.readingBack) {
+      return;
+    }
+    slot.readingBack = true;
+    requests.sendWithRetries(
+        new ObjectRequest.Get(slot.key, null),
+        () -> !isResolved(slot),
+        (result, sentNanos, then, effects) -> {
+          slot.readingBack = false;
+          if (result instanceof ObjectResult.Found found) {
+            onFound(slot, found.bytes(), then, effects);
+          } else {
+            resendIn(slot, requests.backoffNanos(slot.attempts), then);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void onFound(InFlightSlot slot, byte[] found, Now now, Effects out) {
+    if (Arrays.equals(found, slot.bytes)) {
+      becomeDurable(slot, now, out);
+      return;
+    }
+    String what;
+    try {
+      LogObject object = LogObject.decode(slot.key, group, epoch, slot.slot, found);
+      if (object instanceof LogObject.Seal) {
+        sealedAt = Math.min(sealedAt, slot.slot);
+        leader.onSeal(now, out);
+        return;
+      }
+      what = "object " + slot.key + " differs from the data that the leader of its epoch wrote";
+    } catch (CorruptObjectException e) {
+      what = String.valueOf(e.getMessage());
+    }
+    out.halt(
+        what
+            + ". Only this replica may write that key. Stop any other writer under "
+            + context.keys().prefix()
+            + ", restore the object from the bucket's version history, then restart");
+  }
+
+  private void becomeDurable(InFlightSlot slot, Now now, Effects out) {
+    slot.durable = true;
+    InFlightSlot oldest = inFlight.peekFirst();
+    while (!closed && oldest != null && oldest.durable && oldest.slot < sealedAt) {
+      inFlight.removeFirst();
+      bytesInFlight -= oldest.bytes.length;
+      scheduler.committed(oldest.slot, oldest.commands, now.monotonicNanos());
+      leader.onStored(oldest.slot, oldest.firstSentNanos, now, out);
+      oldest = inFlight.peekFirst();
+    }
+    if (!closed && oldest != null) {
+      hedge(oldest, now, out); // the new oldest slot may already be overdue
+    }
+  }
+
+  private void resendIn(InFlightSlot slot, long nanos, Now now) {
+    if (slot.resendDue) {
+      return;
+    }
+    slot.resendDue = true;
+    timers.at(
+        now.monotonicNanos() + nanos,
+        (then, out) -> {
+          slot.resendDue = false;
+          if (!isResolved(slot)) {
+            send(slot, then, out);
+          }
+        });
+  }
+
+  private void scheduleHedge(InFlightSlot slot, Now now) {
+    long hedgeAt = hedgeAt(slot);
+    if (hedgeAt != Long.MAX_VALUE) {
+      timers.at(Math.max(hedgeAt, now.monotonicNanos()), (then, out) -> hedge(slot, then, out));
+    }
+  }
+
+  /**
+   * Returns when to hedge the slot, or {@link Long#MAX_VALUE} if hedging is off or there are too
+   * few latency samples.
+   */
+  private long hedgeAt(InFlightSlot slot) {
+    long hedgeDelay = latency.hedgeDelayNanos();
+    if (!context.config().requests().hedge() || hedgeDelay == Long.MAX_VALUE) {
+      return Long.MAX_VALUE;
+    }
+    int unanswered = Math.min(Math.max(0, slot.open - 1), 10);
+    // When the PUT budget is low, a hedge displaces a whole batch. Wait longer, to hedge only lost
+    // responses and not slow ones.
+    int doublings = 2 * unanswered + (slot.budgetLow ? 1 : 0);
+    return slot.lastSentNanos + Math.min(hedgeDelay << doublings, HEDGE_MAX_NANOS);
+  }
+
+  /**
+   * Resends the oldest slot when it takes longer than almost all writes, and again after four times
+   * as long. This avoids waiting for a timeout when a response is lost.
+   */
+  private void hedge(InFlightSlot slot, Now now, Effects out) {
+    boolean due =
+        now.monotonicNanos() >= hedgeAt(slot)
+            && slot.open > 0
+            && !isResolved(slot)
+            && inFlight.peekFirst() == slot;
+    if (due) {
+      send(slot, now, out);
+    }
+  }
+}

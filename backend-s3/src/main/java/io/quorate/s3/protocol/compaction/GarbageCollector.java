@@ -1,0 +1,135 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.compaction;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SealedEpoch;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+
+/**
+ * Deletes unreferenced objects: orphans and seals beyond the end of an epoch, leftover entries
+ * below the watermark, and abandoned snapshots. It does not depend on the order of a listing.
+ *
+ * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch. A seal is
+ * therefore deleted only beyond the recorded end of its epoch.
+ */
+final class GarbageCollector {
+  private static final int READS_MAX = 100;
+
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final StoreRequestTracker requests;
+  private final DeletionQueue deletions;
+  private long nextNanos = Long.MIN_VALUE;
+  private boolean stopped;
+  private int reads;
+
+  GarbageCollector(
+      ReplicaContext context,
+      RootCache view,
+      StoreRequestTracker requests,
+      DeletionQueue deletions) {
+    this.context = context;
+    this.view = view;
+    this.requests = requests;
+    this.deletions = deletions;
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  /** Starts a sweep if one is due. The first is due one interval after the epoch begins. */
+  void tick(Now now, Effects out) {
+    long interval = context.config().snapshots().sweepInterval().toNanos();
+    if (nextNanos == Long.MIN_VALUE) {
+      nextNanos = now.monotonicNanos() + interval;
+    }
+    if (now.monotonicNanos() >= nextNanos && deletions.idle()) {
+      nextNanos = now.monotonicNanos() + interval;
+      reads = 0;
+      list(context.keys().log(), now, out);
+      list(context.keys().snapshots(), now, out);
+    }
+  }
+
+  private void list(String prefix, Now now, Effects out) {
+    requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, this::sweep, now, out);
+  }
+
+  private void sweep(String key, Now now, Effects out) {
+    switch (context.keys().parse(key)) {
+      case ObjectKeys.ParsedKey.SlotKey slot -> sweepSlot(key, slot, now, out);
+      case ObjectKeys.ParsedKey.SnapshotKey snapshot -> {
+        if (isUnreferenced(snapshot)) {
+          deletions.add(key, now, out);
+        }
+      }
+      case ObjectKeys.ParsedKey.RootKey root -> {}
+      case null -> {} // leave unrecognized keys alone
+    }
+  }
+
+  /**
+   * Returns true for garbage. An upload in progress is newer than the root's snapshot, so is kept.
+   */
+  private boolean isUnreferenced(ObjectKeys.ParsedKey.SnapshotKey key) {
+    RootManifest root = view.known();
+    SnapshotLocation newest = root.snapshot();
+    return newest != null
+        && key.slot() < newest.slot()
+        && !key.belongsTo(newest)
+        && !key.belongsTo(root.previousSnapshot());
+  }
+
+  private void sweepSlot(String key, ObjectKeys.ParsedKey.SlotKey at, Now now, Effects out) {
+    RootManifest root = view.known();
+    if (at.epoch() > root.epoch()) {
+      return;
+    }
+    SealedEpoch sealed = root.endOf(at.epoch());
+    if (sealed != null && at.slot() > sealed.end()) {
+      deletions.add(key, now, out); // an orphan, or a surplus seal from a takeover
+    } else if (at.slot() < root.truncateSlot() && (sealed == null || at.slot() < sealed.end())) {
+      deleteIfData(key, root, at, now, out);
+    }
+  }
+
+  private void deleteIfData(
+      String key, RootManifest root, ObjectKeys.ParsedKey.SlotKey at, Now now, Effects out) {
+    reads++;
+    if (reads > READS_MAX) {
+      return;
+    }
+    requests.sendWithRetries(
+        new ObjectRequest.Get(key, null),
+        () -> !stopped,
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Found found && isData(key, root, at, found.bytes())) {
+            deletions.add(key, then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private static boolean isData(
+      String key, RootManifest root, ObjectKeys.ParsedKey.SlotKey at, byte[] object) {
+    try {
+      return LogObject.decode(key, root.group(), at.epoch(), at.slot(), object)
+          instanceof LogObject.Data;
+    } catch (CorruptObjectException e) {
+      return false; // keep it for an operator to inspect
+    }
+  }
+}

@@ -1,0 +1,242 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.compaction;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.Trace;
+import io.quorate.s3.layout.EpochSegment;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.layout.SnapshotManifest;
+import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootUpdate;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Publishes the leader's snapshots to the bucket. It writes the parts and then the manifest under a
+ * unique prefix. It then replaces the root, which raises the watermark. Slots below the watermark
+ * are deleted only after that replacement is confirmed.
+ *
+ * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch.
+ */
+public final class SnapshotPublisher implements RootUpdate.Listener {
+
+  /** A snapshot upload in progress. */
+  private static final class Upload {
+    final SnapshotManifest manifest;
+    final SnapshotLocation location;
+    int part;
+    byte[] bytes = new byte[0];
+    int filled;
+
+    Upload(SnapshotManifest manifest, SnapshotLocation location) {
+      this.manifest = manifest;
+      this.location = location;
+    }
+  }
+
+  private final StoreContext store;
+  private final ReplicaContext context;
+  private final long epoch;
+  private final RootCache view;
+  private final StoreRequestTracker requests;
+  private final DeletionQueue deletions;
+  private final GarbageCollector sweeper;
+  private @Nullable SnapshotRef newest;
+  private @Nullable Upload upload;
+  private @Nullable RootUpdate replacement;
+  private @Nullable RootManifest baseRoot;
+  private boolean stopped;
+
+  /** Creates an idle publisher for the given epoch. */
+  public SnapshotPublisher(StoreContext store, long epoch) {
+    this.store = store;
+    this.context = store.context();
+    this.epoch = epoch;
+    this.view = store.view();
+    this.requests = store.requests();
+    this.deletions = new DeletionQueue(requests);
+    this.sweeper = new GarbageCollector(context, view, requests, deletions);
+  }
+
+  /** Offers a complete local snapshot for publication. */
+  public void offer(SnapshotRef snapshot, Effects out) {
+    newest = snapshot;
+    begin(out);
+  }
+
+  /** Sweeps unreferenced objects if a sweep is due. */
+  public void tick(Now now, Effects out) {
+    if (!stopped) {
+      sweeper.tick(now, out);
+    }
+  }
+
+  /** Stops all uploads and deletes at the end of the epoch. */
+  public void stop() {
+    stopped = true;
+    upload = null;
+    deletions.stop();
+    sweeper.stop();
+    RootUpdate started = replacement;
+    if (started != null) {
+      started.abandon();
+    }
+  }
+
+  private void begin(Effects out) {
+    SnapshotRef snapshot = newest;
+    RootManifest root = view.known();
+    SnapshotLocation published = root.snapshot();
+    boolean wanted =
+        !stopped
+            && root.epoch() == epoch
+            && upload == null
+            && replacement == null
+            && snapshot != null
+            && (published == null || snapshot.slot() > published.slot());
+    if (!wanted || snapshot == null) {
+      return;
+    }
+    SnapshotManifest manifest =
+        new SnapshotManifest(snapshot, context.config().snapshots().partBytes());
+    Upload next = new Upload(manifest, manifest.location(context.random().nextLong()));
+    upload = next;
+    out.trace(new Trace.Noted("s3 publish", "uploading " + snapshot));
+    beginPart(next, out);
+  }
+
+  private void beginPart(Upload current, Effects out) {
+    long left = current.manifest.snapshot().sizeBytes() - current.manifest.offset(current.part);
+    current.bytes = new byte[(int) Math.min(current.manifest.partBytes(), left)];
+    current.filled = 0;
+    readNextChunk(current, out);
+  }
+
+  private void readNextChunk(Upload current, Effects out) {
+    out.readSnapshot(
+        context.self(),
+        current.manifest.snapshot(),
+        current.manifest.offset(current.part) + current.filled,
+        current.bytes.length - current.filled);
+  }
+
+  /** Handles a chunk read from the local snapshot. */
+  public void onChunk(Event.SnapshotChunk chunk, Now now, Effects out) {
+    Upload current = upload;
+    NodeId self = context.self();
+    if (current == null
+        || !chunk.to().equals(self)
+        || !chunk.snapshot().equals(current.manifest.snapshot())
+        || chunk.offset() != current.manifest.offset(current.part) + current.filled) {
+      return; // belongs to an abandoned upload
+    }
+    int length = Math.min(chunk.bytes().length, current.bytes.length - current.filled);
+    if (length == 0) {
+      out.trace(new Trace.Noted("s3 publish", chunk.snapshot() + " was pruned before its upload"));
+      upload = null;
+      return;
+    }
+    System.arraycopy(chunk.bytes(), 0, current.bytes, current.filled, length);
+    current.filled += length;
+    if (current.filled < current.bytes.length) {
+      readNextChunk(current, out);
+    } else {
+      putPart(current, now, out);
+    }
+  }
+
+  private void putPart(Upload current, Now now, Effects out) {
+    byte[] object =
+        SnapshotPart.bytes(
+            view.known().group(),
+            context.incarnation(),
+            current.location,
+            current.part,
+            current.bytes);
+    String key = context.keys().part(current.location, current.part);
+    requests.sendWithRetries(
+        new ObjectRequest.Put(key, object),
+        () -> upload == current,
+        (result, sentNanos, then, effects) -> {
+          current.part++;
+          if (current.part < current.manifest.parts()) {
+            beginPart(current, effects);
+          } else {
+            putManifest(current, then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void putManifest(Upload current, Now now, Effects out) {
+    byte[] object = current.manifest.bytes(view.known().group(), context.incarnation());
+    requests.sendWithRetries(
+        new ObjectRequest.Put(context.keys().manifest(current.location), object),
+        () -> upload == current,
+        (result, sentNanos, then, effects) -> replaceRoot(current, then, effects),
+        now,
+        out);
+  }
+
+  private void replaceRoot(Upload current, Now now, Effects out) {
+    upload = null;
+    RootManifest before = view.known();
+    if (before.epoch() != epoch) {
+      return;
+    }
+    baseRoot = before;
+    RootManifest next =
+        before.published(
+            context.randomId(), current.location, context.config().snapshots().retainSlots());
+    RootUpdate started = new RootUpdate(store, before, String.valueOf(view.etag()), next, this);
+    replacement = started;
+    started.send(now, out);
+  }
+
+  @Override
+  public void onReplaced(Now now, Effects out) {
+    replacement = null;
+    RootManifest before = baseRoot;
+    if (stopped || before == null) {
+      return;
+    }
+    RootManifest after = view.known();
+    out.trace(
+        new Trace.Noted(
+            "s3 rule: Raise the watermark before deleting",
+            "root version " + after.version() + ", watermark " + after.truncateSlot()));
+    for (long slot = before.truncateSlot(); slot < after.truncateSlot(); slot++) {
+      EpochSegment segment = before.segmentOf(slot);
+      if (segment != null) {
+        deletions.add(context.keys().slot(segment.epoch(), slot), now, out);
+      }
+    }
+    SnapshotLocation unreferenced = before.previousSnapshot();
+    if (unreferenced != null) {
+      deleteSnapshot(unreferenced, now, out);
+    }
+    begin(out);
+  }
+
+  private void deleteSnapshot(SnapshotLocation location, Now now, Effects out) {
+    String prefix = context.keys().snapshots() + location.directoryName() + "/";
+    requests.list(new ObjectRequest.List(prefix, null), () -> !stopped, deletions::add, now, out);
+  }
+
+  @Override
+  public void onSuperseded(Now now, Effects out) {
+    // Another epoch has begun. The root watcher ends this one.
+    replacement = null;
+  }
+}

@@ -1,0 +1,52 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.log;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+
+/**
+ * A position in the log, with the state needed to append the next entry.
+ *
+ * @param slot the last slot before this position
+ * @param epoch the epoch of the entry in that slot
+ * @param hash the chain hash H(slot)
+ * @param nextIndex the index of the next command
+ * @param timeFloorNanos the earliest consensus time of the next entry
+ */
+public record LogPosition(
+    long slot, long epoch, ChainHash hash, long nextIndex, long timeFloorNanos) {
+  /** The beginning of the log. */
+  public static final LogPosition START = new LogPosition(0, 0, ChainHash.ROOT, 1, 0);
+
+  /** Returns the position after an entry. */
+  public static LogPosition after(Entry entry) {
+    return new LogPosition(
+        entry.slot(), entry.epoch(), entry.hash(), entry.lastIndex() + 1, entry.timeFloorNanos());
+  }
+
+  /** Returns the position after a snapshot. */
+  public static LogPosition after(SnapshotRef snapshot) {
+    return new LogPosition(
+        snapshot.slot(),
+        snapshot.epoch(),
+        snapshot.hash(),
+        snapshot.lastIndex() + 1,
+        snapshot.timeFloorNanos());
+  }
+
+  /** Returns this position as the base of an in-memory log tail. */
+  public LogBase base() {
+    return new LogBase(slot, epoch, hash);
+  }
+
+  /**
+   * Returns true if the entry is a valid next entry. Rule: Link by hash and epoch. Once the next
+   * epoch has begun, an orphan of an earlier epoch fails both checks.
+   */
+  public boolean linksTo(Entry entry) {
+    return entry.slot() == slot + 1 && entry.epoch() >= epoch && entry.parentHash().equals(hash);
+  }
+}

@@ -1,0 +1,355 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.members;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.Trace;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.MemberRegistration;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.members.MembershipView.Entry;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps this replica registered in the bucket and the {@link MembershipView} up to date. A refresh
+ * reads all registrations. The leader refreshes periodically, and followers mainly when their
+ * roster differs from the leader's. A replica that finds its registration missing writes it again.
+ * It is therefore harmless if the leader, using its own clock, wrongly expires a live replica.
+ */
+public final class MemberRegistry {
+  /** A follower's periodic refresh interval, as a multiple of the leader's. */
+  private static final int FOLLOWER_INTERVAL_FACTOR = 10;
+
+  private static final UUID NO_INCARNATION = new UUID(0, 0);
+
+  /** Failures of one request after which the replica proceeds with the members it already knows. */
+  private static final int FAILURES_MAX = 3;
+
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final StoreRequestTracker requests;
+  private final MembershipView memberView;
+  private final boolean registers;
+  private final MemberRegistration own;
+  private final long intervalNanos;
+  private final long gapMinNanos;
+  private final TreeSet<NodeId> writing = new TreeSet<>();
+  private TreeMap<NodeId, Entry> found = new TreeMap<>();
+  private boolean started;
+  private boolean leads;
+  private boolean leaving;
+  private boolean refreshRequested;
+  private boolean leaderLags;
+  private long requestedFingerprint;
+  private long refreshedFingerprint;
+  private boolean refreshing;
+  private int awaited;
+  private int writeFailures;
+  private long refreshedNanos;
+  private long gapNanos;
+  private long deletedNanos;
+  private long settledNanos = Long.MAX_VALUE;
+
+  /** Creates a registry that is idle until the root is known. */
+  public MemberRegistry(
+      ReplicaContext context,
+      RootCache view,
+      StoreRequestTracker requests,
+      MembershipView memberView) {
+    this.context = context;
+    this.view = view;
+    this.requests = requests;
+    this.memberView = memberView;
+    this.registers = !context.address().isEmpty();
+    this.own =
+        new MemberRegistration(context.self(), context.address(), context.incarnation(), true);
+    this.intervalNanos = context.config().members().interval().toNanos();
+    this.gapMinNanos = context.config().timing().heartbeatInterval().toNanos();
+    this.gapNanos = gapMinNanos;
+  }
+
+  /** Registers this replica and starts the first refresh, once the root is known. */
+  public void begin(Now now, Effects out) {
+    if (registers && !started && view.root() != null) {
+      started = true;
+      deletedNanos = now.monotonicNanos();
+      memberView.update(now, out);
+      write(own, null, now, out);
+      refresh(now, out);
+    }
+  }
+
+  /**
+   * Returns when the initial member discovery ended, or {@link Long#MAX_VALUE} if it has not. Until
+   * a new replica knows the leader's address, silence is no evidence that the leader has failed.
+   */
+  public long settledNanos() {
+    return registers ? settledNanos : Long.MIN_VALUE / 2;
+  }
+
+  /** Returns true if the node is registered, which implies that it has not shut down cleanly. */
+  public boolean knows(NodeId node) {
+    return memberView.entry(node) != null;
+  }
+
+  /** Runs periodic work: refreshes the roster and, on the leader, expires silent members. */
+  public void onHeartbeatTick(boolean leading, Now now, Effects out) {
+    leads = leading;
+    if (!started) {
+      return;
+    }
+    memberView.update(now, out);
+    if (leads && memberView.fellSilent(refreshedNanos, now)) { // it may have deregistered
+      requestRefresh(true, now, out);
+    }
+    refreshIfDue(now, out);
+    if (leads && now.monotonicNanos() - deletedNanos > gapMinNanos) {
+      for (NodeId node : memberView.expired(now)) {
+        deletedNanos = now.monotonicNanos();
+        expire(node, now, out);
+      }
+    }
+  }
+
+  /** Returns true if this replica maintains its own registration. */
+  public boolean registers() {
+    return registers;
+  }
+
+  /**
+   * Records a message from a peer. A ping requests a refresh, because a replica that is looking for
+   * the leader may be new or have a new address.
+   */
+  public void onMessage(NodeId from, S3Message message, Now now, Effects out) {
+    if (started) {
+      boolean asks = message instanceof S3Message.Ping;
+      if (message instanceof S3Message.PushCredit credit) {
+        memberView.note(from, credit.registers());
+      }
+      boolean first = memberView.recordContact(from, now);
+      if (asks || memberView.entry(from) == null) {
+        requestRefresh(first, now, out);
+      }
+    }
+  }
+
+  /** Requests a refresh if the leader's roster fingerprint differs. A value of 0 means unknown. */
+  public void compare(long fingerprint, Now now, Effects out) {
+    if (fingerprint == 0 || fingerprint == memberView.fingerprint()) {
+      leaderLags = false;
+    } else if (started) {
+      boolean changed = fingerprint != requestedFingerprint;
+      leaderLags = fingerprint == refreshedFingerprint;
+      requestedFingerprint = fingerprint;
+      requestRefresh(changed, now, out);
+    }
+  }
+
+  /** Returns true if the leader's roster seems out of date, so it may lack this replica. */
+  public boolean leaderLags() {
+    return leaderLags;
+  }
+
+  /** Requests a refresh when the leader is silent, because our registration may have expired. */
+  public void onLeaderSilent(Now now, Effects out) {
+    if (started) {
+      requestRefresh(false, now, out);
+    }
+  }
+
+  /** Requests a refresh, backing off while repeated refreshes find no change. */
+  private void requestRefresh(boolean changed, Now now, Effects out) {
+    refreshRequested = true;
+    gapNanos = changed ? gapMinNanos : gapNanos;
+    refreshIfDue(now, out);
+  }
+
+  private void refreshIfDue(Now now, Effects out) {
+    long age = now.monotonicNanos() - refreshedNanos;
+    long most = leads ? intervalNanos : FOLLOWER_INTERVAL_FACTOR * intervalNanos;
+    if (!refreshing && !leaving && (age >= most || (refreshRequested && age >= gapNanos))) {
+      refresh(now, out);
+    }
+  }
+
+  private void refresh(Now now, Effects out) {
+    refreshing = true;
+    refreshRequested = false;
+    refreshedNanos = now.monotonicNanos();
+    found = new TreeMap<>();
+    list(null, now, out);
+  }
+
+  /**
+   * Sends a request and retries it individually. Retrying the whole refresh might never succeed,
+   * because some of a hundred requests may fail each time.
+   */
+  private void send(
+      ObjectRequest request, StoreRequestTracker.ResponseHandler callback, Now now, Effects out) {
+    awaited++;
+    requests.sendWithRetries(
+        request,
+        () -> !leaving,
+        (failures, then) -> {
+          if (failures >= FAILURES_MAX) {
+            settle(then);
+          }
+        },
+        (result, sentNanos, then, effects) -> {
+          callback.on(result, sentNanos, then, effects);
+          onRequestDone(then, effects);
+        },
+        now,
+        out);
+  }
+
+  private void list(@Nullable String continuation, Now now, Effects out) {
+    send(
+        new ObjectRequest.List(context.keys().nodes(), continuation),
+        (result, sentNanos, then, effects) -> {
+          if (!(result instanceof ObjectResult.Listed listed)) {
+            throw new IllegalStateException("unexpected response to a LIST request: " + result);
+          }
+          for (ObjectResult.Item item : listed.items()) {
+            NodeId node = context.keys().registered(item.key());
+            if (node != null) {
+              read(node, then, effects);
+            }
+          }
+          if (listed.continuation() != null) {
+            list(listed.continuation(), then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void read(NodeId node, Now now, Effects out) {
+    Entry known = memberView.entry(node);
+    String key = context.keys().node(node);
+    send(
+        new ObjectRequest.Get(key, known == null ? null : known.etag()),
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Unchanged && known != null) {
+            found.put(node, known);
+          } else if (result instanceof ObjectResult.Found object) {
+            take(key, node, object, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void take(String key, NodeId node, ObjectResult.Found object, Effects out) {
+    try {
+      found.put(
+          node,
+          new Entry(
+              MemberRegistration.decode(key, view.known().group(), node, object.bytes()),
+              object.etag()));
+    } catch (CorruptObjectException e) {
+      out.trace(new Trace.Noted("s3 members", String.valueOf(e.getMessage())));
+      if (node.equals(context.self())) { // overwrite our own corrupt registration
+        found.put(
+            node,
+            new Entry(new MemberRegistration(node, "", NO_INCARNATION, false), object.etag()));
+      }
+    }
+  }
+
+  private void settle(Now now) {
+    settledNanos = Math.min(settledNanos, now.monotonicNanos());
+  }
+
+  private void onRequestDone(Now now, Effects out) {
+    awaited--;
+    if (awaited > 0) {
+      return;
+    }
+    refreshing = false;
+    refreshedFingerprint = requestedFingerprint;
+    boolean changed = memberView.take(found, now);
+    gapNanos = changed ? gapMinNanos : Math.min(2 * gapNanos, intervalNanos);
+    settle(now);
+    memberView.update(now, out);
+    Entry existing = memberView.entry(context.self());
+    if (existing == null || !existing.registration().equals(own)) {
+      write(own, existing == null ? null : existing.etag(), now, out);
+    }
+    if (leads) {
+      for (NodeId node : memberView.unregistered()) {
+        write(new MemberRegistration(node, "", context.incarnation(), false), null, now, out);
+      }
+    }
+  }
+
+  /** Writes a registration if it is unchanged since it was read. A failure requests a refresh. */
+  private void write(MemberRegistration registration, @Nullable String etag, Now now, Effects out) {
+    NodeId node = registration.node();
+    if (leaving || !writing.add(node)) {
+      return;
+    }
+    String key = context.keys().node(node);
+    byte[] bytes = registration.bytes(view.known().group());
+    requests.attempt(
+        etag == null
+            ? new ObjectRequest.Create(key, bytes)
+            : new ObjectRequest.Replace(key, bytes, etag),
+        writeFailures + 1,
+        (result, sentNanos, then, effects) -> {
+          writing.remove(node);
+          if (result instanceof ObjectResult.Stored stored) {
+            writeFailures = 0;
+            Entry written = new Entry(registration, stored.etag());
+            found.put(node, written); // a listing in flight may predate this write
+            memberView.put(written, then);
+            memberView.update(then, effects);
+          } else {
+            writeFailures++;
+            refreshRequested = true;
+          }
+        },
+        now,
+        out);
+  }
+
+  private void expire(NodeId node, Now now, Effects out) {
+    requests.attempt(
+        new ObjectRequest.Delete(context.keys().node(node)),
+        1,
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Deleted) {
+            effects.trace(new Trace.Noted("s3 members", "removed inactive member " + node));
+            memberView.remove(node);
+            memberView.update(then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  /** Deregisters on a clean shutdown. If that fails, the leader expires the registration later. */
+  public void leave(long requestId, Now now, Effects out) {
+    leaving = true;
+    if (!started) {
+      out.adminDone(requestId, null);
+      return;
+    }
+    requests.sendWithRetries(
+        new ObjectRequest.Delete(context.keys().node(context.self())),
+        () -> true,
+        (result, sentNanos, then, effects) -> effects.adminDone(requestId, null),
+        now,
+        out);
+  }
+}

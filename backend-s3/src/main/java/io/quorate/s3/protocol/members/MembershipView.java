@@ -1,0 +1,227 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.members;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.s3.layout.MemberRegistration;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One replica's view of the membership. It contains the registered replicas, plus the configured
+ * ones for as long as they might be running an older release that does not register. A replica
+ * without an address knows only the configured members.
+ */
+public final class MembershipView {
+
+  /** A stored registration and its ETag. */
+  record Entry(MemberRegistration registration, String etag) {}
+
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final long expiryNanos;
+  private final long silenceNanos;
+  private final long pauseThresholdNanos;
+  private final TreeMap<NodeId, Entry> registered = new TreeMap<>();
+  private final TreeMap<NodeId, Long> lastContact = new TreeMap<>();
+  private final TreeSet<NodeId> gone = new TreeSet<>();
+  private final TreeSet<NodeId> legacyMembers = new TreeSet<>();
+  private List<NodeId> others;
+  private @Nullable Configuration reported;
+  private long epoch;
+  private long sinceNanos;
+  private long updatedNanos;
+  private long fingerprint;
+
+  /** Creates a roster that contains only the configured members. */
+  public MembershipView(ReplicaContext context, RootCache view) {
+    this.context = context;
+    this.view = view;
+    this.expiryNanos = context.config().members().forgetAfter().toNanos();
+    this.silenceNanos = context.config().timing().failureTimeout().toNanos();
+    this.pauseThresholdNanos = 4 * context.config().timing().heartbeatInterval().toNanos();
+    this.others = context.members().stream().filter(node -> !node.equals(context.self())).toList();
+  }
+
+  /** Returns the other members in ascending order. */
+  public List<NodeId> others() {
+    return others;
+  }
+
+  /** Returns true if the node is a member other than this replica. */
+  public boolean has(NodeId node) {
+    return others.contains(node);
+  }
+
+  /** Returns how many members precede this one in takeover order, excluding the leader. */
+  public int rank(@Nullable NodeId leader) {
+    int rank = 0;
+    for (NodeId other : others) {
+      if (other.compareTo(context.self()) < 0 && !other.equals(leader)) {
+        rank++;
+      }
+    }
+    return rank;
+  }
+
+  /** Returns a hash of all registrations for comparing rosters, or 0 if none has been seen. */
+  public long fingerprint() {
+    return fingerprint;
+  }
+
+  /** Records contact with a peer and returns true if it is the first. */
+  boolean recordContact(NodeId node, Now now) {
+    return lastContact.put(node, now.monotonicNanos()) == null;
+  }
+
+  /** Records whether a member registers itself. */
+  void note(NodeId node, boolean registers) {
+    if (registers) {
+      legacyMembers.remove(node);
+    } else {
+      legacyMembers.add(node);
+    }
+  }
+
+  @Nullable Entry entry(NodeId node) {
+    return registered.get(node);
+  }
+
+  /** Applies the result of a full refresh and returns true if anything changed. */
+  boolean take(Map<NodeId, Entry> found, Now now) {
+    if (found.equals(registered)) {
+      return false;
+    }
+    List.copyOf(registered.keySet()).stream()
+        .filter(node -> !found.containsKey(node))
+        .forEach(this::remove);
+    found.forEach((node, entry) -> {
+      if (!entry.equals(registered.get(node))) {
+        put(entry, now);
+      }
+    });
+    return true;
+  }
+
+  /** Stores a new or changed registration, which also counts as contact with its node. */
+  void put(Entry entry, Now now) {
+    NodeId node = entry.registration().node();
+    registered.put(node, entry);
+    lastContact.put(node, now.monotonicNanos());
+    gone.remove(node);
+    updateFingerprint();
+  }
+
+  /** Removes a registration that is no longer in the bucket. */
+  void remove(NodeId node) {
+    Entry before = registered.remove(node);
+    lastContact.remove(node);
+    legacyMembers.remove(node);
+    if (before != null && before.registration().own()) {
+      gone.add(node); // it will register again if it is alive
+    }
+    updateFingerprint();
+  }
+
+  private void updateFingerprint() {
+    long sum = 1;
+    for (Entry entry : registered.values()) {
+      MemberRegistration one = entry.registration();
+      sum = 31 * sum + one.node().value().hashCode();
+      sum = 31 * sum + one.address().hashCode();
+      sum = 31 * sum + one.incarnation().getMostSignificantBits();
+      sum = 31 * sum + one.incarnation().getLeastSignificantBits();
+    }
+    fingerprint = sum;
+  }
+
+  /**
+   * Returns the registered members that have been silent long enough to expire. The timer restarts
+   * with each epoch and after this replica has been paused.
+   */
+  List<NodeId> expired(Now now) {
+    List<NodeId> silent = new ArrayList<>();
+    for (NodeId node : registered.keySet()) {
+      long last = Math.max(sinceNanos, lastContact.getOrDefault(node, sinceNanos));
+      if (!node.equals(context.self()) && now.monotonicNanos() - last >= expiryNanos) {
+        silent.add(node);
+      }
+    }
+    return silent;
+  }
+
+  /**
+   * Returns true if a registered member has reached the failure timeout since {@code beforeNanos}.
+   */
+  boolean fellSilent(long beforeNanos, Now now) {
+    for (NodeId node : registered.keySet()) {
+      long silentAt =
+          Math.max(sinceNanos, lastContact.getOrDefault(node, sinceNanos)) + silenceNanos;
+      if (!node.equals(context.self())
+          && silentAt > beforeNanos
+          && silentAt <= now.monotonicNanos()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Returns the configured members that run an older release and have no registration yet. */
+  List<NodeId> unregistered() {
+    return legacyMembers.stream()
+        .filter(node -> context.members().contains(node) && !registered.containsKey(node))
+        .toList();
+  }
+
+  /** Recomputes the membership and notifies the runtime if it has changed. */
+  void update(Now now, Effects out) {
+    RootManifest root = view.root();
+    long nowNanos = now.monotonicNanos();
+    boolean begins = reported == null || (root != null && root.epoch() != epoch);
+    if (begins || nowNanos - updatedNanos > pauseThresholdNanos) {
+      sinceNanos = nowNanos;
+    }
+    updatedNanos = nowNanos;
+    epoch = root == null ? 0 : root.epoch();
+    TreeMap<NodeId, Member> members = new TreeMap<>();
+    if (nowNanos - sinceNanos < expiryNanos || !isRegistered(root)) {
+      for (NodeId node : context.members()) {
+        if (!gone.contains(node)) {
+          members.put(node, new Member(node, Part.VOTER, ""));
+        }
+      }
+    }
+    registered.forEach((node, entry) ->
+        members.put(node, new Member(node, Part.VOTER, entry.registration().address())));
+    members.put(context.self(), new Member(context.self(), Part.VOTER, context.address()));
+    Configuration next = new Configuration(List.copyOf(members.values()), 0);
+    if (!next.equals(reported)) {
+      reported = next;
+      members.remove(context.self());
+      others = List.copyOf(members.keySet());
+      out.members(next);
+    }
+  }
+
+  /**
+   * Returns true if the leader is registered or is this replica. A leader on an older release does
+   * not register other members on their behalf.
+   */
+  private boolean isRegistered(@Nullable RootManifest root) {
+    return root != null
+        && (root.leader().node().equals(context.self())
+            || registered.containsKey(root.leader().node()));
+  }
+}

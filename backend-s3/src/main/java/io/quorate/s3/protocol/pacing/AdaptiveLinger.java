@@ -1,0 +1,39 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.pacing;
+
+/**
+ * The time for which a batch collects commands while another is in flight. It doubles when the
+ * store throttles and then decreases gradually.
+ */
+public final class AdaptiveLinger {
+  /** The smallest step, which lets a linger time of zero grow. */
+  private static final long LEAST_NANOS = 1_000_000L;
+
+  private final long baseNanos;
+  private final long maxNanos;
+  private long nanos;
+
+  /** Creates a linger time that starts at {@code baseNanos}. */
+  public AdaptiveLinger(long baseNanos, long maxNanos) {
+    this.baseNanos = baseNanos;
+    this.maxNanos = maxNanos;
+    this.nanos = baseNanos;
+  }
+
+  /** Returns the current linger time. */
+  public long nanos() {
+    return nanos;
+  }
+
+  /** Doubles the linger time, up to the maximum, after the store has throttled a request. */
+  public void grow() {
+    nanos = Math.min(maxNanos, Math.max(LEAST_NANOS, 2 * nanos));
+  }
+
+  /** Removes a sixteenth of the excess over the base, at least 1 ms, after a successful write. */
+  public void shrink() {
+    long excess = nanos - baseNanos;
+    nanos -= excess < LEAST_NANOS ? excess : Math.max(LEAST_NANOS, excess / 16);
+  }
+}

@@ -1,0 +1,74 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.pacing;
+
+/**
+ * Delays a batch until recently answered callers have submitted their next commands. Synchronous
+ * callers submit again at almost the same time. A batch sent before all have done so splits them
+ * permanently into two groups, each of which also waits for the other's PUT.
+ *
+ * <p>The wait ends when as many calls have arrived as were answered. Some callers may not submit
+ * again, so it also ends at about twice the time it took to deliver the results. It never exceeds
+ * one millisecond plus {@value #PER_CALLER_NANOS} ns per caller.
+ */
+final class ArrivalEstimator {
+  /** Time to process one result and the next call on a slow machine. */
+  private static final long PER_CALLER_NANOS = 20_000;
+
+  /** Assumed round-trip time to a caller. */
+  private static final long ROUND_TRIP_NANOS = 1_000_000;
+
+  private final long maxNanos;
+  private boolean expected;
+  private boolean answering;
+  private int waiting;
+  private int missing;
+  private long slot;
+  private long sinceNanos;
+  private long deadlineNanos;
+
+  /** Creates an instance that never waits longer than {@code maxNanos}. */
+  ArrivalEstimator(long maxNanos) {
+    this.maxNanos = maxNanos;
+  }
+
+  /** Starts waiting for this slot's callers, which get their results once it is applied. */
+  void stored(long storedSlot, int commands, long now) {
+    if (commands < 2) {
+      return; // a single caller has no others to wait for
+    }
+    missing = commands + (waitUntil(now) == now ? 0 : missing);
+    long until = now + Math.min(maxNanos, ROUND_TRIP_NANOS + commands * PER_CALLER_NANOS);
+    deadlineNanos = expected && deadlineNanos - until > 0 ? deadlineNanos : until;
+    expected = true;
+    answering = true;
+    slot = storedSlot;
+    sinceNanos = now;
+  }
+
+  /** Records that all slots up to {@code appliedSlot} are applied. */
+  void applied(long appliedSlot, long now) {
+    if (answering && appliedSlot >= slot) {
+      answering = false;
+      long until = now + Math.min(maxNanos, ROUND_TRIP_NANOS + now - sinceNanos);
+      deadlineNanos = deadlineNanos - until > 0 ? until : deadlineNanos;
+    }
+  }
+
+  /** Records the number of commands waiting for the next batch. */
+  void gathered(int commands) {
+    missing = Math.max(0, missing - Math.max(0, commands - waiting));
+    waiting = commands;
+    expected &= missing > 0;
+  }
+
+  /** Records that the waiting commands were sent. */
+  void onSent() {
+    waiting = 0;
+  }
+
+  /** Returns when the wait ends, or {@code now} if no caller is expected. */
+  long waitUntil(long now) {
+    return expected && deadlineNanos - now > 0 ? deadlineNanos : now;
+  }
+}

@@ -1,0 +1,116 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.pacing;
+
+import io.quorate.s3.S3Config;
+
+/**
+ * Decides when the leader sends its next batch. Every batch needs space in the window and a rate
+ * limit token. A batch that is not full also waits for recently answered callers to submit again
+ * ({@link ArrivalEstimator}) and, if a slot is in flight, until the linger time has passed since
+ * the last batch. The first command after a pause is therefore sent immediately, and a single
+ * synchronous client never lingers.
+ */
+public final class BatchScheduler {
+  private final long bytesInFlightMax;
+  private final CongestionWindow window;
+  private final AdaptiveLinger linger;
+  private final TokenBucket tokens;
+  private final ArrivalEstimator arrivals;
+  private boolean anySent;
+  private long lastSentAt;
+
+  /** Creates an instance that allows the first batch immediately. */
+  public BatchScheduler(S3Config.Append config) {
+    this.bytesInFlightMax = config.putBytesInFlightMax();
+    this.window = new CongestionWindow(config.putsInFlightMax());
+    this.linger = new AdaptiveLinger(config.linger().toNanos(), config.lingerMax().toNanos());
+    this.tokens = new TokenBucket(config.putsPerSecondMax(), config.putBurst());
+    this.arrivals = new ArrivalEstimator(config.linger().toNanos());
+  }
+
+  /**
+   * Returns the earliest time at which a batch may be sent, given the current state. A value at or
+   * before {@code now} means immediately. {@link Long#MAX_VALUE} means that an in-flight slot must
+   * complete first.
+   *
+   * @param full whether the batch has reached its size limit
+   * @param inFlight the number of in-flight slots
+   * @param bytesInFlight the total size of the in-flight slots
+   */
+  public long nextAt(boolean full, int inFlight, long bytesInFlight, long now) {
+    if (inFlight >= window.size() || (inFlight > 0 && bytesInFlight >= bytesInFlightMax)) {
+      return Long.MAX_VALUE;
+    }
+    long tokenAt = tokens.nextAt(now);
+    if (full) {
+      return tokenAt;
+    }
+    long at = later(tokenAt, arrivals.waitUntil(now));
+    return inFlight == 0 || !anySent ? at : later(at, lastSentAt + linger.nanos());
+  }
+
+  private static long later(long one, long other) {
+    return one - other > 0 ? one : other;
+  }
+
+  /** Records the number of commands waiting for the next batch. */
+  public void gathered(int commands) {
+    arrivals.gathered(commands);
+  }
+
+  /** Returns true if recent PUTs have exceeded the sustainable rate and the budget is low. */
+  public boolean isBudgetLow(long now) {
+    return tokens.isLow(now);
+  }
+
+  /** Records that a batch was sent. */
+  public void onSent(long now) {
+    tokens.take(now);
+    arrivals.onSent();
+    anySent = true;
+    lastSentAt = now;
+  }
+
+  /** Records a retry or hedge, which costs one token like any other PUT. */
+  public void onRetry(long now) {
+    tokens.take(now);
+  }
+
+  /** Records that a slot was stored. */
+  public void stored() {
+    window.stored();
+    linger.shrink();
+  }
+
+  /** Records that a slot is committed, so its callers are about to get their results. */
+  public void committed(long slot, int commands, long now) {
+    arrivals.stored(slot, commands, now);
+  }
+
+  /** Records that all slots up to {@code slot} are applied and their callers have their results. */
+  public void applied(long slot, long now) {
+    arrivals.applied(slot, now);
+  }
+
+  /**
+   * Slows down after the store has throttled a request.
+   *
+   * @param sentAt when the throttled request was sent
+   */
+  public void throttled(long sentAt, long now) {
+    if (window.throttled(sentAt, now)) {
+      linger.grow();
+    }
+  }
+
+  /** Returns the current limit on in-flight slots. */
+  public int window() {
+    return window.size();
+  }
+
+  /** Returns how long a batch currently collects commands while another is in flight. */
+  public long lingerNanos() {
+    return linger.nanos();
+  }
+}

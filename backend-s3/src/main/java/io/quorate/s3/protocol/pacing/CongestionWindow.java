@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.pacing;
+
+/**
+ * The limit on in-flight slots. It halves when the store throttles and grows by one after each full
+ * window of successful writes.
+ */
+public final class CongestionWindow {
+  private final int max;
+  private int size;
+  private int storedSince;
+  private long cutAt = Long.MIN_VALUE;
+
+  /** Creates a window of the maximum size. */
+  public CongestionWindow(int max) {
+    this.max = max;
+    this.size = max;
+  }
+
+  /** Returns the current limit on in-flight slots. */
+  public int size() {
+    return size;
+  }
+
+  /** Returns true if the window is below its maximum size. */
+  public boolean narrowed() {
+    return size < max;
+  }
+
+  /** Records that a slot was stored. */
+  public void stored() {
+    storedSince++;
+    if (size < max && storedSince >= size) {
+      size++;
+      storedSince = 0;
+    }
+  }
+
+  /**
+   * Halves the window after a throttled request. Requests that were in flight together cause only
+   * one reduction.
+   *
+   * @param sentAt when the throttled request was sent
+   * @return true if the window was reduced
+   */
+  public boolean throttled(long sentAt, long now) {
+    if (cutAt != Long.MIN_VALUE && sentAt - cutAt < 0) {
+      return false;
+    }
+    cutAt = now;
+    size = Math.max(1, size / 2);
+    storedSince = 0;
+    return true;
+  }
+}

@@ -1,0 +1,46 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms a fatal finding, such as a missing required object, before the replica halts. The
+ * finding must persist for some time, because a store that has just started or been replaced may
+ * briefly report existing objects as missing. Rule: Doubt what would halt you.
+ */
+public final class FaultConfirmation {
+  private static final long CONFIRMATION_NANOS = 5_000_000_000L;
+
+  private @Nullable String found;
+  private long firstNanos;
+  private int times;
+
+  /**
+   * Records one observation of a finding.
+   *
+   * @param what the finding; a different one restarts the confirmation period
+   * @param sentNanos when the request was sent
+   * @return true if the finding is confirmed
+   */
+  public boolean isConfirmed(String what, long sentNanos) {
+    if (!what.equals(found)) {
+      found = what;
+      firstNanos = sentNanos;
+      times = 0;
+    }
+    times++;
+    return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;
+  }
+
+  /** Returns how often the current finding was observed, or 0 if there is none. */
+  public int times() {
+    return times;
+  }
+
+  /** Clears the current finding. */
+  public void end() {
+    found = null;
+    times = 0;
+  }
+}

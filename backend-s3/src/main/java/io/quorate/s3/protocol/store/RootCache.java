@@ -1,0 +1,140 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.log.HardState;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Holds the latest root that this replica has seen, including before a restart, and validates other
+ * roots against it.
+ *
+ * <p>Rule: Refuse a root that goes back. The version, epoch, snapshot and watermark of accepted
+ * roots never decrease.
+ */
+public final class RootCache {
+
+  /** The result of validating a root. */
+  public sealed interface ValidationResult {
+    /** The root is already known. */
+    record Unchanged() implements ValidationResult {}
+
+    /** The root is newer and has replaced the known one. */
+    record Newer() implements ValidationResult {}
+
+    /** The response is stale: a newer root arrived while it was in flight. */
+    record Stale() implements ValidationResult {}
+
+    /** The root is unacceptable and the replica must halt. */
+    record Invalid(String message) implements ValidationResult {}
+  }
+
+  private final ObjectKeys keys;
+  private HardState floor = HardState.NONE;
+  private @Nullable RootManifest root;
+  private @Nullable String etag;
+
+  /** Creates a view that has seen no root. */
+  public RootCache(ObjectKeys keys) {
+    this.keys = keys;
+  }
+
+  /** Restores the state persisted before a restart. */
+  public void restore(HardState seen) {
+    floor = seen;
+  }
+
+  /**
+   * Returns the latest root's identity. Requests sent from now on must not return an older root.
+   */
+  public HardState floor() {
+    return floor;
+  }
+
+  /** Returns the latest root, or null if this process has not read one yet. */
+  public @Nullable RootManifest root() {
+    return root;
+  }
+
+  /** Returns the latest root, which must already have been read. */
+  public RootManifest known() {
+    RootManifest present = root;
+    if (present == null) {
+      throw new IllegalStateException("the root has not been read yet");
+    }
+    return present;
+  }
+
+  /** Returns the latest root's ETag, or null if this process has not read a root yet. */
+  public @Nullable String etag() {
+    return etag;
+  }
+
+  /** Returns true if {@code other} is still the latest known root. */
+  public boolean isCurrent(RootManifest other) {
+    RootManifest present = root;
+    return present != null && present.sameAs(other);
+  }
+
+  /**
+   * Validates a root and adopts it if it is newer.
+   *
+   * @param atSend the value of {@link #floor()} when the request was sent; the response may be
+   *     older than the current floor, but not older than this
+   */
+  public ValidationResult accept(RootManifest found, String foundEtag, HardState atSend) {
+    String fault = fault(found, atSend);
+    if (fault != null) {
+      return new ValidationResult.Invalid(fault);
+    }
+    if (found.version() < floor.version()) {
+      return new ValidationResult.Stale();
+    }
+    RootManifest before = root;
+    if (before != null && before.sameAs(found)) {
+      etag = foundEtag;
+      return new ValidationResult.Unchanged();
+    }
+    if (before != null
+        && (found.epoch() < before.epoch() || found.truncateSlot() < before.truncateSlot())) {
+      return new ValidationResult.Invalid(
+          keys.root()
+              + " version "
+              + found.version()
+              + " has a lower epoch or watermark than version "
+              + before.version());
+    }
+    root = found;
+    etag = foundEtag;
+    floor = new HardState(found.group(), found.version(), found.nonce(), found.epoch());
+    return new ValidationResult.Newer();
+  }
+
+  private @Nullable String fault(RootManifest found, HardState atSend) {
+    if (floor.version() > 0 && !found.group().equals(floor.group())) {
+      return keys.root()
+          + " belongs to another group with the same name (id "
+          + found.group()
+          + ", expected "
+          + floor.group()
+          + "). Correct quorate.s3.prefix or the bucket, or remove this replica's data "
+          + "directory to join the group in the bucket";
+    }
+    boolean fork = found.version() == atSend.version() && !found.nonce().equals(atSend.nonce());
+    if (found.version() < atSend.version() || (atSend.version() > 0 && fork)) {
+      return keys.root()
+          + " was rolled back to version "
+          + found.version()
+          + ", but this replica has seen version "
+          + atSend.version()
+          + ". The bucket was restored from an older copy. Restore its latest state, "
+          + "or remove the data directories of all replicas to accept the data loss";
+    }
+    if (found.state() == RootManifest.GroupState.TOMBSTONE) {
+      return keys.root() + " marks this group as destroyed; choose another group or prefix";
+    }
+    return null;
+  }
+}

@@ -1,0 +1,118 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.log.HardState;
+
+/**
+ * One logical compare-and-set of the root. All attempts carry the same bytes. After an error, the
+ * outcome is determined by reading the root, never from the error itself.
+ *
+ * <p>Rule: Give each root a new nonce. Rule: Read back what is unclear.
+ */
+public final class RootUpdate {
+
+  /** Receives the outcome of the replacement. */
+  public interface Listener {
+    /** Called when the replacement has succeeded and is the latest known root. */
+    void onReplaced(Now now, Effects out);
+
+    /** Called when the replacement can no longer succeed, or has already been overwritten. */
+    void onSuperseded(Now now, Effects out);
+  }
+
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final RootReader reader;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
+  private final RootManifest baseRoot;
+  private final String etag;
+  private final RootManifest next;
+  private final byte[] bytes;
+  private final Listener listener;
+  private int attempts;
+  private boolean ended;
+
+  /**
+   * Prepares a replacement of {@code baseRoot}.
+   *
+   * @param etag the ETag of {@code baseRoot}
+   * @param next the new root, which must have a fresh nonce
+   */
+  public RootUpdate(
+      StoreContext store,
+      RootManifest baseRoot,
+      String etag,
+      RootManifest next,
+      Listener listener) {
+    this.context = store.context();
+    this.view = store.view();
+    this.reader = store.reader();
+    this.requests = store.requests();
+    this.timers = store.timers();
+    this.baseRoot = baseRoot;
+    this.etag = etag;
+    this.next = next;
+    this.bytes = next.bytes();
+    this.listener = listener;
+  }
+
+  /** Returns true if {@code root} is the root that this replacement writes. */
+  public boolean writes(RootManifest root) {
+    return root.sameAs(next);
+  }
+
+  /** Stops retrying and ignores any outstanding response. */
+  public void abandon() {
+    ended = true;
+  }
+
+  /** Sends one attempt to replace the root. */
+  public void send(Now now, Effects out) {
+    if (ended) {
+      return;
+    }
+    attempts++;
+    HardState atSend = view.floor();
+    requests.attempt(
+        new ObjectRequest.Replace(context.keys().root(), bytes, etag),
+        attempts,
+        (result, sentNanos, then, effects) -> {
+          if (ended) {
+            return;
+          }
+          if (result instanceof ObjectResult.Stored stored) {
+            view.accept(next, stored.etag(), atSend);
+            resolve(then, effects);
+          } else {
+            // A 412 may be caused by our own earlier attempt. After any other error, the write may
+            // still be executed.
+            reader.read((sent, later, more) -> resolve(later, more), then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void resolve(Now now, Effects out) {
+    if (ended) {
+      return;
+    }
+    if (view.isCurrent(baseRoot)) {
+      timers.at(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+      return;
+    }
+    ended = true;
+    if (view.isCurrent(next)) {
+      listener.onReplaced(now, out);
+    } else {
+      listener.onSuperseded(now, out);
+    }
+  }
+}

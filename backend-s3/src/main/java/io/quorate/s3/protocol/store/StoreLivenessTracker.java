@@ -1,0 +1,46 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import io.quorate.core.protocol.ObjectResult;
+
+/**
+ * Tracks how long the store has not responded to one type of request. A store that is slow,
+ * throttles or loses responses affects all replicas equally. As long as it responds occasionally,
+ * another leader would do no better. Rule: Take over only from a silent leader.
+ */
+final class StoreLivenessTracker {
+  /**
+   * The number of timeouts for which 503 counts as a response. It is limited because a gateway that
+   * has lost its store may also return 503, and only to this replica.
+   */
+  private static final int THROTTLED_TIMEOUT_FACTOR = 6;
+
+  private long answeredNanos = Long.MIN_VALUE;
+  private long throttledNanos = Long.MIN_VALUE;
+
+  /** Records the result of a request. */
+  void on(ObjectResult result, long nowNanos) {
+    if (StoreRequestTracker.isDefinite(result) || result instanceof ObjectResult.Conflict) {
+      answeredNanos = nowNanos;
+    } else if (result instanceof ObjectResult.Throttled) {
+      throttledNanos = nowNanos;
+    }
+  }
+
+  /**
+   * Returns the time since which the store has been silent.
+   *
+   * @param sinceNanos when the oldest outstanding operation began, or {@link Long#MAX_VALUE} if
+   *     there is none
+   * @param timeoutNanos how long silence is tolerated
+   */
+  long silentSince(long sinceNanos, long timeoutNanos) {
+    if (sinceNanos == Long.MAX_VALUE) {
+      return sinceNanos;
+    }
+    long since = Math.max(sinceNanos, answeredNanos);
+    long most = since + (THROTTLED_TIMEOUT_FACTOR - 1) * timeoutNanos;
+    return Math.max(since, Math.min(throttledNanos, most));
+  }
+}

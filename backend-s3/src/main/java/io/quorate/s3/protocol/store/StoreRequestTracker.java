@@ -1,0 +1,251 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.time.Backoff;
+import io.quorate.s3.S3Config;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks this replica's outstanding requests to the bucket by IDs that are never reused. It also
+ * keeps the latest store error for status output.
+ */
+public final class StoreRequestTracker {
+
+  /** Receives the result of one attempt. */
+  public interface ResponseHandler {
+    /**
+     * Called when the attempt has ended.
+     *
+     * @param sentNanos when the attempt was sent
+     */
+    void on(ObjectResult result, long sentNanos, Now now, Effects out);
+  }
+
+  /** Receives the number of failures so far after each failed attempt. */
+  public interface FailureListener {
+    void on(int failures, Now now);
+  }
+
+  private record PendingRequest(ObjectRequest request, long sentNanos, ResponseHandler handler) {}
+
+  private final TreeMap<Long, PendingRequest> pending = new TreeMap<>();
+  private final TimerQueue timers;
+  private final Backoff backoff;
+  private final long timeoutMinNanos;
+  private final long timeoutMaxNanos;
+  private final StoreLivenessTracker reads = new StoreLivenessTracker();
+  private final StoreLivenessTracker writes = new StoreLivenessTracker();
+  private long latencyNanos;
+  private long lastId;
+  private @Nullable String lastError;
+
+  /** Creates an instance with no outstanding requests. */
+  public StoreRequestTracker(ReplicaContext context, TimerQueue timers) {
+    S3Config.Requests config = context.config().requests();
+    this.timers = timers;
+    this.backoff = new Backoff(config.backoffMin(), config.backoffMax(), context.random());
+    this.timeoutMinNanos = config.attemptTimeoutMin().toNanos();
+    this.timeoutMaxNanos = config.attemptTimeoutMax().toNanos();
+  }
+
+  /** Returns the latest store error, or null if the store is healthy. */
+  public @Nullable String lastError() {
+    return lastError;
+  }
+
+  /** Returns the backoff after the given failed attempt. Attempts are numbered from 1. */
+  public long backoffNanos(int attempt) {
+    return backoff.afterAttempt(attempt);
+  }
+
+  /** Returns the delay after which to hedge this attempt, in case its response is lost. */
+  public long hedgeDelayNanos(int attempt) {
+    return timeoutNanos(attempt, timeoutMinNanos) / 4;
+  }
+
+  /**
+   * Makes one attempt.
+   *
+   * @param attempt the attempt number, starting at 1; later attempts get longer timeouts
+   */
+  public void attempt(
+      ObjectRequest request, int attempt, ResponseHandler handler, Now now, Effects out) {
+    attempt(request, attempt, timeoutMinNanos, handler, now, out);
+  }
+
+  /**
+   * Returns when the store stopped responding to reads; see {@link
+   * StoreLivenessTracker#silentSince}.
+   */
+  public long noReadSince(long sinceNanos, long timeoutNanos) {
+    return reads.silentSince(sinceNanos, timeoutNanos);
+  }
+
+  /**
+   * Returns when the store stopped responding to writes; see {@link
+   * StoreLivenessTracker#silentSince}.
+   */
+  public long noWriteSince(long sinceNanos, long timeoutNanos) {
+    return writes.silentSince(sinceNanos, timeoutNanos);
+  }
+
+  /** Makes one attempt, using {@code leastNanos} as the minimum timeout. */
+  public void attempt(
+      ObjectRequest request,
+      int attempt,
+      long leastNanos,
+      ResponseHandler handler,
+      Now now,
+      Effects out) {
+    lastId++;
+    pending.put(lastId, new PendingRequest(request, now.monotonicNanos(), handler));
+    out.object(lastId, request, timeoutNanos(attempt, leastNanos));
+  }
+
+  /**
+   * Retries a request until it has a definite result or is no longer wanted. Use only for
+   * idempotent requests: reads, deletes and writes to keys that are never reused.
+   */
+  public void sendWithRetries(
+      ObjectRequest request,
+      BooleanSupplier wanted,
+      ResponseHandler handler,
+      Now now,
+      Effects out) {
+    sendWithRetries(request, wanted, (failures, then) -> {}, handler, now, out);
+  }
+
+  /** Retries an idempotent request like the other overload, and reports each failure. */
+  public void sendWithRetries(
+      ObjectRequest request,
+      BooleanSupplier wanted,
+      FailureListener failure,
+      ResponseHandler handler,
+      Now now,
+      Effects out) {
+    repeat(request, 1, 1, wanted, failure, handler, now, out);
+  }
+
+  /** Receives one key of a listing. */
+  public interface KeyVisitor {
+    void on(String key, Now now, Effects out);
+  }
+
+  /** Visits all keys with a prefix, page by page, for as long as they are wanted. */
+  public void list(
+      ObjectRequest.List page, BooleanSupplier wanted, KeyVisitor visitor, Now now, Effects out) {
+    ResponseHandler handler =
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Listed listed) {
+            listed.items().forEach(item -> visitor.on(item.key(), then, effects));
+            if (listed.continuation() != null) {
+              var next = new ObjectRequest.List(page.key(), listed.continuation());
+              list(next, wanted, visitor, then, effects);
+            }
+          }
+        };
+    sendWithRetries(page, wanted, handler, now, out);
+  }
+
+  private void repeat(
+      ObjectRequest request,
+      int attempt,
+      int timeoutLevel,
+      BooleanSupplier wanted,
+      FailureListener failure,
+      ResponseHandler handler,
+      Now now,
+      Effects out) {
+    ResponseHandler retryHandler =
+        (result, sentNanos, then, effects) -> {
+          if (!wanted.getAsBoolean()) {
+            return;
+          }
+          if (isDefinite(result)) {
+            handler.on(result, sentNanos, then, effects);
+            return;
+          }
+          failure.on(attempt, then);
+          int next = timeoutLevel + (isTimeout(result, sentNanos, then) ? 1 : 0);
+          timers.at(
+              then.monotonicNanos() + backoffNanos(attempt),
+              (later, more) -> {
+                if (wanted.getAsBoolean()) {
+                  repeat(request, attempt + 1, next, wanted, failure, handler, later, more);
+                }
+              });
+        };
+    attempt(request, timeoutLevel, retryHandler, now, out);
+  }
+
+  /**
+   * Returns a timeout that grows with each attempt and with the store's recent latency. A slow
+   * response is as useful as a fast one, but only if the request has not timed out.
+   */
+  private long timeoutNanos(int attempt, long leastNanos) {
+    long first = Math.min(timeoutMaxNanos, Math.max(leastNanos, 2 * latencyNanos));
+    return Math.min(timeoutMaxNanos, first << Math.min(2 * (attempt - 1), 10));
+  }
+
+  /**
+   * Returns true if an attempt timed out, as opposed to failing quickly with an error. Half of the
+   * minimum timeout is enough, because the timeout may have been measured with another clock.
+   */
+  public boolean isTimeout(ObjectResult result, long sentNanos, Now now) {
+    return result instanceof ObjectResult.Unclear
+        && now.monotonicNanos() - sentNanos >= timeoutMinNanos / 2;
+  }
+
+  /** Returns true if the result is neither a transient failure nor a refusal. */
+  public static boolean isDefinite(ObjectResult result) {
+    return !result.isTransient() && !(result instanceof ObjectResult.Refused);
+  }
+
+  /** Passes a result to the callback of its request. */
+  public void onDone(long id, ObjectResult result, Now now, Effects out) {
+    PendingRequest done = pending.remove(id);
+    if (done == null) {
+      out.trace(new Trace.Noted("s3 request", "ignoring the response to unknown request " + id));
+      return;
+    }
+    if (isDefinite(result)) {
+      latencyNanos = Math.max(now.monotonicNanos() - done.sentNanos, latencyNanos / 2);
+    }
+    (done.request.mutates() ? writes : reads).on(result, now.monotonicNanos());
+    recordError(done.request, result, out);
+    done.handler.on(result, done.sentNanos, now, out);
+  }
+
+  private void recordError(ObjectRequest request, ObjectResult result, Effects out) {
+    String seen =
+        switch (result) {
+          case ObjectResult.Refused refused ->
+              "the store rejected the request for " + request.key() + ": " + refused.what();
+          case ObjectResult.Unclear unclear ->
+              "the request for " + request.key() + " has an unknown outcome: " + unclear.what();
+          case ObjectResult.Throttled throttled -> "the store is throttling requests";
+          default -> null;
+        };
+    boolean changed =
+        lastError == null || result instanceof ObjectResult.Refused && !lastError.equals(seen);
+    if (seen != null && changed) {
+      recordError(seen, out);
+    } else if (seen != null || isDefinite(result)) {
+      lastError = seen;
+    }
+  }
+
+  /** Records and traces a problem with the bucket, which may be found in a successful response. */
+  void recordError(String seen, Effects out) {
+    out.trace(new Trace.Noted("s3 store", seen));
+    lastError = seen;
+  }
+}

@@ -1,0 +1,49 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import java.util.Comparator;
+import java.util.TreeMap;
+
+/** A timer queue. Actions cannot be cancelled, so each must check whether it is still needed. */
+public final class TimerQueue {
+
+  /** A scheduled action or callback. */
+  public interface Action {
+    /** Runs the action if it is still needed. */
+    void run(Now now, Effects out);
+  }
+
+  private record TimerKey(long atNanos, long order) {}
+
+  private final TreeMap<TimerKey, Action> actions =
+      new TreeMap<>(Comparator.comparingLong(TimerKey::atNanos).thenComparingLong(TimerKey::order));
+  private long orders;
+
+  /** Schedules an action for the given time. */
+  public void at(long atNanos, Action action) {
+    actions.put(new TimerKey(atNanos, orders++), action);
+  }
+
+  /** Runs the actions that are due. Actions that they schedule wait for the next tick. */
+  public void run(Now now, Effects out) {
+    long before = orders;
+    while (!actions.isEmpty()) {
+      TimerKey first = actions.firstKey();
+      if (first.atNanos > now.monotonicNanos() || first.order >= before) {
+        return;
+      }
+      Action action = actions.remove(first);
+      if (action != null) {
+        action.run(now, out);
+      }
+    }
+  }
+
+  /** Returns when the next action is due, or {@link Long#MAX_VALUE} if there is none. */
+  public long deadlineNanos() {
+    return actions.isEmpty() ? Long.MAX_VALUE : actions.firstKey().atNanos;
+  }
+}

@@ -1,0 +1,99 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.storage;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.node.plugin.GroupSeed;
+import io.quorate.node.plugin.ObjectStorage;
+import io.quorate.node.plugin.SharedLog;
+import io.quorate.node.plugin.StartException;
+import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.s3.backup.GroupRestorer;
+import io.quorate.s3.folder.DirectoryObjectStore;
+import io.quorate.s3.inspect.BucketInspector;
+import io.quorate.s3.inspect.InspectionReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The log in the configured store. Read-only operations skip the probe, because it writes. */
+public final class S3SharedLog implements SharedLog {
+  /** The placeholder leader of a restored group with unknown members, until one takes over. */
+  private static final NodeId PLACEHOLDER_LEADER = NodeId.of("nobody");
+
+  private final StoreLocation location;
+  private final String prefix;
+  private final int partBytes;
+  private final ObjectStorage storage;
+
+  /**
+   * Creates a log that opens the store on demand.
+   *
+   * @param partBytes the maximum number of snapshot bytes in one object
+   * @param storage opens the store when a group is to be created
+   */
+  public S3SharedLog(StoreLocation location, String prefix, int partBytes, ObjectStorage storage) {
+    this.location = location;
+    this.prefix = prefix;
+    this.partBytes = partBytes;
+    this.storage = storage;
+  }
+
+  @Override
+  public String occupant(GroupId group) {
+    if (location instanceof StoreLocation.Directory directory
+        && !Files.isDirectory(directory.path())) {
+      return "";
+    }
+    try (ObjectStore store = open()) {
+      return new GroupRestorer(store, prefix, group).existingGroupError();
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public void found(GroupId group, List<NodeId> members, GroupSeed seed) throws IOException {
+    NodeId first = members.isEmpty() ? PLACEHOLDER_LEADER : members.getFirst();
+    try (ObjectStore store = storage.open(group, first)) {
+      new GroupRestorer(store, prefix, group).createGroup(first, seed, partBytes);
+    }
+  }
+
+  @Override
+  public Inspection inspect(GroupId group, long nowNanos) {
+    try (ObjectStore store = open()) {
+      InspectionReport report = BucketInspector.inspect(store, prefix, group, nowNanos);
+      return new Inspection(
+          report.facts(), report.notes(), report.damage(), report.createdLastHour());
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public List<String> read(GroupId group, Consumer<Entry> entries) {
+    try (ObjectStore store = open()) {
+      return BucketInspector.readLog(store, prefix, group, entries);
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  private ObjectStore open() throws IOException {
+    return switch (location) {
+      case StoreLocation.Directory directory -> {
+        if (!Files.isDirectory(directory.path())) {
+          // Opening the store would create the directory.
+          throw new IOException("directory " + directory.path() + " does not exist");
+        }
+        yield DirectoryObjectStore.open(directory.path());
+      }
+      case StoreLocation.Bucket bucket -> AwsObjectStore.open(bucket.access());
+    };
+  }
+}

@@ -1,0 +1,132 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.node.plugin.BackupStore;
+import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.sim.memory.MemoryObjectStore;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests backup and restore cleanup when the store executes a request but the response is lost. */
+public final class BackupCleanupTest {
+  private static final byte[] CONTENT = {1, 2, 3};
+  private static final byte[] MANIFEST = {'m'};
+
+  private final MemoryObjectStore.Bucket bucket = new MemoryObjectStore.Bucket();
+  private final S3BackupStore backups = new S3BackupStore(bucket.open(), "s3://b", "");
+
+  /** Executes all requests, but interrupts the caller instead of answering those of one type. */
+  private ObjectStore interrupting(Class<? extends ObjectRequest> type) {
+    ObjectStore store = bucket.open();
+    return new ObjectStore() {
+      @Override
+      public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+        Listener interrupt = result -> Thread.currentThread().interrupt();
+        store.submit(request, timeoutNanos, type.isInstance(request) ? interrupt : listener);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  @AfterEach
+  void clearInterrupt() {
+    boolean unused = Thread.interrupted();
+  }
+
+  private static void take(BackupStore to, String name) throws IOException {
+    try (BackupStore.Draft draft = to.create(name, MANIFEST)) {
+      draft.content().write(CONTENT);
+      draft.publish();
+    }
+  }
+
+  private List<String> keys() throws IOException {
+    clearInterrupt();
+    return BlockingStore.forBackups(bucket.open()).list("").stream()
+        .map(item -> item.key())
+        .toList();
+  }
+
+  @Test
+  public void backupInterruptedDuringManifestWriteKeepsItsParts() throws IOException {
+    S3BackupStore faulty =
+        new S3BackupStore(interrupting(ObjectRequest.Create.class), "s3://b", "");
+    assertThatThrownBy(() -> take(faulty, "monday")).isInstanceOf(InterruptedIOException.class);
+    clearInterrupt();
+
+    assertThat(backups.list()).containsEntry("monday", true);
+    assertThat(keys()).as("manifest and part").hasSize(2);
+    assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
+  }
+
+  @Test
+  void aFailedCleanupDoesNotFailTheBackup() throws IOException {
+    take(new S3BackupStore(interrupting(ObjectRequest.List.class), "s3://b", ""), "monday");
+    clearInterrupt();
+
+    assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
+  }
+
+  @Test
+  void theLoserOfARaceDeletesOnlyItsOwnParts() throws IOException {
+    try (BackupStore.Draft late = backups.create("monday", MANIFEST)) {
+      take(backups, "monday");
+      late.content().write(9);
+      assertThatThrownBy(late::publish)
+          .hasMessageContaining("created concurrently by another writer");
+    }
+
+    assertThat(keys()).hasSize(2);
+    assertThat(backups.content("monday")).hasBinaryContent(CONTENT);
+  }
+
+  @Test
+  void deleteKeepsBackupsNestedUnderTheSameName() throws IOException {
+    S3BackupStore nested = new S3BackupStore(bucket.open(), "s3://b/orders", "orders");
+    take(nested, "monday");
+
+    take(backups, "orders");
+    backups.delete("orders");
+
+    assertThat(nested.content("monday")).hasBinaryContent(CONTENT);
+    assertThat(keys()).hasSize(2);
+  }
+
+  @Test
+  void backupWithoutManifestIsIncomplete() throws IOException {
+    BlockingStore.forBackups(bucket.open())
+        .put("monday/", new byte[0]); // a directory marker from the S3 console
+
+    assertThat(backups.list()).containsEntry("monday", false);
+  }
+
+  @Test
+  public void restoreInterruptedDuringRootWriteKeepsItsSnapshot() throws IOException {
+    SnapshotRef draft =
+        new SnapshotRef("s", 5, 1, ChainHash.ROOT, 9, 0, new byte[0], 0, new byte[0]);
+    GroupSeed seed = new GroupSeed(draft, 7, out -> out.write(CONTENT));
+    GroupRestorer root =
+        new GroupRestorer(interrupting(ObjectRequest.Create.class), "", GroupId.of("orders"));
+
+    assertThatThrownBy(() -> root.createGroup(NodeId.of("n1"), seed, 1024))
+        .isInstanceOf(InterruptedIOException.class);
+
+    assertThat(keys()).as("root, manifest and part").hasSize(3);
+  }
+}

@@ -1,0 +1,114 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DirectoryObjectStoreTest {
+  @TempDir Path tempDir;
+
+  @Test
+  void keysRoundTripThroughFileNames() {
+    Random random = new Random(11);
+    List<String> keys = new ArrayList<>(List.of("a", "A", "a/b", "a//b", "/a", "a/", "..", "ä/ß"));
+    for (int i = 0; i < 500; i++) {
+      StringBuilder key = new StringBuilder();
+      for (int c = random.nextInt(12); c >= 0; c--) {
+        key.append("abAB/.%-_ ü".charAt(random.nextInt(11)));
+      }
+      keys.add(key.toString());
+    }
+    for (String key : keys) {
+      List<String> names = KeyPaths.names(key);
+      assertThat(names).allMatch(name -> name.matches("([a-z0-9_-]|%[0-9a-f]{2}|%)+(\\.object)?"));
+      StringBuilder back = new StringBuilder();
+      for (String name : names) {
+        back.append(KeyPaths.decode(name.replace(KeyPaths.SUFFIX, "")));
+        back.append(name.endsWith(KeyPaths.SUFFIX) ? "" : "/");
+      }
+      assertThat(back.toString()).isEqualTo(key);
+    }
+  }
+
+  @Test
+  void keyCannotEscapeTheDirectory() throws IOException {
+    Path inner = tempDir.resolve("inner");
+    try (DirectoryObjectStore store = DirectoryObjectStore.open(inner)) {
+      assertThat(
+              StoreWriterProcess.call(
+                  store, new ObjectRequest.Put("../../../outside", new byte[1])))
+          .isInstanceOf(ObjectResult.Stored.class);
+    }
+    try (Stream<Path> outside = Files.list(tempDir)) {
+      assertThat(outside).containsExactly(inner);
+    }
+  }
+
+  @Test
+  void aKeyThatIsTooLongForAFileNameIsRefused() throws IOException {
+    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
+      ObjectResult result =
+          StoreWriterProcess.call(store, new ObjectRequest.Put("x".repeat(300), new byte[1]));
+      assertThat(result)
+          .isInstanceOfSatisfying(
+              ObjectResult.Refused.class,
+              refused -> assertThat(refused.what()).contains("use a shorter prefix"));
+    }
+  }
+
+  @Test
+  void deletingLastObjectRemovesItsDirectory() throws IOException {
+    try (DirectoryObjectStore store = DirectoryObjectStore.open(tempDir)) {
+      StoreWriterProcess.call(store, new ObjectRequest.Put("snap/1/manifest", new byte[1]));
+      StoreWriterProcess.call(store, new ObjectRequest.Put("snap/1/part", new byte[1]));
+      StoreWriterProcess.call(store, new ObjectRequest.Put("snap/2/part", new byte[1]));
+      StoreWriterProcess.call(store, new ObjectRequest.Delete("snap/1/manifest"));
+      StoreWriterProcess.call(store, new ObjectRequest.Delete("snap/1/part"));
+      assertThat(names(tempDir.resolve("objects/snap"))).containsExactly("2");
+      StoreWriterProcess.call(store, new ObjectRequest.Delete("snap/2/part"));
+      assertThat(names(tempDir.resolve("objects"))).isEmpty();
+    }
+  }
+
+  private static List<String> names(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.map(file -> String.valueOf(file.getFileName())).toList();
+    }
+  }
+
+  /**
+   * A replica and its node both close the store. That must not affect other stores in the process.
+   */
+  @Test
+  void doubleCloseKeepsSharedLocksOpen() throws IOException {
+    try (DirectoryObjectStore neighbour = DirectoryObjectStore.open(tempDir)) {
+      DirectoryObjectStore store = DirectoryObjectStore.open(tempDir);
+      store.close();
+      store.close();
+      assertThat(StoreWriterProcess.call(neighbour, new ObjectRequest.Put("key", new byte[1])))
+          .isInstanceOf(ObjectResult.Stored.class);
+    }
+  }
+
+  @Test
+  void reportsUnusableDirectory() throws IOException {
+    Path file = Files.writeString(tempDir.resolve("file"), "not a directory");
+    assertThatThrownBy(() -> DirectoryObjectStore.open(file))
+        .isInstanceOf(IOException.class)
+        .hasMessageContaining(file.toString())
+        .hasMessageContaining("choose a writable directory");
+  }
+}

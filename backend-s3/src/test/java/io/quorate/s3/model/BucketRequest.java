@@ -1,0 +1,39 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.model;
+
+/** An in-flight request that modifies the bucket. */
+sealed interface BucketRequest {
+
+  /** Creates an entry in the sender's epoch. */
+  record CreateEntry(int node, int incarnation, int epoch, int slot, int command)
+      implements BucketRequest {}
+
+  /** Creates a seal. */
+  record CreateSeal(int node, int epoch, int slot) implements BucketRequest {}
+
+  /** Updates the root to start a new epoch at {@code end}. */
+  record TakeOver(int node, int incarnation, int ifMatch, int version, int end)
+      implements BucketRequest {}
+
+  /** Updates the root to reference a new snapshot. */
+  record Publish(int node, int incarnation, int ifMatch, int version, int slot)
+      implements BucketRequest {}
+
+  /** Deletes a slot. */
+  record Delete(int epoch, int slot) implements BucketRequest {}
+
+  default long fingerprint() {
+    return switch (this) {
+      case CreateEntry r -> fingerprint(1, r.node, r.incarnation, r.epoch, r.slot, r.command);
+      case CreateSeal r -> fingerprint(2, r.node, 0, r.epoch, r.slot, 0);
+      case TakeOver r -> fingerprint(3, r.node, r.incarnation, r.ifMatch, r.version, r.end);
+      case Publish r -> fingerprint(4, r.node, r.incarnation, r.ifMatch, r.version, r.slot);
+      case Delete r -> fingerprint(5, 0, 0, r.epoch, r.slot, 0);
+    };
+  }
+
+  private static long fingerprint(int kind, int a, int b, int c, int d, int e) {
+    return new StateFingerprint().add(kind | a << 8 | b << 16 | c << 24).add(d | e << 8).value();
+  }
+}

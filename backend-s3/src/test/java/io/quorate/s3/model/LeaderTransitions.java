@@ -1,0 +1,249 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.model;
+
+import io.quorate.s3.model.SafetyViolation.Invariant;
+
+/**
+ * Model transitions of a leader, which appends entries, publishes snapshots and detects the end of
+ * its epoch.
+ */
+final class LeaderTransitions {
+  private LeaderTransitions() {}
+
+  static void next(ModelState state, int node, TransitionConsumer steps) {
+    propose(state, node, steps);
+    retryOrReadBack(state, node, steps);
+    publish(state, node, steps);
+    readRoot(state, node, steps);
+    sweep(state, node, steps);
+    handOver(state, node, steps);
+  }
+
+  private static void propose(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel leader = state.replica(node);
+    boolean admits = state.now >= leader.waitsUntil && !leader.handsOver;
+    boolean windowOpen =
+        leader.next <= leader.applied + state.scope.window() && leader.next <= state.scope.slots();
+    if (admits && windowOpen && state.may(BoundedAction.COMMANDS)) {
+      ModelState after = state.copy();
+      int command = after.spend(BoundedAction.COMMANDS);
+      ReplicaModel writer = after.change(node);
+      int slot = writer.next++;
+      writer.sent(slot, command, state.now);
+      sendEntry(after, node, slot);
+      steps.add(after, "n%s sends command %s for slot %s", node, command, slot);
+    }
+  }
+
+  private static void sendEntry(ModelState state, int node, int slot) {
+    ReplicaModel leader = state.replica(node);
+    state.send(
+        new BucketRequest.CreateEntry(
+            node, leader.incarnation, leader.epoch, slot, leader.command(slot)));
+  }
+
+  private static void retryOrReadBack(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel leader = state.replica(node);
+    for (int slot = leader.applied + 1; slot < leader.next; slot++) {
+      if (leader.isDurable(slot)) {
+        continue;
+      }
+      if (state.may(BoundedAction.REPETITIONS)) {
+        ModelState after = state.copy();
+        after.spend(BoundedAction.REPETITIONS);
+        if (!state.scope.enforces(SafetyRule.COUNT_A_LEASE_FROM_THE_FIRST_SENDING)) {
+          after.change(node).sent(slot, leader.command(slot), state.now);
+        }
+        if (!state.scope.enforces(SafetyRule.SEND_THE_SAME_BYTES_AGAIN)) {
+          after.change(node).sent(slot, after.spend(BoundedAction.COMMANDS), state.now);
+        }
+        sendEntry(after, node, slot);
+        steps.add(after, "n%s sends slot %s again", node, slot);
+      }
+      if (state.object(leader.epoch, slot) != ModelState.ABSENT) {
+        ModelState after = state.copy();
+        onFound(after, node, slot);
+        steps.add(after, "n%s reads back slot %s", node, slot);
+      }
+    }
+  }
+
+  /** Handles the result of reading back an in-flight slot. */
+  static void onFound(ModelState state, int node, int slot) {
+    ReplicaModel leader = state.change(node);
+    int found = state.object(leader.epoch, slot);
+    if (found == ModelState.SEAL) {
+      leader.sealSeen = leader.sealSeen == 0 ? slot : Math.min(slot, leader.sealSeen);
+      advance(state, node);
+    } else if (found == leader.command(slot)) {
+      onDurable(state, node, slot);
+    } else if (found != ModelState.ABSENT) {
+      throw new SafetyViolation(
+          Invariant.SLOTS_HAVE_ONE_WRITER,
+          "n" + node + " finds another writer's command " + found + " at slot " + slot);
+    }
+  }
+
+  /** Handles the confirmation that a slot is durable. */
+  static void onDurable(ModelState state, int node, int slot) {
+    state.change(node).setDurable(slot);
+    advance(state, node);
+  }
+
+  private static void advance(ModelState state, int node) {
+    ReplicaModel leader = state.change(node);
+    if (!state.scope.enforces(SafetyRule.ACKNOWLEDGE_WITHOUT_GAPS)) {
+      for (int slot = leader.applied + 1; slot < leader.next; slot++) {
+        if (leader.isDurable(slot)) {
+          state.changeLog().acknowledge(slot, leader.command(slot));
+        }
+      }
+    }
+    while (leader.isDurable(leader.applied + 1)) {
+      int slot = leader.applied + 1;
+      state.changeLog().acknowledge(slot, leader.command(slot));
+      leader.applied = slot;
+      leader.durable >>= 1;
+      if (state.scope.hasLeases()) {
+        leader.leaseEnd =
+            Math.max(leader.leaseEnd, leader.firstSent(slot) + state.scope.leaseTicks());
+      }
+    }
+    if (!state.scope.enforces(SafetyRule.ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS)
+        && leader.sealSeen == leader.applied + 1) {
+      resolve(state, node, leader.sealSeen);
+    }
+  }
+
+  /**
+   * Ends the leader's epoch. Slots below {@code end} are committed, and the others never will be.
+   */
+  private static void resolve(ModelState state, int node, int end) {
+    ReplicaModel leader = state.change(node);
+    CommittedLog log = state.changeLog();
+    for (int slot = leader.applied + 1; slot < leader.next; slot++) {
+      if (slot < end) {
+        log.acknowledge(slot, leader.command(slot));
+      } else {
+        log.deny(leader.command(slot));
+      }
+    }
+    leader.follow();
+    leader.view = state.root;
+  }
+
+  private static void publish(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel leader = state.replica(node);
+    if (leader.replacement == 0
+        && !leader.handsOver
+        && leader.applied > leader.view.snapshot
+        && state.may(BoundedAction.SNAPSHOTS)) {
+      ModelState after = state.copy();
+      after.spend(BoundedAction.SNAPSHOTS);
+      ReplicaModel publisher = after.change(node);
+      publisher.replacement = after.nextVersion();
+      after.send(
+          new BucketRequest.Publish(
+              node,
+              leader.incarnation,
+              leader.view.version,
+              publisher.replacement,
+              leader.applied));
+      if (!state.scope.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
+        deleteBelow(after, leader.view, leader.applied + 1);
+      }
+      steps.add(after, "n%s publishes a snapshot of slot %s", node, leader.applied);
+    }
+  }
+
+  /** Handles the confirmation that the root references the leader's new snapshot. */
+  static void onPublished(ModelState state, int node) {
+    ReplicaModel leader = state.change(node);
+    RootModel before = leader.view;
+    leader.view = state.root;
+    leader.replacement = 0;
+    if (state.scope.enforces(SafetyRule.RAISE_THE_WATERMARK_BEFORE_DELETING)) {
+      deleteBelow(state, before, state.root.watermark);
+    }
+    for (int epoch = 1; epoch < state.root.epoch; epoch++) {
+      int end = state.root.endOf(epoch);
+      if (!state.scope.enforces(SafetyRule.KEEP_THE_SEAL_THAT_ENDS_AN_EPOCH)
+          && end < state.root.watermark) {
+        state.send(new BucketRequest.Delete(epoch, end));
+      }
+    }
+  }
+
+  private static void deleteBelow(ModelState state, RootModel before, int watermark) {
+    for (int slot = before.watermark; slot < watermark; slot++) {
+      state.send(new BucketRequest.Delete(before.epochOf(slot), slot));
+    }
+  }
+
+  private static void readRoot(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel leader = state.replica(node);
+    RootModel root = state.root;
+    if (root.epoch != leader.epoch) {
+      ModelState after = state.copy();
+      resolve(after, node, root.endOf(leader.epoch));
+      steps.add(after, "n%s reads the root and learns that epoch %s has ended", node, leader.epoch);
+      return;
+    }
+    if (root.version != leader.view.version) {
+      ModelState after = state.copy();
+      onPublished(after, node);
+      steps.add(after, "n%s reads the root and learns that its snapshot is published", node);
+    }
+    if (leader.sealSeen != 0 && leader.sealSeen == leader.applied + 1) {
+      ModelState after = state.copy();
+      resolve(after, node, leader.sealSeen);
+      steps.add(
+          after, "n%s reads the root and confirms the seal at slot %s", node, leader.sealSeen);
+    }
+    int leaseEnd = state.now + state.scope.leaseTicks();
+    if (state.scope.hasLeases() && leader.leaseEnd < leaseEnd) {
+      ModelState after = state.copy();
+      after.change(node).leaseEnd = leaseEnd;
+      steps.add(after, "n%s reads the root and renews its lease", node);
+    }
+  }
+
+  /**
+   * Deletes objects after the end of an epoch, and entries that late writes recreated below the
+   * watermark.
+   */
+  private static void sweep(ModelState state, int node, TransitionConsumer steps) {
+    RootModel view = state.replica(node).view;
+    for (int epoch = 1; state.may(BoundedAction.SWEPT) && epoch <= view.epoch; epoch++) {
+      int end = epoch == view.epoch ? Integer.MAX_VALUE : view.endOf(epoch);
+      for (int slot = 1; slot <= state.scope.slots(); slot++) {
+        boolean below = slot < view.watermark && slot < end && state.isEntry(epoch, slot);
+        boolean beyond = slot > end && state.object(epoch, slot) != ModelState.ABSENT;
+        if (below || beyond) {
+          ModelState after = state.copy();
+          after.spend(BoundedAction.SWEPT);
+          after.send(new BucketRequest.Delete(epoch, slot));
+          steps.add(after, "n%s deletes slot %s of epoch %s", node, slot, epoch);
+        }
+      }
+    }
+  }
+
+  /** Ends the leader's own epoch by sealing the slot after its last entry. */
+  private static void handOver(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel leader = state.replica(node);
+    boolean idle = leader.next == leader.applied + 1 && leader.next <= state.scope.slots();
+    if (!leader.handsOver && idle && state.may(BoundedAction.HANDOVERS)) {
+      ModelState after = state.copy();
+      after.spend(BoundedAction.HANDOVERS);
+      after.change(node).handsOver = true;
+      after.send(new BucketRequest.CreateSeal(node, leader.epoch, leader.next));
+      steps.add(after, "n%s seals its own slot %s", node, leader.next);
+    } else if (leader.handsOver && state.object(leader.epoch, leader.next) == ModelState.SEAL) {
+      ModelState after = state.copy();
+      after.change(node).follow();
+      steps.add(after, "n%s has sealed its epoch", node);
+    }
+  }
+}

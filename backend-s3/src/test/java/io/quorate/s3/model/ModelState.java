@@ -1,0 +1,134 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.model;
+
+import java.util.Arrays;
+
+/**
+ * A model state: the bucket, the in-flight requests and the replicas. Transitions modify a copy,
+ * which shares the unchanged parts.
+ */
+final class ModelState {
+  static final int ABSENT = 0;
+  static final int SEAL = 127;
+
+  final ModelBounds scope;
+  RootModel root = RootModel.first();
+  PendingRequests requests = PendingRequests.NONE;
+  int now;
+  private final ReplicaModel[] replicas;
+  private byte[] objects;
+  private CommittedLog log;
+  private int versions = 1;
+  private int[] spent = new int[BoundedAction.values().length];
+
+  /** Creates the initial state, in which the first replica leads a new group. */
+  ModelState(ModelBounds scope) {
+    this.scope = scope;
+    this.objects = new byte[(scope.epochs() + 1) * (scope.slots() + 1)];
+    this.log = new CommittedLog(scope.slots());
+    this.replicas = new ReplicaModel[scope.replicas()];
+    Arrays.setAll(replicas, i -> new ReplicaModel());
+    replicas[0].lead(root);
+    replicas[0].leaseEnd = scope.leaseTicks();
+  }
+
+  private ModelState(ModelState other) {
+    this.scope = other.scope;
+    this.root = other.root;
+    this.requests = other.requests;
+    this.now = other.now;
+    this.versions = other.versions;
+    this.replicas = other.replicas.clone();
+    this.objects = other.objects;
+    this.log = other.log;
+    this.spent = other.spent;
+  }
+
+  ModelState copy() {
+    return new ModelState(this);
+  }
+
+  ReplicaModel replica(int node) {
+    return replicas[node];
+  }
+
+  /** Returns the replica for modification, copying it first. */
+  ReplicaModel change(int node) {
+    replicas[node] = replicas[node].copy();
+    return replicas[node];
+  }
+
+  CommittedLog log() {
+    return log;
+  }
+
+  /** Returns the log for modification, copying it first. */
+  CommittedLog changeLog() {
+    log = log.copy();
+    return log;
+  }
+
+  boolean may(BoundedAction budget) {
+    return spent[budget.ordinal()] < scope.budget(budget);
+  }
+
+  /** Counts one occurrence of the action and returns the new count. */
+  int spend(BoundedAction budget) {
+    spent = spent.clone();
+    return ++spent[budget.ordinal()];
+  }
+
+  /** Returns the version for a new root. It models the nonce that makes each ETag unique. */
+  int nextVersion() {
+    versions++;
+    return scope.enforces(SafetyRule.GIVE_EACH_ROOT_A_NEW_NONCE) ? versions : root.version + 1;
+  }
+
+  void send(BucketRequest request) {
+    requests = requests.plus(request);
+  }
+
+  /** Returns the command in a slot, {@link #SEAL} or {@link #ABSENT}. */
+  int object(int epoch, int slot) {
+    return objects[at(epoch, slot)];
+  }
+
+  boolean isEntry(int epoch, int slot) {
+    int found = object(epoch, slot);
+    return found != ABSENT && found != SEAL;
+  }
+
+  void put(int epoch, int slot, int object) {
+    objects = objects.clone();
+    objects[at(epoch, slot)] = (byte) object;
+  }
+
+  private int at(int epoch, int slot) {
+    return epoch * (scope.slots() + 1) + slot;
+  }
+
+  /**
+   * Applies the commit rule: a stored entry in one of the root's segments is committed once all
+   * earlier entries are.
+   */
+  void commit() {
+    for (int slot = log.last() + 1; slot <= scope.slots(); slot++) {
+      int epoch = root.epochOf(slot);
+      if (epoch == 0 || !isEntry(epoch, slot)) {
+        return;
+      }
+      changeLog().append(epoch, object(epoch, slot));
+    }
+  }
+
+  long fingerprint() {
+    StateFingerprint all =
+        new StateFingerprint().add(root.fingerprint()).add(requests.fingerprint()).addAll(objects);
+    for (ReplicaModel replica : replicas) {
+      replica.addTo(all, now);
+    }
+    log.addTo(all);
+    return all.addAll(spent).add(now).add(versions).value();
+  }
+}

@@ -1,0 +1,152 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.model;
+
+import org.jspecify.annotations.Nullable;
+
+/** The volatile state of one replica in the model. A crash erases all of it. */
+final class ReplicaModel implements Cloneable {
+  private static final int MASK = 7;
+
+  /** The protocol phases that the model distinguishes. */
+  enum Role {
+    FOLLOWER,
+    /** The candidate is sealing the current epoch and reading the log to its end. */
+    SEALING,
+    /** The candidate is replacing the root with a compare-and-set. */
+    CASING,
+    LEADING
+  }
+
+  /**
+   * A linearizable read.
+   *
+   * @param needs the highest slot that any client had observed when the read started
+   * @param leader the replica that received the request
+   * @param epoch that leader's epoch
+   * @param barrier the slot that the leader must apply before it replies
+   * @param slot the read index returned by the leader, or 0 before the reply
+   */
+  record Read(int needs, int leader, int epoch, int barrier, int slot) {
+    Read answered(int at) {
+      return new Read(needs, leader, epoch, barrier, at);
+    }
+  }
+
+  Role role = Role.FOLLOWER;
+  int incarnation = 1;
+  int applied;
+  @Nullable RootModel view;
+  @Nullable Read read;
+
+  /** The new version in the in-flight root update, or 0 if there is none. */
+  int replacement;
+
+  // Candidate state.
+  int sealsSentThrough;
+
+  // Leader state.
+  int epoch;
+  int next;
+  int durable;
+  int sealSeen;
+  boolean handsOver;
+  int leaseEnd;
+  int waitsUntil;
+  private int[] commands = new int[MASK + 1];
+  private int[] firstSent = new int[MASK + 1];
+
+  ReplicaModel copy() {
+    try {
+      ReplicaModel copy = (ReplicaModel) clone();
+      copy.commands = commands.clone();
+      copy.firstSent = firstSent.clone();
+      return copy;
+    } catch (CloneNotSupportedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Becomes a follower and clears all candidate and leader state. */
+  void follow() {
+    role = Role.FOLLOWER;
+    read = null;
+    replacement = 0;
+    sealsSentThrough = 0;
+    epoch = 0;
+    next = 0;
+    durable = 0;
+    sealSeen = 0;
+    handsOver = false;
+    leaseEnd = 0;
+    waitsUntil = 0;
+  }
+
+  void lead(RootModel won) {
+    follow();
+    role = Role.LEADING;
+    view = won;
+    epoch = won.epoch;
+    next = applied + 1;
+  }
+
+  void crash() {
+    follow();
+    incarnation++;
+    applied = 0;
+    view = null;
+  }
+
+  /** Resumes the previous process's epoch at the current end of the log. */
+  void resume(int logEnd) {
+    RootModel own = view;
+    incarnation++;
+    applied = logEnd;
+    lead(own);
+  }
+
+  boolean leads(int wanted) {
+    return role == Role.LEADING && epoch == wanted;
+  }
+
+  /** Returns true if the write to this slot is still in flight. */
+  boolean awaits(int slot) {
+    return slot > applied && slot < next && !isDurable(slot);
+  }
+
+  boolean isDurable(int slot) {
+    return (durable >> (slot - applied - 1) & 1) != 0;
+  }
+
+  void setDurable(int slot) {
+    durable |= 1 << (slot - applied - 1);
+  }
+
+  int command(int slot) {
+    return commands[slot & MASK];
+  }
+
+  int firstSent(int slot) {
+    return firstSent[slot & MASK];
+  }
+
+  void sent(int slot, int command, int now) {
+    commands[slot & MASK] = command;
+    firstSent[slot & MASK] = now;
+  }
+
+  void addTo(StateFingerprint all, int now) {
+    all.add(role.ordinal() | incarnation << 8 | applied << 16 | replacement << 24)
+        .add(view == null ? 0 : view.fingerprint())
+        .add(sealsSentThrough | epoch << 8 | next << 16 | durable << 24)
+        .add(sealSeen | (handsOver ? 1 << 8 : 0))
+        .add(Math.max(0, leaseEnd - now) | Math.max(0, waitsUntil - now) << 8);
+    for (int slot = applied + 1; slot < next; slot++) {
+      all.add(command(slot) | firstSent(slot) << 8);
+    }
+    Read open = read;
+    if (open != null) {
+      all.add(open.needs | open.leader << 8 | open.epoch << 16 | open.barrier << 24).add(open.slot);
+    }
+  }
+}

@@ -1,0 +1,99 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.model;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** An immutable model of the root object. Its version serves as its ETag. */
+final class RootModel {
+  static final int OPEN = 0;
+
+  /** The slot range of one epoch. It is unbounded if {@code end} is {@link #OPEN}. */
+  record Segment(int epoch, int start, int end) {
+    boolean has(int slot) {
+      return start <= slot && (end == OPEN || slot < end);
+    }
+  }
+
+  final int version;
+  final int epoch;
+  final int snapshot;
+  final int watermark;
+  final List<Segment> segments;
+  private final List<Integer> ends;
+  private final long fingerprint;
+
+  private RootModel(
+      int version,
+      int epoch,
+      int snapshot,
+      int watermark,
+      List<Segment> segments,
+      List<Integer> ends) {
+    this.version = version;
+    this.epoch = epoch;
+    this.snapshot = snapshot;
+    this.watermark = watermark;
+    this.segments = segments;
+    this.ends = ends;
+    StateFingerprint all =
+        new StateFingerprint().add(version).add(epoch).add(snapshot).add(watermark);
+    for (Segment segment : segments) {
+      all.add(segment.epoch).add(segment.start).add(segment.end);
+    }
+    ends.forEach(all::add);
+    this.fingerprint = all.value();
+  }
+
+  static RootModel first() {
+    return new RootModel(1, 1, 0, 1, List.of(new Segment(1, 1, OPEN)), List.of());
+  }
+
+  /** Returns a root in which the open segment ends, and the next epoch starts, at {@code end}. */
+  RootModel takenOver(int otherVersion, int end) {
+    List<Segment> chain = new ArrayList<>(segments.subList(0, segments.size() - 1));
+    Segment ending = open();
+    if (end > ending.start) {
+      chain.add(new Segment(ending.epoch, ending.start, end));
+    }
+    chain.add(new Segment(epoch + 1, end, OPEN));
+    List<Integer> ended = new ArrayList<>(ends);
+    ended.add(end);
+    return new RootModel(otherVersion, epoch + 1, snapshot, watermark, chain, ended);
+  }
+
+  /** Returns a root that references a new snapshot, whose slots may then be deleted. */
+  RootModel published(int otherVersion, int slot) {
+    List<Segment> chain = new ArrayList<>();
+    for (Segment segment : segments) {
+      if (segment.end == OPEN || segment.end > slot + 1) {
+        chain.add(segment);
+      }
+    }
+    return new RootModel(otherVersion, epoch, slot, slot + 1, chain, ends);
+  }
+
+  Segment open() {
+    return segments.get(segments.size() - 1);
+  }
+
+  /** Returns the epoch that owns the slot, or 0 if no segment contains it. */
+  int epochOf(int slot) {
+    for (int i = segments.size() - 1; i >= 0; i--) {
+      if (segments.get(i).has(slot)) {
+        return segments.get(i).epoch;
+      }
+    }
+    return 0;
+  }
+
+  /** Returns the recorded end slot of an earlier epoch. */
+  int endOf(int earlier) {
+    return ends.get(earlier - 1);
+  }
+
+  long fingerprint() {
+    return fingerprint;
+  }
+}

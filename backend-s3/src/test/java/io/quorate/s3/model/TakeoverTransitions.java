@@ -1,0 +1,109 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.model;
+
+import io.quorate.s3.model.ReplicaModel.Role;
+
+/**
+ * Model transitions of a takeover: the candidate seals the log, reads it to its end and replaces
+ * the root.
+ */
+final class TakeoverTransitions {
+  private TakeoverTransitions() {}
+
+  static void sealing(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel candidate = state.replica(node);
+    RootModel baseRoot = candidate.view;
+    int epoch = baseRoot.open().epoch();
+    int next = candidate.applied + 1;
+    int seal = Math.max(next, candidate.sealsSentThrough + 1);
+    boolean seals = state.scope.enforces(SafetyRule.SEAL_BEFORE_TAKING_OVER);
+    if (seals && seal < next + state.scope.window() && seal <= state.scope.slots()) {
+      ModelState after = state.copy();
+      after.change(node).sealsSentThrough = seal;
+      after.send(new BucketRequest.CreateSeal(node, epoch, seal));
+      steps.add(after, "n%s sends a seal for slot %s of epoch %s", node, seal, epoch);
+    }
+    int found = next > state.scope.slots() ? ModelState.ABSENT : state.object(epoch, next);
+    if (found == ModelState.SEAL || (found == ModelState.ABSENT && !seals)) {
+      replaceRoot(state, node, steps);
+    } else if (found != ModelState.ABSENT && FollowerTransitions.links(state, epoch, next)) {
+      FollowerTransitions.take(state, node, epoch, steps);
+    }
+    if (state.root.version != candidate.view.version) {
+      lose(state, node, steps);
+    }
+    giveUp(state, node, steps);
+  }
+
+  private static void replaceRoot(ModelState state, int node, TransitionConsumer steps) {
+    boolean rightEtag = state.scope.enforces(SafetyRule.REPLACE_THE_ROOT_THAT_YOU_READ_FIRST);
+    ModelState after = state.copy();
+    ReplicaModel candidate = after.change(node);
+    RootModel baseRoot = rightEtag ? candidate.view : state.root;
+    if (baseRoot.epoch != candidate.view.epoch) {
+      return;
+    }
+    candidate.view = baseRoot;
+    candidate.role = Role.CASING;
+    candidate.sealsSentThrough = 0;
+    candidate.replacement = after.nextVersion();
+    sendTakeOver(after, node);
+    steps.add(
+        after, "n%s finds the end of epoch %s at %s", node, baseRoot.epoch, candidate.applied + 1);
+  }
+
+  private static void sendTakeOver(ModelState state, int node) {
+    ReplicaModel candidate = state.replica(node);
+    state.send(
+        new BucketRequest.TakeOver(
+            node,
+            candidate.incarnation,
+            candidate.view.version,
+            candidate.replacement,
+            candidate.applied + 1));
+  }
+
+  static void casing(ModelState state, int node, TransitionConsumer steps) {
+    ReplicaModel candidate = state.replica(node);
+    if (state.root.version == candidate.replacement) {
+      ModelState after = state.copy();
+      won(after, node);
+      steps.add(
+          after, "n%s reads the root and learns that it won epoch %s", node, state.root.epoch);
+    } else if (state.root.version != candidate.view.version) {
+      lose(state, node, steps);
+    } else if (state.may(BoundedAction.REPETITIONS)) {
+      ModelState after = state.copy();
+      after.spend(BoundedAction.REPETITIONS);
+      sendTakeOver(after, node);
+      steps.add(after, "n%s retries its root update", node);
+    }
+    giveUp(state, node, steps);
+  }
+
+  private static void lose(ModelState state, int node, TransitionConsumer steps) {
+    ModelState after = state.copy();
+    ReplicaModel loser = after.change(node);
+    loser.follow();
+    loser.view = state.root;
+    steps.add(after, "n%s reads the root and learns that its takeover failed", node);
+  }
+
+  private static void giveUp(ModelState state, int node, TransitionConsumer steps) {
+    if (state.may(BoundedAction.CLAIMS_GIVEN_UP)) {
+      ModelState after = state.copy();
+      after.spend(BoundedAction.CLAIMS_GIVEN_UP);
+      after.change(node).follow();
+      steps.add(after, "n%s abandons its takeover", node);
+    }
+  }
+
+  static void won(ModelState state, int node) {
+    ReplicaModel leader = state.change(node);
+    leader.lead(state.root);
+    if (state.scope.hasLeases() && state.scope.enforces(SafetyRule.WAIT_OUT_THE_OLD_LEASE)) {
+      leader.waitsUntil = state.now + state.scope.leaseTicks();
+    }
+  }
+}

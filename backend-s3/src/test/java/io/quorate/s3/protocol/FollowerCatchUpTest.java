@@ -1,0 +1,284 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.C;
+import static io.quorate.s3.protocol.S3TestHarness.slot;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
+import java.time.Duration;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests how followers receive entries from the leader and from the bucket. */
+class FollowerCatchUpTest {
+  private final S3TestHarness harness = new S3TestHarness(A, B, C);
+
+  private TestReplica leader() {
+    TestReplica a = harness.start(A);
+    harness.settle();
+    assertThat(a.leads()).isTrue();
+    return a;
+  }
+
+  private TestReplica follower() {
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(2));
+    assertThat(b.phase()).isEqualTo("FOLLOWER");
+    return b;
+  }
+
+  private long reads(String part) {
+    return harness.bucket.executed.stream()
+        .filter(r -> r instanceof ObjectRequest.Get && r.key().contains(part))
+        .count();
+  }
+
+  @Test
+  void pushedEntriesAreNotReadFromBucket() {
+    TestReplica a = leader();
+    TestReplica b = follower();
+    long before = reads("log/");
+    for (int i = 0; i < 20; i++) {
+      a.submit();
+      harness.run(Duration.ofMillis(100));
+    }
+    assertThat(b.committed()).isEqualTo(21);
+    assertThat(reads("log/")).isEqualTo(before);
+  }
+
+  @Test
+  void missingEntriesAreReadFromBucket() {
+    TestReplica a = leader();
+    for (int i = 0; i < 40; i++) {
+      a.submit();
+      harness.settle();
+    }
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    assertThat(b.committed()).isEqualTo(41);
+  }
+
+  @Test
+  void recoversFromLostPush() {
+    TestReplica a = leader();
+    TestReplica b = follower();
+    b.partitioned = true;
+    a.submit();
+    harness.settle();
+    b.partitioned = false;
+    a.submit();
+    harness.settle();
+    assertThat(b.committed()).isEqualTo(1);
+    harness.run(Duration.ofSeconds(2));
+    assertThat(b.committed()).isEqualTo(3);
+  }
+
+  @Test
+  void duplicatePushIsAppliedOnce() {
+    leader();
+    TestReplica b = follower();
+    Entry second = entryAfter((LogObject.Data) harness.object(1, 1), 1, EntryKind.TAKEOVER);
+    S3Message.Push push = new S3Message.Push(1, 1, second);
+    b.step(new Event.Received(A, push));
+    b.step(new Event.Received(A, push));
+    assertThat(b.committed()).isEqualTo(2);
+    assertThat(b.out.commits).containsOnlyOnce(2L);
+  }
+
+  private static Entry entryAfter(LogObject.Data parent, long epoch, EntryKind kind) {
+    Entry before = parent.entry();
+    return Entry.control(
+        kind,
+        before.slot() + 1,
+        epoch,
+        before.lastIndex() + 1,
+        before.timeFloorNanos(),
+        before.hash(),
+        new byte[0]);
+  }
+
+  @Test
+  void anOrphanOfAnEarlierEpochIsNotRead() {
+    // The follower receives an entry from epoch 2 while its cached root still shows epoch 1 as
+    // open.
+    TestReplica a = leader();
+    TestReplica b = follower();
+    b.held = true;
+    a.submit();
+    harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 2)).request());
+    Entry ofNext = entryAfter((LogObject.Data) harness.object(1, 1), 2, EntryKind.TAKEOVER);
+    harness.bucket.remove(harness.keys.slot(1, 2));
+    b.step(new Event.Received(C, new S3Message.Push(2, 2, ofNext)));
+    assertThat(b.committed()).isEqualTo(2);
+    // Slot 3 of epoch 1 holds an orphan whose parent hash matches the pushed entry.
+    Entry orphan =
+        Entry.control(
+            EntryKind.TAKEOVER,
+            3,
+            1,
+            ofNext.lastIndex() + 1,
+            ofNext.timeFloorNanos(),
+            ofNext.hash(),
+            new byte[0]);
+    harness.bucket.put(
+        harness.keys.slot(1, 3),
+        new LogObject.Data(orphan, new UUID(1, 1)).bytes(harness.root().group()));
+    b.step(new Event.Received(A, new S3Message.Heartbeat(1, harness.root().version(), 3, 0)));
+    while (b.hasPending(ObjectRequest.Get.class, "log/")) {
+      b.execute(b.take(ObjectRequest.Get.class, "log/"));
+    }
+    assertThat(b.committed()).isEqualTo(2);
+    assertThat(b.hasPending(ObjectRequest.Get.class, "root")).isTrue();
+    assertThat(b.out.halts).isEmpty();
+  }
+
+  @Test
+  void missingSlotTriggersRootRead() {
+    leader();
+    TestReplica b = harness.start(B);
+    b.execute(b.take(ObjectRequest.Get.class, "root"));
+    b.execute(b.take(ObjectRequest.Get.class, slot(1, 1)));
+    assertThat(b.committed()).isEqualTo(1);
+    b.execute(b.take(ObjectRequest.Get.class, slot(1, 2)));
+    assertThat(b.hasPending(ObjectRequest.Get.class, "root")).isTrue();
+    assertThat(b.hasPending(ObjectRequest.Get.class, slot(1, 2))).isFalse();
+    assertThat(b.committed()).isEqualTo(1);
+  }
+
+  @Test
+  void continuesInNextSegmentAfterSeal() {
+    TestReplica a = leader();
+    TestReplica b = follower();
+    b.partitioned = true;
+    b.held = true;
+    a.submit();
+    harness.settle();
+    a.admin(1, C);
+    harness.start(C);
+    harness.run(Duration.ofSeconds(1));
+    harness.run(Duration.ofSeconds(8));
+    assertThat(harness.root().epoch()).isGreaterThanOrEqualTo(2);
+    long end = harness.root().endOf(1).end();
+    b.held = false;
+    harness.run(Duration.ofSeconds(3));
+    assertThat(b.committed()).isGreaterThanOrEqualTo(end);
+    assertThat(b.out.halts).isEmpty();
+  }
+
+  @Test
+  void aMissingSlotOfAClosedSegmentHaltsNamingTheKey() {
+    TestReplica a = leader();
+    a.submit();
+    a.submit();
+    harness.settle();
+    harness.running.clear();
+    TestReplica again = harness.start(A);
+    again.settle();
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    harness.running.clear();
+    harness.bucket.remove(harness.keys.slot(1, 2));
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(20));
+    assertThat(b.out.halts).isNotEmpty();
+    assertThat(b.out.halts.getFirst())
+        .contains(harness.keys.slot(1, 2))
+        .contains("is missing")
+        .contains("restore the object");
+  }
+
+  @Test
+  void toleratesBrieflyMissingSlot() {
+    TestReplica a = leader();
+    a.submit();
+    a.submit();
+    harness.settle();
+    harness.running.clear();
+    harness.start(A).settle();
+    harness.running.clear();
+    String key = harness.keys.slot(1, 2);
+    byte[] slot = harness.bucket.get(key);
+    harness.bucket.remove(key);
+    TestReplica b = harness.start(B);
+    b.wait(Duration.ofSeconds(1));
+    b.settle();
+    harness.bucket.put(key, slot);
+    harness.run(Duration.ofSeconds(20));
+    assertThat(b.out.halts).isEmpty();
+    assertThat(b.committed()).isGreaterThanOrEqualTo(3);
+  }
+
+  @Test
+  void aDamagedSlotHaltsNamingTheKey() {
+    TestReplica a = leader();
+    a.submit();
+    harness.settle();
+    byte[] bytes = harness.bucket.get(harness.keys.slot(1, 2)).clone();
+    bytes[100] ^= 4;
+    harness.bucket.put(harness.keys.slot(1, 2), bytes);
+    TestReplica b = harness.start(B);
+    b.partitioned = true;
+    harness.run(Duration.ofSeconds(20));
+    assertThat(b.out.halts).isNotEmpty();
+    assertThat(b.out.halts.getFirst()).contains(harness.keys.slot(1, 2));
+    assertThat(b.committed()).isEqualTo(1);
+  }
+
+  @Test
+  void partitionedFollowerPollsBucket() {
+    TestReplica a = leader();
+    TestReplica b = follower();
+    b.partitioned = true;
+    a.submit();
+    harness.run(Duration.ofSeconds(1));
+    assertThat(b.committed()).isEqualTo(2);
+  }
+
+  @Test
+  void retriesFailedReads() {
+    leader();
+    TestReplica b = harness.start(B);
+    b.held = true;
+    for (ObjectResult result :
+        new ObjectResult[] {
+          new ObjectResult.Unclear("reset"),
+          new ObjectResult.Throttled(),
+          new ObjectResult.Refused("no permission"),
+          new ObjectResult.Conflict()
+        }) {
+      b.answer(b.take(ObjectRequest.Get.class, "root"), result);
+      b.wait(Duration.ofSeconds(6));
+    }
+    b.execute(b.take(ObjectRequest.Get.class, "root"));
+    for (int i = 0; i < 3; i++) {
+      b.answer(b.take(ObjectRequest.Get.class, slot(1, 1)), new ObjectResult.Unclear("reset"));
+      b.wait(Duration.ofMillis(400));
+    }
+    b.settle();
+    assertThat(b.committed()).isEqualTo(1);
+  }
+
+  @Test
+  void haltsOnLocalSnapshotFromAnotherLog() {
+    TestReplica a = leader();
+    a.submit();
+    harness.settle();
+    TestReplica b =
+        harness.start(
+            B, S3TestHarness.disk(null, TestSnapshots.at(2, 1, new ChainHash(1, 2), 5, 1L, 10)));
+    harness.run(Duration.ofSeconds(20));
+    assertThat(b.out.halts).isNotEmpty();
+    assertThat(b.out.halts.getFirst()).contains("another log");
+  }
+}

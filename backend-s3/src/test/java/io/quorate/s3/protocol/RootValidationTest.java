@@ -1,0 +1,179 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
+import java.time.Duration;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests which roots a replica rejects and the errors that it reports. Rule: Refuse a root that goes
+ * back.
+ */
+class RootValidationTest {
+  private final S3TestHarness harness = new S3TestHarness(A, B);
+
+  private TestReplica leader() {
+    TestReplica a = harness.start(A);
+    harness.settle();
+    return a;
+  }
+
+  private static byte[] hardStateOf(TestReplica member) {
+    DurableWrite last = member.out.writes.getLast();
+    byte[] state = last.hardState();
+    if (state == null) {
+      throw new AssertionError("no hard state in " + last);
+    }
+    return state;
+  }
+
+  @Test
+  void persistsLatestRoot() {
+    TestReplica a = leader();
+    assertThat(a.out.writes).hasSize(1);
+    assertThat(a.out.writes.getLast().append()).isEmpty();
+  }
+
+  @Test
+  void rejectsRolledBackRootAfterRestart() {
+    TestReplica a = leader();
+    byte[] first = harness.bucket.get(harness.keys.root());
+    harness.running.clear();
+    TestReplica again = harness.start(A, S3TestHarness.disk(hardStateOf(a), null));
+    harness.settle();
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    byte[] state = hardStateOf(again);
+    harness.running.clear();
+    harness.bucket.put(harness.keys.root(), first);
+    TestReplica third = harness.start(A, S3TestHarness.disk(state, null));
+    third.settle();
+    assertThat(third.out.halts).isNotEmpty();
+    assertThat(third.out.halts.getFirst())
+        .contains(harness.keys.root())
+        .contains("rolled back to version 1")
+        .contains("has seen version 2");
+    assertThat(harness.root().epoch()).isEqualTo(1); // the root was not modified
+  }
+
+  @Test
+  void rejectsRolledBackRootWhileRunning() {
+    TestReplica a = leader();
+    byte[] first = harness.bucket.get(harness.keys.root());
+    harness.running.clear();
+    TestReplica again = harness.start(A, S3TestHarness.disk(hardStateOf(a), null));
+    harness.settle();
+    harness.bucket.put(harness.keys.root(), first);
+    again.read(ReadConsistency.LINEARIZABLE);
+    again.settle();
+    assertThat(again.out.halts).isNotEmpty();
+    assertThat(again.out.answers).isEmpty();
+  }
+
+  @Test
+  void theRootOfAnotherGroupIsRefused() {
+    TestReplica a = leader();
+    byte[] state = hardStateOf(a);
+    harness.running.clear();
+    S3TestHarness other = new S3TestHarness(A, B);
+    other.start(B);
+    other.start(A);
+    other.settle();
+    harness.bucket.put(harness.keys.root(), other.bucket.get(other.keys.root()));
+    if (other.root().group().equals(new UUID(0, 0))) {
+      throw new AssertionError("the group id must not be zero");
+    }
+    S3TestHarness fresh = new S3TestHarness(A, B);
+    // A different seed creates a different group with the same name.
+    fresh.start(B);
+    TestReplica otherCreator = fresh.start(A);
+    otherCreator.settle();
+    harness.bucket.put(harness.keys.root(), fresh.bucket.get(fresh.keys.root()));
+    TestReplica again = harness.start(A, S3TestHarness.disk(state, null));
+    again.settle();
+    assertThat(again.out.halts).isNotEmpty();
+    assertThat(again.out.halts.getFirst())
+        .contains(harness.keys.root())
+        .contains("another group")
+        .contains("quorate.s3.prefix");
+  }
+
+  @Test
+  void missingRootIsNotRecreated() {
+    TestReplica a = leader();
+    byte[] state = hardStateOf(a);
+    harness.running.clear();
+    harness.bucket.remove(harness.keys.root());
+    TestReplica again = harness.start(A, S3TestHarness.disk(state, null));
+    harness.run(Duration.ofSeconds(20));
+    assertThat(again.out.halts).isNotEmpty();
+    assertThat(again.out.halts.getFirst()).contains(harness.keys.root()).contains("is missing");
+    assertThat(harness.bucket.has(harness.keys.root())).isFalse();
+  }
+
+  /**
+   * A store that has just started, or a misrouted gateway, may briefly report objects as missing.
+   */
+  @Test
+  void toleratesBrieflyMissingRoot() {
+    TestReplica a = leader();
+    byte[] root = harness.bucket.get(harness.keys.root());
+    harness.bucket.remove(harness.keys.root());
+    long read = a.read(ReadConsistency.LINEARIZABLE);
+    harness.run(Duration.ofSeconds(3));
+    assertThat(a.out.halts).isEmpty();
+    assertThat(a.core.status().roleReason()).contains(harness.keys.root() + " is missing");
+    assertThat(a.out.answers).isEmpty();
+
+    harness.bucket.put(harness.keys.root(), root);
+    harness.run(Duration.ofSeconds(20));
+    assertThat(a.out.halts).isEmpty();
+    assertThat(a.out.answers).containsKey(read);
+  }
+
+  @Test
+  void haltsOnCorruptRootWithoutModifyingIt() {
+    leader();
+    harness.running.clear();
+    byte[] bytes = harness.bucket.get(harness.keys.root()).clone();
+    bytes[90] ^= 1;
+    harness.bucket.put(harness.keys.root(), bytes);
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(20));
+    assertThat(b.out.halts).isNotEmpty();
+    assertThat(b.out.halts.getFirst()).contains(harness.keys.root());
+    assertThat(harness.bucket.executed.getLast()).isInstanceOf(ObjectRequest.Get.class);
+  }
+
+  @Test
+  void delayedRequestsDoNotHaltReplica() {
+    TestReplica a = leader();
+    TestReplica b = harness.start(B);
+    harness.run(Duration.ofSeconds(1));
+    b.held = true;
+    b.wait(Duration.ofSeconds(1));
+    harness.run(Duration.ofSeconds(1));
+    assertThat(b.out.halts).isEmpty();
+    assertThat(a.out.halts).isEmpty();
+  }
+
+  @Test
+  void logSurvivesDiskLoss() {
+    TestReplica a = leader();
+    a.submit();
+    harness.settle();
+    harness.running.clear();
+    TestReplica again = harness.start(A);
+    harness.settle();
+    assertThat(again.leads()).isTrue();
+    assertThat(again.committed()).isEqualTo(3);
+  }
+}

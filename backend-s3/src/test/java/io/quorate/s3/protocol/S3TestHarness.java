@@ -1,0 +1,352 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.EpochRuns;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Proposal;
+import io.quorate.core.protocol.Seat;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.sim.contract.RecordingEffects;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs protocol cores on one in-memory bucket under manual control. The test decides when each
+ * request is executed, completed or lost, and when each message is delivered.
+ */
+final class S3TestHarness {
+  static final GroupId GROUP = GroupId.of("bench");
+  static final NodeId A = NodeId.of("a");
+  static final NodeId B = NodeId.of("b");
+  static final NodeId C = NodeId.of("c");
+
+  /** Disables linger and rate limiting, so that tests can ignore pacing. */
+  static final S3Config CONFIG =
+      S3Config.defaults()
+          .with(
+              new S3Config.Append(4, 1 << 20, 1 << 20, 10_000, Duration.ZERO, Duration.ZERO, 0, 1));
+
+  /** A batch with opaque content. */
+  record Batch(int sizeBytes) implements Proposal {
+    @Override
+    public int count() {
+      return 1;
+    }
+
+    @Override
+    public Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent) {
+      return Entry.seal(
+          new byte[Entry.HEADER_BYTES + sizeBytes],
+          EntryKind.COMMANDS,
+          slot,
+          epoch,
+          firstIndex,
+          1,
+          timeNanos,
+          parent);
+    }
+  }
+
+  final FakeBucket bucket = new FakeBucket();
+  final S3Config config;
+  final List<NodeId> members;
+  final ObjectKeys keys;
+
+  /**
+   * Addresses of the replicas that register themselves. The others behave like an earlier release.
+   */
+  final Map<NodeId, String> addresses = new LinkedHashMap<>();
+
+  final Map<NodeId, TestReplica> running = new LinkedHashMap<>();
+
+  /** Drops the response to every nth request, or none if 0. */
+  int unansweredEvery;
+
+  private int requests;
+  private long seed = 1;
+  private long nanos = 1_000_000_000_000L;
+
+  S3TestHarness(S3Config config, NodeId... members) {
+    this.config = config;
+    this.members = List.of(members);
+    this.keys = new ObjectKeys(config.prefix(), GROUP);
+  }
+
+  S3TestHarness(NodeId... members) {
+    this(CONFIG, members);
+  }
+
+  Now now() {
+    return new Now(nanos, 1_700_000_000_000_000_000L + nanos);
+  }
+
+  /** Advances the clock without firing any timers. */
+  void advance(Duration duration) {
+    nanos += duration.toNanos();
+  }
+
+  /** Starts a replica with an empty disk. */
+  TestReplica start(NodeId node) {
+    return start(node, DurableState.empty());
+  }
+
+  TestReplica start(NodeId node, DurableState state) {
+    TestReplica member = new TestReplica(node);
+    running.put(node, member);
+    member.core.restore(state, now(), member.out);
+    return member;
+  }
+
+  static DurableState disk(byte @Nullable [] hardState, @Nullable SnapshotRef snapshot) {
+    return new DurableState(
+        hardState,
+        LogBase.EMPTY,
+        new EpochRuns(LogBase.EMPTY),
+        List.of(),
+        List.of(),
+        snapshot,
+        true);
+  }
+
+  RootManifest root() {
+    try {
+      return RootManifest.decode(keys.root(), GROUP, bucket.get(keys.root()));
+    } catch (CorruptObjectException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  LogObject object(long epoch, long slot) {
+    String key = keys.slot(epoch, slot);
+    try {
+      return LogObject.decode(key, root().group(), epoch, slot, bucket.get(key));
+    } catch (CorruptObjectException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  /** Seals a slot on behalf of an unknown replica. */
+  void seal(long epoch, long slot) {
+    bucket.execute(
+        new ObjectRequest.Create(
+            keys.slot(epoch, slot),
+            new LogObject.Seal(
+                    epoch, slot, new UUID(9, 9), root().version(), LogObject.SealReason.TAKEOVER, 0)
+                .bytes(root().group())));
+  }
+
+  /** Advances time while executing all requests and delivering all messages. */
+  void run(Duration duration) {
+    long until = nanos + duration.toNanos();
+    while (nanos < until) {
+      settle();
+      long next = until;
+      for (TestReplica member : List.copyOf(running.values())) {
+        next = Math.min(next, member.core.deadlineNanos());
+      }
+      nanos = Math.max(nanos + 1, next);
+      for (TestReplica member : List.copyOf(running.values())) {
+        if (member.core.deadlineNanos() <= nanos) {
+          member.step(Event.Tick.INSTANCE);
+        }
+      }
+    }
+    settle();
+  }
+
+  /** Processes all pending requests and messages without advancing time. */
+  void settle() {
+    boolean more = true;
+    while (more) {
+      more = false;
+      for (TestReplica member : List.copyOf(running.values())) {
+        more |= member.settleOnce();
+      }
+      more |= deliver();
+    }
+  }
+
+  /** Delivers the pending messages and returns true if any was delivered. */
+  boolean deliver() {
+    boolean any = false;
+    for (TestReplica member : List.copyOf(running.values())) {
+      List<Outgoing> sent = List.copyOf(member.out.sent);
+      member.out.sent.clear();
+      for (Outgoing message : sent) {
+        TestReplica to = running.get(message.to());
+        if (to != null && !member.partitioned && !to.partitioned) {
+          to.step(new Event.Received(member.id, message.message()));
+          any = true;
+        }
+      }
+    }
+    return any;
+  }
+
+  /** A running replica. */
+  final class TestReplica {
+    final NodeId id;
+    final S3Replica core;
+    final RecordingEffects out = RecordingEffects.logInStore();
+
+    /** Whether messages to and from this replica are dropped. */
+    boolean partitioned;
+
+    /** Whether this replica's store requests are held until the test executes them. */
+    boolean held;
+
+    /** Whether the state machine is paused. */
+    boolean applyPaused;
+
+    private long applied;
+    private long readId;
+
+    TestReplica(NodeId id) {
+      this.id = id;
+      String address = addresses.getOrDefault(id, "");
+      this.core =
+          new S3Replica(
+              new Seat(GROUP, id, members, address, new SplittableRandom(seed++)), config);
+    }
+
+    void step(Event event) {
+      core.step(event, now(), out);
+      if (!applyPaused && !out.commits.isEmpty() && out.commits.getLast() > applied) {
+        applied = out.commits.getLast();
+        core.step(new Event.Applied(applied), now(), out);
+      }
+    }
+
+    /** Resumes the state machine and applies all committed entries. */
+    void apply() {
+      applyPaused = false;
+      step(Event.Tick.INSTANCE);
+    }
+
+    String phase() {
+      return core.status().phase();
+    }
+
+    boolean leads() {
+      return phase().equals("LEADING");
+    }
+
+    long committed() {
+      return core.status().commitSlot();
+    }
+
+    /** Submits a batch and returns its slot, or -1 if it was rejected. */
+    long submit() {
+      int before = out.proposed.size();
+      step(new Event.Submitted(new Batch(16)));
+      return out.proposed.size() > before ? out.proposed.getLast().slot() : -1;
+    }
+
+    long read(ReadConsistency consistency) {
+      readId++;
+      step(new Event.ReadRequested(readId, consistency));
+      return readId;
+    }
+
+    void admin(long requestId, @Nullable NodeId target) {
+      step(new Event.Admin(requestId, new AdminCommand.TransferLeadership(target)));
+    }
+
+    /** Advances time and fires only this replica's timers. */
+    void wait(Duration duration) {
+      long until = nanos + duration.toNanos();
+      while (core.deadlineNanos() <= until) {
+        nanos = Math.max(nanos, core.deadlineNanos());
+        step(Event.Tick.INSTANCE);
+      }
+      nanos = until;
+    }
+
+    /** Takes the oldest request of this kind whose key contains {@code part}. */
+    RecordingEffects.StoreRequest take(Class<? extends ObjectRequest> kind, String part) {
+      for (RecordingEffects.StoreRequest asked : out.storeRequests) {
+        if (kind.isInstance(asked.request()) && asked.request().key().contains(part)) {
+          out.storeRequests.remove(asked);
+          return asked;
+        }
+      }
+      throw new AssertionError(
+          "no " + kind.getSimpleName() + " of " + part + " in " + out.storeRequests);
+    }
+
+    boolean hasPending(Class<? extends ObjectRequest> kind, String part) {
+      return out.storeRequests.stream()
+          .anyMatch(a -> kind.isInstance(a.request()) && a.request().key().contains(part));
+    }
+
+    /** Executes a request and delivers the response. */
+    ObjectResult execute(RecordingEffects.StoreRequest asked) {
+      ObjectResult result = bucket.execute(asked.request());
+      answer(asked, result);
+      return result;
+    }
+
+    void answer(RecordingEffects.StoreRequest asked, ObjectResult result) {
+      step(new Event.ObjectDone(asked.id(), result));
+    }
+
+    /** Executes a request but reports a timeout. */
+    void loseResponse(RecordingEffects.StoreRequest asked) {
+      bucket.execute(asked.request());
+      answer(asked, new ObjectResult.Unclear("timeout"));
+    }
+
+    /** Executes this replica's requests until none are pending. */
+    void settle() {
+      while (!out.storeRequests.isEmpty()) {
+        execute(out.storeRequests.removeFirst());
+      }
+    }
+
+    private boolean settleOnce() {
+      if (held || out.storeRequests.isEmpty()) {
+        return false;
+      }
+      List<RecordingEffects.StoreRequest> asked = new ArrayList<>(out.storeRequests);
+      out.storeRequests.clear();
+      for (RecordingEffects.StoreRequest one : asked) {
+        if (unansweredEvery != 0 && ++requests % unansweredEvery == 0) {
+          loseResponse(one);
+        } else {
+          execute(one);
+        }
+      }
+      return true;
+    }
+  }
+
+  /** Returns the suffix of a slot's key. */
+  static String slot(long epoch, long slot) {
+    return String.format("%016x/%016x", epoch, slot);
+  }
+}

@@ -1,0 +1,418 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static io.quorate.s3.protocol.S3TestHarness.C;
+import static io.quorate.s3.protocol.S3TestHarness.slot;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.message.S3Message;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
+import io.quorate.sim.contract.RecordingEffects;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Tests group creation, takeover and leadership transfer. */
+class TakeoverTest {
+  private final S3TestHarness harness = new S3TestHarness(A, B, C);
+
+  private static int count(S3TestHarness harness, String key, Class<?> kind) {
+    return (int)
+        harness.bucket.executed.stream()
+            .filter(r -> r.key().equals(key) && kind.isInstance(r))
+            .count();
+  }
+
+  /** Starts a group with leader A and followers B and C, and returns A. */
+  private TestReplica startGroup() {
+    TestReplica a = harness.start(A);
+    harness.settle();
+    harness.start(B);
+    harness.start(C);
+    harness.run(Duration.ofSeconds(2));
+    assertThat(a.leads()).isTrue();
+    return a;
+  }
+
+  private TestReplica member(NodeId id) {
+    TestReplica member = harness.running.get(id);
+    if (member == null) {
+      throw new AssertionError(id + " is not running");
+    }
+    return member;
+  }
+
+  @Test
+  void exactlyOneReplicaCreatesTheGroup() {
+    harness.start(A);
+    harness.start(B);
+    harness.start(C);
+    harness.run(Duration.ofSeconds(2));
+    assertThat(harness.running.values().stream().filter(TestReplica::leads)).hasSize(1);
+    assertThat(harness.root().epoch()).isEqualTo(1);
+    harness.running.values().forEach(m -> assertThat(m.committed()).isEqualTo(1));
+  }
+
+  @Test
+  void creatorRecognizesItsRootAfterLostResponse() {
+    TestReplica a = harness.start(A);
+    a.execute(a.take(ObjectRequest.Get.class, "root"));
+    assertThat(a.phase()).isEqualTo("BOOTSTRAP");
+    a.loseResponse(a.take(ObjectRequest.Create.class, "root"));
+    a.settle();
+    assertThat(a.leads()).isTrue();
+    assertThat(harness.root().version()).isEqualTo(1);
+  }
+
+  @Test
+  void aSingleNodeNeedsNoPeer() {
+    S3TestHarness alone = new S3TestHarness(A);
+    TestReplica a = alone.start(A);
+    a.settle();
+    assertThat(a.leads()).isTrue();
+    a.submit();
+    a.settle();
+    assertThat(a.committed()).isEqualTo(2);
+  }
+
+  @Test
+  void aRestartTakesANewEpochAtOnce() {
+    S3TestHarness alone = new S3TestHarness(A);
+    TestReplica first = alone.start(A);
+    first.settle();
+    first.submit();
+    first.submit();
+    RecordingEffects.StoreRequest late = first.take(ObjectRequest.Create.class, slot(1, 2));
+    TestReplica second = alone.start(A);
+    second.settle();
+    assertThat(second.leads()).isTrue();
+    assertThat(alone.root().epoch()).isEqualTo(2);
+    assertThat(alone.root().open().start()).isEqualTo(2);
+    // The seal fences off the old process's in-flight write.
+    assertThat(alone.bucket.execute(late.request()))
+        .isInstanceOf(ObjectResult.PreconditionFailed.class);
+    assertThat(alone.object(1, 2)).isInstanceOf(LogObject.Seal.class);
+  }
+
+  @Test
+  void theLeaderIsReplacedWithinThreeSecondsOfItsDeath() {
+    TestReplica a = startGroup();
+    a.submit();
+    harness.settle();
+    harness.running.remove(A);
+    harness.run(Duration.ofSeconds(3));
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    assertThat(member(B).leads() || member(C).leads()).isTrue();
+    assertThat(harness.root().open().start()).isEqualTo(3);
+    assertThat(member(B).committed()).isEqualTo(3);
+    assertThat(member(C).committed()).isEqualTo(3);
+  }
+
+  @Test
+  void noTakeoverWhilePeerReachesLeader() {
+    TestReplica a = startGroup();
+    // Drop messages from A to B, so that B receives messages only from C.
+    for (int i = 0; i < 100; i++) {
+      a.out.sent.removeIf(m -> m.to().equals(B));
+      harness.run(Duration.ofMillis(100));
+      a.out.sent.removeIf(m -> m.to().equals(B));
+    }
+    assertThat(harness.root().epoch()).isEqualTo(1);
+    assertThat(a.leads()).isTrue();
+  }
+
+  /**
+   * After a long pause, the failure timeout fires before any message arrives. The leader must get a
+   * chance to respond.
+   */
+  @Test
+  void pausedFollowerWaitsForHeartbeatBeforeTakeover() {
+    startGroup();
+    TestReplica b = member(B);
+    b.held = true;
+    harness.advance(Duration.ofSeconds(10));
+    b.step(Event.Tick.INSTANCE);
+    assertThat(b.phase()).isEqualTo("SUSPECT");
+    b.step(new Event.Received(A, new S3Message.Heartbeat(1, 1, 1, 0)));
+    assertThat(b.phase()).isEqualTo("FOLLOWER");
+    assertThat(b.out.storeRequests)
+        .noneMatch(asked -> asked.request() instanceof ObjectRequest.Create);
+  }
+
+  @Test
+  void indirectContactIsNotRelayed() {
+    startGroup();
+    harness.running.remove(A);
+    TestReplica c = member(C);
+    harness.run(Duration.ofSeconds(1));
+    // C reports contact with the leader. B must not relay that report as its own contact.
+    TestReplica b = member(B);
+    harness.advance(Duration.ofSeconds(1));
+    b.step(new Event.Received(C, new S3Message.Pong(1, true)));
+    b.out.sent.clear();
+    b.step(new Event.Received(C, new S3Message.Ping(1)));
+    assertThat(b.out.sent)
+        .extracting(m -> m.message())
+        .containsExactly(new S3Message.Pong(1, false));
+    assertThat(c.leads()).isFalse();
+  }
+
+  @Test
+  void noTakeoverFromPartitionedLeaderThatStillWrites() {
+    TestReplica a = startGroup();
+    a.partitioned = true;
+    for (int i = 0; i < 20; i++) {
+      a.submit();
+      harness.run(Duration.ofMillis(500));
+    }
+    assertThat(harness.root().epoch()).isEqualTo(1);
+    assertThat(a.leads()).isTrue();
+    assertThat(member(B).committed()).isGreaterThan(10); // read from the bucket
+  }
+
+  @Test
+  void theTakeOverUsesTheEtagReadBeforeTheScan() {
+    TestReplica a = startGroup();
+    harness.running.remove(A);
+    TestReplica b = member(B);
+    harness.running.remove(C);
+    while (!b.phase().equals("CASING")) {
+      harness.advance(Duration.ofMillis(100));
+      b.wait(Duration.ZERO);
+      while (!b.out.storeRequests.isEmpty() && !b.phase().equals("CASING")) {
+        b.execute(b.out.storeRequests.removeFirst());
+      }
+    }
+    // The old leader updates the root during the candidate's scan.
+    byte[] moved = harness.root().withLease(new java.util.UUID(7, 7), 0).bytes();
+    harness.bucket.put(harness.keys.root(), moved);
+    ObjectResult result = b.execute(b.take(ObjectRequest.Replace.class, "root"));
+    assertThat(result).isInstanceOf(ObjectResult.PreconditionFailed.class);
+    b.settle();
+    assertThat(harness.root().epoch()).isEqualTo(1);
+    assertThat(b.phase()).isEqualTo("FOLLOWER");
+    assertThat(a.leads()).isTrue();
+  }
+
+  @Test
+  void ambiguousRootUpdateIsResolvedByNonce() {
+    startGroup();
+    harness.running.remove(A);
+    harness.running.remove(C);
+    TestReplica b = member(B);
+    b.held = true;
+    while (!b.hasPending(ObjectRequest.Replace.class, "root")) {
+      harness.advance(Duration.ofMillis(100));
+      b.wait(Duration.ZERO);
+      while (!b.out.storeRequests.isEmpty() && !b.hasPending(ObjectRequest.Replace.class, "root")) {
+        b.execute(b.out.storeRequests.removeFirst());
+      }
+    }
+    b.loseResponse(b.take(ObjectRequest.Replace.class, "root"));
+    assertThat(b.phase()).isEqualTo("CASING");
+    b.settle();
+    assertThat(b.leads()).isTrue();
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    assertThat(count(harness, harness.keys.root(), ObjectRequest.Replace.class)).isEqualTo(1);
+  }
+
+  @Test
+  void unexecutedRootUpdateIsRetriedWithSameBytes() {
+    startGroup();
+    harness.running.remove(A);
+    harness.running.remove(C);
+    TestReplica b = member(B);
+    b.held = true;
+    while (!b.hasPending(ObjectRequest.Replace.class, "root")) {
+      harness.advance(Duration.ofMillis(100));
+      b.wait(Duration.ZERO);
+      while (!b.out.storeRequests.isEmpty() && !b.hasPending(ObjectRequest.Replace.class, "root")) {
+        b.execute(b.out.storeRequests.removeFirst());
+      }
+    }
+    RecordingEffects.StoreRequest first = b.take(ObjectRequest.Replace.class, "root");
+    b.answer(first, new ObjectResult.Unclear("timeout"));
+    b.execute(b.take(ObjectRequest.Get.class, "root"));
+    b.wait(Duration.ofSeconds(1));
+    RecordingEffects.StoreRequest second = b.take(ObjectRequest.Replace.class, "root");
+    assertThat(((ObjectRequest.Replace) second.request()).bytes())
+        .isEqualTo(((ObjectRequest.Replace) first.request()).bytes());
+    b.execute(second);
+    b.settle();
+    assertThat(b.leads()).isTrue();
+  }
+
+  @Test
+  void gapEndsSegmentAndOrphansLaterEntries() {
+    TestReplica a = startGroup();
+    a.held = true;
+    a.submit();
+    a.submit();
+    a.take(ObjectRequest.Create.class, slot(1, 2)); // never executed
+    harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 3)).request());
+    harness.running.remove(A);
+    harness.run(Duration.ofSeconds(8));
+    assertThat(harness.root().open().start()).isEqualTo(2);
+    assertThat(harness.root().endOf(1).end()).isEqualTo(2);
+    assertThat(member(B).committed()).isEqualTo(2);
+    assertThat(harness.object(2, 2)).isInstanceOf(LogObject.Data.class);
+  }
+
+  @Test
+  void sealIsConfirmedAgainstTheRoot() {
+    // B takes over with slot 2 committed, then truncates it. A delayed seal is later created in the
+    // deleted slot.
+    TestReplica a = startGroup();
+    a.held = true;
+    a.submit();
+    RecordingEffects.StoreRequest put = a.take(ObjectRequest.Create.class, slot(1, 2));
+    harness.bucket.execute(put.request());
+    a.partitioned = true;
+    harness.run(Duration.ofSeconds(8));
+    assertThat(harness.root().endOf(1).end()).isEqualTo(3);
+    harness.bucket.remove(harness.keys.slot(1, 2));
+    harness.seal(1, 2);
+    a.answer(put, new ObjectResult.Unclear("timeout"));
+    a.settle();
+    assertThat(a.committed()).isGreaterThanOrEqualTo(2);
+    assertThat(a.out.notCommitted).isEmpty();
+    assertThat(a.phase()).isEqualTo("FOLLOWER");
+  }
+
+  @Test
+  void deposedLeaderReportsOutcomeOfEachCommand() {
+    TestReplica a = startGroup();
+    a.held = true;
+    a.submit();
+    a.submit();
+    harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 2)).request());
+    RecordingEffects.StoreRequest lost = a.take(ObjectRequest.Create.class, slot(1, 3));
+    a.partitioned = true;
+    harness.run(Duration.ofSeconds(8));
+    assertThat(harness.root().endOf(1).end()).isEqualTo(3);
+    int roles = a.out.roles.size();
+    a.applyPaused = true;
+    a.answer(lost, new ObjectResult.Unclear("timeout"));
+    a.settle(); // finds a seal, then the root
+    assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 3);
+    assertThat(a.out.commits.getLast()).isGreaterThanOrEqualTo(2);
+    // The role changes only after the results of committed slots have been delivered.
+    assertThat(a.out.roles).hasSize(roles);
+    assertThat(a.phase()).isEqualTo("RESOLVING");
+    a.apply();
+    assertThat(a.phase()).isEqualTo("FOLLOWER");
+  }
+
+  @Test
+  void theNextLeaderWaitsOutTheLease() {
+    S3Config leased =
+        S3TestHarness.CONFIG.with(
+            new S3Config.Reads(Duration.ofSeconds(5), 0.01, S3Config.ReadBarrier.COMMITTED));
+    S3TestHarness two = new S3TestHarness(leased, A, B);
+    two.start(A);
+    two.settle();
+    TestReplica b = two.start(B);
+    two.run(Duration.ofSeconds(1));
+    two.running.remove(A);
+    while (!b.phase().equals("WAIT_LEASE")) {
+      two.run(Duration.ofMillis(10));
+    }
+    long puts = two.bucket.keys().stream().filter(k -> k.contains(slot(2, 2))).count();
+    two.run(Duration.ofSeconds(5));
+    assertThat(b.phase()).isEqualTo("WAIT_LEASE");
+    assertThat(puts).isZero();
+    assertThat(two.bucket.has(two.keys.slot(2, 2))).isFalse();
+    two.run(Duration.ofMillis(200));
+    assertThat(b.leads()).isTrue();
+  }
+
+  @Test
+  void leadershipTransferSkipsFailureTimeout() {
+    TestReplica a = startGroup();
+    a.submit();
+    a.admin(7, C);
+    harness.run(Duration.ofMillis(900));
+    assertThat(member(C).leads()).isTrue();
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    assertThat(a.phase()).isEqualTo("FOLLOWER");
+    assertThat(a.out.admins).containsEntry(7L, "done");
+    assertThat(a.out.notCommitted).isEmpty();
+    assertThat(harness.root().endOf(1).end()).isEqualTo(3);
+    // A transfer writes only one seal.
+    assertThat(harness.bucket.keys()).noneMatch(k -> k.endsWith(slot(1, 4)));
+  }
+
+  @Test
+  void transferWithoutTargetPicksLiveFollower() {
+    TestReplica a = startGroup();
+    harness.running.remove(B);
+    harness.run(Duration.ofSeconds(5));
+    a.admin(8, null);
+    harness.run(Duration.ofMillis(900));
+    assertThat(member(C).leads()).isTrue();
+  }
+
+  @Test
+  void singleNodeRejectsTransfer() {
+    S3TestHarness alone = new S3TestHarness(A);
+    TestReplica a = alone.start(A);
+    a.settle();
+    a.admin(9, null);
+    assertThat(a.out.admins).containsEntry(9L, RefusalCode.UNSUPPORTED.name());
+    assertThat(a.leads()).isTrue();
+  }
+
+  @Test
+  void transferToUnresponsiveTargetIsIndeterminate() {
+    TestReplica a = startGroup();
+    harness.running.remove(B);
+    a.admin(10, B);
+    harness.run(Duration.ofSeconds(4));
+    assertThat(a.out.admins).containsEntry(10L, RefusalCode.INDETERMINATE.name());
+    harness.run(Duration.ofSeconds(5));
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    assertThat(a.leads() || member(C).leads()).isTrue();
+  }
+
+  @Test
+  void logSurvivesLossOfAllReplicas() {
+    TestReplica a = startGroup();
+    for (int i = 0; i < 10; i++) {
+      a.submit();
+      harness.settle();
+    }
+    harness.running.clear();
+    harness.advance(Duration.ofHours(1));
+    harness.start(B);
+    harness.start(C);
+    harness.run(Duration.ofSeconds(8));
+    assertThat(harness.root().epoch()).isEqualTo(2);
+    assertThat(member(B).committed()).isEqualTo(12);
+    assertThat(member(C).committed()).isEqualTo(12);
+  }
+
+  @Test
+  void storeRejectionIsReportedAndRetried() {
+    TestReplica a = harness.start(A);
+    for (int i = 0; i < 5; i++) {
+      a.answer(
+          a.take(ObjectRequest.Get.class, "root"),
+          new ObjectResult.Refused("no bucket of this name"));
+      a.wait(Duration.ofSeconds(10));
+    }
+    assertThat(a.core.status().roleReason()).contains("no bucket of this name");
+    assertThat(a.out.halts).isEmpty();
+    a.settle();
+    assertThat(a.leads()).isTrue();
+    assertThat(a.core.status().roleReason()).doesNotContain("no bucket");
+  }
+}

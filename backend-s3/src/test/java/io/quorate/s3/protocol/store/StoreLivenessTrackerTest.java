@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.protocol.ObjectResult;
+import org.junit.jupiter.api.Test;
+
+final class StoreLivenessTrackerTest {
+  private final StoreLivenessTracker contact = new StoreLivenessTracker();
+
+  @Test
+  void idleStoreIsNotUnresponsive() {
+    assertThat(contact.silentSince(Long.MAX_VALUE, 10)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void errorsDoNotCountAsContact() {
+    contact.on(new ObjectResult.Unclear("reset"), 150);
+    contact.on(new ObjectResult.Refused("no permission"), 160);
+    assertThat(contact.silentSince(100, 10)).isEqualTo(100);
+  }
+
+  @Test
+  void anyDefiniteResponseCountsAsContact() {
+    contact.on(new ObjectResult.PreconditionFailed(), 150);
+    assertThat(contact.silentSince(100, 10)).isEqualTo(150);
+    assertThat(contact.silentSince(200, 10)).isEqualTo(200);
+  }
+
+  /** A gateway that has lost its store returns 503 indefinitely, and only to its own clients. */
+  @Test
+  void throttlingCountsAsContactForSixTimeouts() {
+    contact.on(new ObjectResult.Throttled(), 120);
+    assertThat(contact.silentSince(100, 10)).isEqualTo(120);
+    contact.on(new ObjectResult.Throttled(), 1_000);
+    assertThat(contact.silentSince(100, 10)).isEqualTo(150);
+  }
+}

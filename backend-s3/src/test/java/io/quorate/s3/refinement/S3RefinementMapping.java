@@ -1,0 +1,49 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.refinement;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.refinement.RefinementChecker;
+import io.quorate.sim.refinement.StepEffects;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that each replica's outputs are justified by the inputs that it has received. */
+final class S3RefinementMapping implements RefinementChecker {
+  private final Map<NodeId, ReplicaObservations> replicas = new HashMap<>();
+  private final Map<NodeId, Long> epochs = new HashMap<>();
+
+  @Override
+  public void restoring(NodeId node, Configuration founders, DurableState found) {
+    SnapshotRef snapshot = found.snapshot();
+    replicas.put(node, new ReplicaObservations(node, snapshot == null ? 0 : snapshot.slot()));
+    epochs.put(node, 0L);
+  }
+
+  @Override
+  public void stepped(
+      NodeId node, @Nullable Event event, StepEffects effects, ReplicaStatus after) {
+    ReplicaObservations observations = replicas.get(node);
+    if (event != null) {
+      observations.onInput(event);
+    }
+    long epoch = epochs.get(node); // the last epoch that it led before this step, or 0
+    observations.install(effects.installed());
+    if (effects.committed() > 0) {
+      observations.commit(effects.committed(), epoch);
+    }
+    if (effects.notCommittedFrom() != Long.MAX_VALUE) {
+      observations.deny(effects.notCommittedFrom(), epoch);
+    }
+    effects.storeRequests().forEach(observations::onRequest);
+    if (effects.leaderEpoch() > 0) {
+      epochs.put(node, effects.leaderEpoch());
+    }
+  }
+}

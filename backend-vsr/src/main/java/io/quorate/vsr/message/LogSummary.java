@@ -1,0 +1,159 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.message;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A run-length summary of a log: the view in which each op was first prepared, called its view of
+ * origin. A primary prepares only one entry per op-number, on top of a log that it never rewrites.
+ * Two logs with the same view of origin at an op are therefore identical up to that op, and a few
+ * runs can replace millions of headers.
+ *
+ * @param base the op before the first one described; all ops up to it are committed
+ * @param baseView the view of origin of the op at {@code base}
+ * @param runs ranges of ops with the same view of origin, in ascending order from {@code base + 1}
+ * @param op the last op, or {@code base} if there are no runs
+ * @param hash the chain hash of the last op, or null if unknown
+ */
+public record LogSummary(
+    long base, long baseView, List<Run> runs, long op, @Nullable ChainHash hash) {
+
+  /** Ops from {@code firstOp} to the next run, or to the end, were prepared in {@code view}. */
+  public record Run(long firstOp, long view) {}
+
+  /** Validates that the arguments describe a possible log. */
+  public LogSummary {
+    String wrong = validate(base, baseView, runs, op);
+    Check.that(wrong == null, "invalid log summary: %s in %s", "" + wrong, "" + runs);
+  }
+
+  /** Returns why the arguments do not form a valid shape, or null if they do. */
+  public static @Nullable String validate(long base, long baseView, List<Run> runs, long op) {
+    if (base < 0 || baseView < 0 || op < base) {
+      return "base " + base + " of view " + baseView + ", op " + op;
+    }
+    if (runs.isEmpty() != (op == base)) {
+      return runs.size() + " runs for ops " + (base + 1) + ".." + op;
+    }
+    long firstOp = base;
+    long view = baseView;
+    for (int i = 0; i < runs.size(); i++) {
+      Run run = runs.get(i);
+      boolean follows = i == 0 ? run.firstOp == base + 1 : run.firstOp > firstOp;
+      boolean later = i == 0 ? run.view >= view : run.view > view;
+      if (!follows || !later || run.firstOp > op) {
+        return "run of view " + run.view + " at op " + run.firstOp;
+      }
+      firstOp = run.firstOp;
+      view = run.view;
+    }
+    return null;
+  }
+
+  /** Returns true if this shape includes the view of origin of op {@code at}. */
+  public boolean has(long at) {
+    return at >= base && at <= op;
+  }
+
+  /** Returns the view of origin of an op for which {@link #has} is true. */
+  public long viewAt(long at) {
+    Check.that(has(at), "op %s is outside of %s..%s", at, base, op);
+    int run = runOf(at);
+    return run < 0 ? baseView : runs.get(run).view;
+  }
+
+  /** Returns the view of origin of the last op. */
+  public long lastView() {
+    return viewAt(op);
+  }
+
+  private int runOf(long at) {
+    int found = -1;
+    while (found + 1 < runs.size() && runs.get(found + 1).firstOp <= at) {
+      found++;
+    }
+    return found;
+  }
+
+  private long firstOpOfRun(long at) {
+    int run = runOf(at);
+    return run < 0 ? base : runs.get(run).firstOp;
+  }
+
+  /**
+   * Returns the last op at which both logs have the same view of origin, or −1 if there is none.
+   * The logs are identical up to that op.
+   */
+  public long lastCommonOp(LogSummary other) {
+    long floor = Math.max(base, other.base);
+    long at = Math.min(op, other.op);
+    while (at >= floor) {
+      long mine = viewAt(at);
+      long theirs = other.viewAt(at);
+      if (mine == theirs) {
+        return at;
+      }
+      // Views never decrease along a log, so no op in the run with the higher view can match.
+      at = (mine > theirs ? firstOpOfRun(at) : other.firstOpOfRun(at)) - 1;
+    }
+    return -1;
+  }
+
+  /** Returns this shape truncated after {@code last}. */
+  public LogSummary truncateAfter(long last) {
+    Check.that(has(last), "op %s is outside of %s..%s", last, base, op);
+    if (last == op) {
+      return this;
+    }
+    List<Run> kept = new ArrayList<>();
+    for (Run run : runs) {
+      if (run.firstOp <= last) {
+        kept.add(run);
+      }
+    }
+    return new LogSummary(base, baseView, kept, last, null);
+  }
+
+  /** Returns the suffix of this shape after {@code newBase}. */
+  public LogSummary from(long newBase) {
+    Check.that(has(newBase), "op %s is outside of %s..%s", newBase, base, op);
+    List<Run> kept = new ArrayList<>();
+    for (int i = 0; i < runs.size(); i++) {
+      Run run = runs.get(i);
+      boolean reaches = i + 1 == runs.size() || runs.get(i + 1).firstOp > newBase + 1;
+      if (run.firstOp > newBase) {
+        kept.add(run);
+      } else if (reaches && newBase < op) {
+        kept.add(new Run(newBase + 1, run.view));
+      }
+    }
+    return new LogSummary(newBase, viewAt(newBase), kept, op, hash);
+  }
+
+  /**
+   * Returns the suffix after {@code entry}, which must belong to this log, or null if it is the
+   * last op.
+   */
+  public @Nullable LogSummary after(Entry entry) {
+    long at = entry.slot();
+    Check.that(
+        viewAt(at) == entry.epoch(),
+        "op %s from view %s does not match the current view's log",
+        at,
+        entry.epoch());
+    if (at < op) {
+      return from(at);
+    }
+    Check.that(
+        hash == null || hash.equals(entry.hash()),
+        "the hash of last op %s does not match the current view's log",
+        at);
+    return null;
+  }
+}

@@ -1,0 +1,108 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.Follower;
+import io.quorate.core.quorum.InFlightWindow;
+
+/** The primary's record of one backup. */
+final class BackupProgress extends Follower {
+  private static final int OPS_MAX = 1024;
+
+  private final InFlightWindow inFlight;
+  private boolean pullMode;
+  private long acknowledged;
+  private long checkpoint;
+  private long missingOp;
+  private long recoveryNonce;
+  private long recoveryRound;
+
+  BackupProgress(NodeId node, long bytesMax, Now now) {
+    super(node, now);
+    this.inFlight = new InFlightWindow(OPS_MAX, bytesMax);
+  }
+
+  @Override
+  public long match() {
+    return acknowledged;
+  }
+
+  @Override
+  protected String status(long lastSlot) {
+    return acknowledged == lastSlot ? "current" : "behind";
+  }
+
+  /** Returns the last op that the backup can restore from its own snapshot. */
+  long checkpoint() {
+    return checkpoint;
+  }
+
+  /**
+   * Records a new op as in flight and returns true, unless the backup is too slow. Queuing ops for
+   * a slow backup would use unbounded memory, so it must detect missing ops from heartbeats and
+   * fetch them.
+   */
+  boolean tryTrack(Entry op) {
+    pullMode |= inFlight.full();
+    if (!pullMode) {
+      inFlight.add(op.slot(), op.sizeBytes());
+    }
+    return !pullMode;
+  }
+
+  /** Resumes pushing new ops, because the backup has acknowledged or been sent the entire log. */
+  void resumePush() {
+    pullMode = false;
+    inFlight.clear();
+  }
+
+  /** Returns true if enough bytes may be in flight to delay a heartbeat queued behind them. */
+  boolean isCongested() {
+    return pullMode || inFlight.isCongested();
+  }
+
+  void acknowledge(long op, long itsCheckpoint) {
+    acknowledged = Math.max(acknowledged, op);
+    inFlight.acknowledge(op);
+    checkpoint = Math.max(checkpoint, itsCheckpoint);
+    // An acknowledged op may be damaged there. Only its checkpoint shows that it lacks nothing.
+    SnapshotRef sending = snapshot();
+    if (sending != null && op >= sending.slot() && itsCheckpoint >= missingOp) {
+      endSnapshot();
+    }
+  }
+
+  /** Records the missing op that triggered the snapshot transfer. */
+  void recordMissingOp(long op) {
+    missingOp = op;
+  }
+
+  /**
+   * Returns the heartbeat round that was current at the backup's first recovery request with this
+   * nonce.
+   *
+   * @param nonce never 0
+   */
+  long recoveryRound(long nonce, long currentRound) {
+    if (nonce != recoveryNonce) {
+      recoveryNonce = nonce;
+      recoveryRound = currentRound;
+    }
+    return recoveryRound;
+  }
+
+  /** Discards the backup's acknowledgements after its disk has lost ops. */
+  void forgetAcknowledged() {
+    acknowledged = 0;
+  }
+
+  /** Discards the backup's acknowledgements and checkpoint after it has lost its disk. */
+  void forgetAll() {
+    acknowledged = 0;
+    checkpoint = 0;
+  }
+}

@@ -1,0 +1,236 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.LostWritesMessage;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Trace;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.Commit;
+import io.quorate.vsr.message.VsrMessage.FromPrimary;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
+import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.StartView;
+import io.quorate.vsr.message.VsrMessage.StateChunk;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.log.VsrLog;
+import io.quorate.vsr.protocol.normal.Backup;
+import io.quorate.vsr.protocol.recovery.LogTailRecovery;
+import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
+import io.quorate.vsr.protocol.statetransfer.OpFetcher;
+import io.quorate.vsr.protocol.statetransfer.OpRepair;
+import io.quorate.vsr.protocol.statetransfer.SnapshotChunkHandler;
+import io.quorate.vsr.protocol.viewchange.SoftState;
+import io.quorate.vsr.protocol.viewchange.Status;
+import io.quorate.vsr.protocol.viewchange.ViewChange;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Handles the primary's messages on the other replicas. It installs the log of the view, appends
+ * ops, receives snapshots in place of compacted ops, and completes recovery.
+ */
+final class PrimaryMessageHandler {
+  private final VsrLog log;
+  private final ReplicaGroup group;
+  private final SoftState state;
+  private final ViewChange viewChange;
+  private final OpFetcher fetcher;
+  private final Backup backup;
+  private final CheckpointCompactor checkpoints;
+  private final LogTailRecovery recovery;
+  private final OpRepair repair;
+  private final SnapshotChunkHandler snapshots;
+
+  private @Nullable LogSummary awaited;
+
+  PrimaryMessageHandler(
+      VsrLog log,
+      ReplicaGroup group,
+      SoftState state,
+      ViewChange viewChange,
+      OpFetcher fetcher,
+      CheckpointCompactor checkpoints,
+      LogTailRecovery recovery,
+      OpRepair repair) {
+    this.log = log;
+    this.group = group;
+    this.state = state;
+    this.viewChange = viewChange;
+    this.fetcher = fetcher;
+    this.backup = new Backup(log, fetcher, state);
+    this.checkpoints = checkpoints;
+    this.recovery = recovery;
+    this.repair = repair;
+    this.snapshots = new SnapshotChunkHandler(log);
+  }
+
+  /** Returns true if a snapshot is needed before the log of the view can be installed. */
+  boolean awaitsSnapshot() {
+    return awaited != null;
+  }
+
+  /** Discards pending state from the previous view. */
+  void reset() {
+    awaited = null;
+  }
+
+  /** Returns true if this replica follows a known primary and can request ops from it. */
+  boolean canFetch() {
+    return log.lastNormalView() == log.view()
+        && state.status() != Status.PRIMARY
+        && state.primary() != null
+        && (!log.muted() || recovery.hasInstalledLog());
+  }
+
+  /** Handles a message from the primary of the current view. */
+  void onMessage(NodeId from, FromPrimary message, long applied, Now now, Effects out) {
+    Check.that(
+        from.equals(group.primaryOf(log.view())),
+        "%s is not the primary of this view but sent %s",
+        from,
+        message.name());
+    long pauseNanos = message instanceof Commit commit ? commit.pauseNanos() : 0;
+    viewChange.onPrimaryContact(from, pauseNanos, now, out);
+    recovery.onPrimary(from, now, out);
+    switch (message) {
+      case StartView start -> onStartView(from, start, now, out);
+      case StateChunk chunk -> onStateChunk(from, chunk, applied, out);
+      case Prepare prepare -> {
+        if (hasViewLog(from, prepare, out)) {
+          backup.onPrepare(from, prepare, now, out);
+        }
+      }
+      case Commit commit -> {
+        if (hasViewLog(from, commit, out)) {
+          backup.onCommit(from, commit, now, out);
+          checkpoints.compact(commit.checkpoint(), Long.MAX_VALUE, out);
+        }
+      }
+    }
+    completeRecovery(now, out);
+  }
+
+  private boolean hasViewLog(NodeId from, FromPrimary message, Effects out) {
+    boolean knows =
+        log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());
+    if (!knows) {
+      out.trace(new Trace.Ignored(from, message.name(), "the view's log is not installed yet"));
+    }
+    return knows;
+  }
+
+  /** Installs the log of the view (VRR §4.2 step 5). */
+  private void onStartView(NodeId from, StartView start, Now now, Effects out) {
+    boolean installed = log.lastNormalView() == log.view();
+    if (log.muted()
+        ? !recovery.matchesNonce(start.nonce()) || recovery.hasInstalledLog()
+        : installed) {
+      fetcher.expectThrough(start.log().op(), now);
+      return;
+    }
+    if (viewChange.onStartView(start, out)) {
+      followWithLog(from, start.log().op(), now, out);
+      backup.learnCommit(start.commit(), out);
+      return;
+    }
+    if (log.commit() < start.log().base()) {
+      // The primary has compacted the next op, so a snapshot is needed first (VRR §5.2).
+      awaited = start.log();
+      log.send(new Outgoing(from, new GetState(log.view(), log.commit() + 1, Long.MAX_VALUE)), out);
+    }
+  }
+
+  private void followWithLog(NodeId primary, long op, Now now, Effects out) {
+    awaited = null;
+    fetcher.reset();
+    fetcher.expectThrough(op, now);
+    fetcher.requestNow(now);
+    if (log.muted()) {
+      recovery.setTarget(op);
+    } else {
+      viewChange.follow(primary, "installed the log of view " + log.view(), now, out);
+    }
+    backup.acknowledge(primary);
+  }
+
+  /** Returns to normal operation once the recovered ops are durable. */
+  void completeRecovery(Now now, Effects out) {
+    NodeId primary = state.primary();
+    if (primary != null && recovery.tryComplete(out)) {
+      viewChange.follow(primary, "recovery completed", now, out);
+      backup.acknowledge(primary);
+    }
+  }
+
+  /** Handles ops requested for a repair, a view change or state transfer. */
+  void onNewState(NodeId from, NewState prepares, Now now, Effects out) {
+    boolean repaired = repair.onEntries(prepares.entries(), now);
+    if (viewChange.completing()) {
+      if (fetcher.appendMatching(prepares.entries())) {
+        fetcher.onReply(now);
+        fetcher.requestNow(now);
+      }
+    } else if (canFetch() && from.equals(state.primary())) {
+      backup.onNewState(from, prepares, now, out);
+      completeRecovery(now, out);
+    } else if (!repaired) {
+      out.trace(new Trace.Ignored(from, prepares.name(), "no matching request"));
+    }
+  }
+
+  private void onStateChunk(NodeId from, StateChunk chunk, long applied, Effects out) {
+    boolean taken = snapshots.onChunk(from, chunk, applied, out);
+    if (!taken && log.lastNormalView() == log.view()) {
+      backup.acknowledge(from); // it ends the transfer
+    }
+  }
+
+  /**
+   * Handles a written snapshot chunk, and installs the snapshot if it is complete and still needed.
+   */
+  void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
+    NodeId primary = state.status() == Status.PRIMARY ? null : state.primary();
+    // A recovering replica may trust only the log that the primary sent in reply to its request.
+    // Rule: Take no part with an uncertain log.
+    boolean follows =
+        log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());
+    SnapshotRef complete = snapshots.onWritten(received, primary, out);
+    if (complete == null) {
+      return;
+    }
+    LogSummary known = awaited == null && follows ? log.summary() : awaited;
+    if (primary == null || known == null || !snapshots.isNeeded(complete, known, applied)) {
+      // Do not record it as our checkpoint, or the log could be compacted past the applied op.
+      out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is no longer needed"));
+      return;
+    }
+    out.trace(new Trace.Noted("vsr §5.2 state transfer", "the log now starts after " + complete));
+    if (log.has(complete.slot())
+        && complete.slot() <= log.everCommitted()
+        && !log.continues(complete)) {
+      out.standAside(
+          LostWritesMessage.at(
+              complete.slot(), log.viewAt(complete.slot()), primary, "a snapshot"));
+      return;
+    }
+    if (complete.slot() > log.commit() && log.continues(complete)) {
+      log.commitTo(complete.slot()); // later ops stay until the log of the view is installed
+    }
+    if (complete.slot() > log.commit()) {
+      log.beginBehind(complete, known);
+      followWithLog(primary, log.op(), now, out);
+    } else {
+      log.offer(complete);
+      log.compactThrough(complete); // the snapshot replaces the damaged ops
+    }
+    log.flush(now, out);
+    out.install(complete);
+  }
+}

@@ -1,0 +1,184 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.group;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.ToLongFunction;
+
+/**
+ * The configuration (VRR §4): the members, sorted by name, and their quorums. Each change of voters
+ * starts a new <em>configuration term</em> (an epoch in VRR §7), whose views are numbered from the
+ * next multiple of one million. Views are therefore ordered across configurations, and each belongs
+ * to exactly one.
+ */
+public final class ReplicaGroup {
+  /** Views reserved for each configuration term. A term is assumed never to use them all. */
+  private static final long VIEWS = 1_000_000;
+
+  private static final Quorums PLACEHOLDER_QUORUMS = new Quorums(1, 1, 1);
+
+  private final NodeId self;
+  private final IntFunction<Quorums> quorumsOf;
+  private Configuration configuration = Configuration.UNKNOWN;
+  private List<NodeId> members = List.of();
+  private List<NodeId> others = List.of();
+  private List<NodeId> otherVoters = List.of();
+  private Quorums quorums = PLACEHOLDER_QUORUMS;
+
+  /**
+   * Creates one replica's record of the group.
+   *
+   * @param quorumsOf returns the quorum sizes for a number of voters, or throws {@link
+   *     IllegalArgumentException} if the settings are invalid for that number
+   */
+  public ReplicaGroup(NodeId self, Configuration initialMembers, IntFunction<Quorums> quorumsOf) {
+    this.self = self;
+    this.quorumsOf = quorumsOf;
+    become(initialMembers);
+  }
+
+  /** Switches to a new configuration. */
+  public void become(Configuration next) {
+    configuration = next;
+    members = next.voters();
+    quorums = members.isEmpty() ? PLACEHOLDER_QUORUMS : quorumsOf.apply(members.size());
+    others = new ArrayList<>();
+    for (Member member : next.members()) {
+      if (!member.node().equals(self)) {
+        others.add(member.node());
+      }
+    }
+    otherVoters = new ArrayList<>(members);
+    otherVoters.remove(self);
+  }
+
+  /** Returns the configuration in the form stored in the log. */
+  public Configuration configuration() {
+    return configuration;
+  }
+
+  /** Returns the ID of this replica. */
+  public NodeId self() {
+    return self;
+  }
+
+  /** Returns the voters, sorted by name. */
+  public List<NodeId> members() {
+    return members;
+  }
+
+  /** Returns all other members, including learners, sorted by name. */
+  public List<NodeId> others() {
+    return others;
+  }
+
+  /** Returns the other voters, sorted by name. */
+  public List<NodeId> otherVoters() {
+    return otherVoters;
+  }
+
+  /** Returns the quorum sizes. */
+  public Quorums quorums() {
+    return quorums;
+  }
+
+  /** Returns true if the node is a member. */
+  public boolean has(NodeId node) {
+    return configuration.has(node);
+  }
+
+  /** Returns true if the node is a voter, and can therefore become primary. */
+  public boolean isVoter(NodeId node) {
+    return members.contains(node);
+  }
+
+  /**
+   * Returns −1, 0 or 1 if the view belongs to an earlier, the current or a later configuration
+   * term.
+   */
+  public int compareTerm(long view) {
+    return Long.compare(view / VIEWS, configuration.firstEpoch() / VIEWS);
+  }
+
+  /**
+   * Assigns the initial voters to the configuration term of a replica's own view. They normally
+   * belong to the first term, but a group restored from a backup starts in a later one that its log
+   * does not record. The view identifies that term, because a replica enters only views of its own
+   * configuration. The result has a slot above 0, so that it is sent to replicas without a view.
+   *
+   * @return {@code members} itself if the voters have changed, or the view is in the first term
+   */
+  public static GroupView inTermOf(long view, GroupView members) {
+    Configuration known = members.configuration();
+    if (view < VIEWS || known.firstEpoch() != 0 || known.members().isEmpty()) {
+      return members;
+    }
+    return new GroupView(Math.max(1, members.slot()), known.from(view - view % VIEWS));
+  }
+
+  /**
+   * Returns the first view of the next configuration term in which {@code primary} is the primary.
+   */
+  public static long firstViewOf(Configuration next, NodeId primary, long view) {
+    long first = (view / VIEWS + 1) * VIEWS;
+    while (!next.voters().get((int) (first % next.voters().size())).equals(primary)) {
+      first++;
+    }
+    return first;
+  }
+
+  /** Returns the primary of a view, chosen round-robin (VRR §4.2). */
+  public NodeId primaryOf(long view) {
+    return members.isEmpty() ? self : members.get((int) (view % members.size()));
+  }
+
+  /** Returns true if this replica is the primary of the view. */
+  public boolean leads(long view) {
+    return isVoter(self) && primaryOf(view).equals(self);
+  }
+
+  /**
+   * Returns the first view after {@code view} whose primary is {@code node}, which must be a voter.
+   */
+  public long nextViewOf(NodeId node, long view) {
+    long next = view + 1;
+    while (!primaryOf(next).equals(node)) {
+      next++;
+    }
+    return next;
+  }
+
+  /** Returns the highest value that a replication quorum has reached. */
+  public long replicated(ToLongFunction<NodeId> value) {
+    long[] values = new long[members.size()];
+    for (int i = 0; i < values.length; i++) {
+      values[i] = value.applyAsLong(members.get(i));
+    }
+    Arrays.sort(values);
+    return values[values.length - quorums.replication()];
+  }
+
+  /** Returns true if a replication quorum of {@code next} has reached this value. */
+  public boolean isReplicated(Configuration next, long value, ToLongFunction<NodeId> valueOf) {
+    long reached =
+        next.voters().stream().filter(node -> valueOf.applyAsLong(node) >= value).count();
+    return reached >= quorumsOf.apply(next.voters().size()).replication();
+  }
+
+  /** Returns why the quorum settings are invalid for this number of voters, or an empty string. */
+  public String quorumError(int voters) {
+    try {
+      Quorums unused = quorumsOf.apply(voters);
+      return "";
+    } catch (IllegalArgumentException e) {
+      return String.valueOf(e.getMessage());
+    }
+  }
+}

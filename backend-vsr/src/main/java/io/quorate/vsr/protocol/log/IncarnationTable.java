@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.log;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.vsr.message.Incarnation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks which members have lost their disks, and whether this replica is still recovering from
+ * such a loss. It is part of the superblock, so the next write persists any change.
+ *
+ * <p>Invariant: a member's recorded incarnation number never decreases.
+ */
+public final class IncarnationTable {
+  private final TreeMap<NodeId, Incarnation> known = new TreeMap<>();
+  private boolean diskLost;
+  private boolean changed;
+
+  IncarnationTable() {}
+
+  void restore(Superblock found) {
+    diskLost = found.diskLost();
+    for (Incarnation each : found.incarnations()) {
+      known.put(each.node(), each);
+    }
+  }
+
+  /**
+   * Returns true if this replica has lost its disk and has not yet learned which view to resume in.
+   */
+  public boolean diskLost() {
+    return diskLost;
+  }
+
+  /** Records that this replica may have lost its promises. */
+  void markDiskLost() {
+    diskLost = true;
+    changed = true;
+  }
+
+  /** Records that this replica has learned from a quorum which view to resume in. */
+  public void markRecovered() {
+    Check.that(diskLost, "no disk loss recovery is in progress");
+    diskLost = false;
+    changed = true;
+  }
+
+  /** Returns a member's latest known incarnation, or null if it never lost its disk. */
+  public @Nullable Incarnation of(NodeId node) {
+    return known.get(node);
+  }
+
+  /** Returns a member's latest known incarnation number, or 0 if it never lost its disk. */
+  public long numberOf(NodeId node) {
+    Incarnation latest = known.get(node);
+    return latest == null ? 0 : latest.number();
+  }
+
+  /** Returns all known incarnations, sorted by member name. */
+  public List<Incarnation> all() {
+    return new ArrayList<>(known.values());
+  }
+
+  /** Remembers an incarnation unless a later one is known. */
+  public void learn(Incarnation heard) {
+    if (heard.number() > numberOf(heard.node())) {
+      known.put(heard.node(), heard);
+      changed = true;
+    }
+  }
+
+  boolean changed() {
+    return changed;
+  }
+
+  void written() {
+    changed = false;
+  }
+}

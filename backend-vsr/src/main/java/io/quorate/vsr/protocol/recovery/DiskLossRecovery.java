@@ -1,0 +1,196 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.recovery;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Trace;
+import io.quorate.vsr.message.Incarnation;
+import io.quorate.vsr.message.VsrMessage.Recovery;
+import io.quorate.vsr.message.VsrMessage.RecoveryResponse;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.log.IncarnationTable;
+import io.quorate.vsr.protocol.log.VsrLog;
+import io.quorate.vsr.protocol.viewchange.SoftState;
+import io.quorate.vsr.protocol.viewchange.Status;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Both sides of the recovery protocol for a replica that has lost its disk (VRR §4.3). It
+ * determines the latest view in which the replica may have made a promise. {@link LogTailRecovery}
+ * then fetches the log of that view or a later one.
+ *
+ * <p>Rule: Recover a lost disk from a quorum. Rule: Number each recovery.
+ */
+public final class DiskLossRecovery {
+  private final VsrLog log;
+  private final IncarnationTable incarnations;
+  private final ReplicaGroup group;
+  private final SoftState state;
+  private final long nonce;
+  private final long retryNanos;
+  private final TreeMap<NodeId, RecoveryResponse> responses = new TreeMap<>();
+  private long nextRequestNanos = Long.MIN_VALUE;
+  private long number;
+
+  /**
+   * Creates the recovery state for one start of the replica.
+   *
+   * @param nonce a random value, so that replies from before this start are ignored
+   */
+  public DiskLossRecovery(
+      VsrLog log, ReplicaGroup group, SoftState state, long nonce, long retryNanos) {
+    this.log = log;
+    this.incarnations = log.incarnations();
+    this.group = group;
+    this.state = state;
+    this.nonce = nonce;
+    this.retryNanos = retryNanos;
+  }
+
+  /** Returns when {@link #tick} is due. */
+  public long deadlineNanos() {
+    return incarnations.diskLost() ? nextRequestNanos : Long.MAX_VALUE;
+  }
+
+  /** Periodically sends Recovery to the other voters until enough have replied. */
+  public void tick(Now now, Effects out) {
+    if (!incarnations.diskLost() || now.monotonicNanos() < nextRequestNanos) {
+      return;
+    }
+    nextRequestNanos = now.monotonicNanos() + retryNanos;
+    if (number == 0) {
+      number = incarnations.numberOf(group.self()) + 1;
+    }
+    long firstView = group.configuration().firstEpoch();
+    if (number <= firstView) {
+      // Answers from earlier voters do not count, and these voters may not know which numbers
+      // the earlier ones granted.
+      // Rule: Count only answers of the present voters.
+      number = firstView + 1;
+      responses.clear();
+    }
+    // Stored before the request leaves, so that a later start never ends with a lower number.
+    incarnations.learn(new Incarnation(group.self(), number, nonce));
+    for (NodeId other : group.otherVoters()) {
+      log.send(new Outgoing(other, new Recovery(log.view(), number, nonce)), out);
+    }
+  }
+
+  /**
+   * Answers another replica's Recovery request, but only if this replica is in normal operation.
+   *
+   * @param asPrimary whether this replica is the primary, and the sender may recover in its view
+   * @return true if the sender is a new incarnation, so its earlier promises are invalid
+   */
+  public boolean onRecovery(NodeId from, Recovery request, boolean asPrimary, Effects out) {
+    boolean healthy =
+        state.status() == Status.PRIMARY
+            || (state.status() == Status.BACKUP && log.lastNormalView() == log.view());
+    if (!healthy || log.muted()) {
+      out.trace(new Trace.Ignored(from, request.name(), "this replica is not in normal operation"));
+      return false;
+    }
+    Incarnation asking = new Incarnation(from, request.incarnation(), request.nonce());
+    boolean later = asking.number() > incarnations.numberOf(from);
+    incarnations.learn(asking);
+    boolean granted = asking.equals(incarnations.of(from));
+    // Persist the incarnation before replying, because it invalidates earlier promises.
+    log.release(
+        new Outgoing(
+            from,
+            new RecoveryResponse(
+                log.view(),
+                incarnations.numberOf(from),
+                request.nonce(),
+                granted,
+                granted && asPrimary,
+                incarnations.all())));
+    return later;
+  }
+
+  /**
+   * Handles a RecoveryResponse.
+   *
+   * @return true if this replica now knows which view to resume in
+   */
+  public boolean onResponse(NodeId from, RecoveryResponse response, Effects out) {
+    if (!incarnations.diskLost() || response.nonce() != nonce) {
+      out.trace(
+          new Trace.Ignored(from, response.name(), "no matching request since the last restart"));
+      return false;
+    }
+    if (!response.granted()) {
+      if (response.incarnation() >= number) {
+        number = response.incarnation() + 1; // taken by an earlier start
+        responses.clear();
+        nextRequestNanos = Long.MIN_VALUE;
+      }
+      return false;
+    }
+    if (response.incarnation() != number) {
+      return false;
+    }
+    responses.put(from, response);
+    dropOutdated(out);
+    if (!hasQuorum()) {
+      return false;
+    }
+    for (RecoveryResponse each : responses.values()) {
+      each.incarnations().forEach(incarnations::learn);
+    }
+    Check.that(
+        incarnations.numberOf(group.self()) == number,
+        "recorded incarnation %s differs from requested incarnation %s",
+        incarnations.numberOf(group.self()),
+        number);
+    incarnations.markRecovered();
+    out.trace(
+        new Trace.Noted(
+            "vsr §4.3 recovery",
+            "incarnation " + number + " resumes in view " + log.view() + " or later"));
+    return true;
+  }
+
+  /**
+   * Discards replies from replicas that have since lost their own disks, and with them the grant.
+   */
+  private void dropOutdated(Effects out) {
+    TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
+    responses.forEach((node, response) -> reported.put(node, response.incarnations()));
+    for (NodeId node : Incarnation.outdated(reported)) {
+      responses.remove(node);
+      out.trace(new Trace.Ignored(node, "RecoveryResponse", "the sender has since lost its disk"));
+    }
+  }
+
+  /** Returns true if a view-change quorum has replied, including the primary of the latest view. */
+  private boolean hasQuorum() {
+    long latest = 0;
+    for (RecoveryResponse each : responses.values()) {
+      latest = Math.max(latest, each.view());
+    }
+    RecoveryResponse primary = responses.get(group.primaryOf(latest));
+    return responses.size() >= group.quorums().viewChange()
+        && primary != null
+        && primary.primary()
+        && primary.view() == latest;
+  }
+
+  /** Describes what recovery is waiting for, for status reports. */
+  public String reason() {
+    StringBuilder text = new StringBuilder("the disk was lost; excluded from quorums until ");
+    text.append(group.quorums().viewChange()).append(" of ");
+    text.append(String.join(", ", group.otherVoters().stream().map(NodeId::value).toList()));
+    text.append(" reply in normal operation, including the primary; replies so far: ");
+    if (responses.isEmpty()) {
+      return text.append("none").toString();
+    }
+    text.append(String.join(", ", responses.keySet().stream().map(NodeId::value).toList()));
+    return text.toString();
+  }
+}

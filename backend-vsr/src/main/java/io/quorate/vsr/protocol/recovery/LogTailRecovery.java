@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.recovery;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Trace;
+import io.quorate.vsr.message.VsrMessage.RequestStartView;
+import io.quorate.vsr.protocol.log.VsrLog;
+
+/**
+ * Recovers a replica whose disk may have lost acknowledged ops. The replica asks the primary for
+ * the log of its view, and counts in quorums again once that entire log is durable locally. This
+ * covers every op committed with a lost acknowledgement: the log of a view has all ops committed in
+ * earlier views, and any op that the primary may still commit with an old acknowledgement was in
+ * its log when it replied.
+ *
+ * <p>Rule: Take no part with an uncertain log.
+ */
+public final class LogTailRecovery {
+  private final VsrLog log;
+  private final long nonce;
+  private final long retryNanos;
+  private long nextRequestNanos = Long.MIN_VALUE;
+  private long goalView = -1;
+  private long goal;
+
+  /**
+   * Creates the recovery state for one start of the replica.
+   *
+   * @param nonce a random nonzero value, so that replies from before this start are ignored
+   */
+  public LogTailRecovery(VsrLog log, long nonce, long retryNanos) {
+    Check.that(nonce != 0, "the nonce must not be 0");
+    this.log = log;
+    this.nonce = nonce;
+    this.retryNanos = retryNanos;
+  }
+
+  /**
+   * Notifies the primary of an earlier view of the current view. The replicas that entered this
+   * view may now be recovering, and a recovering replica cannot start a view change itself.
+   */
+  public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
+    if (log.muted() && now.monotonicNanos() >= nextRequestNanos) {
+      nextRequestNanos = now.monotonicNanos() + retryNanos;
+      log.send(new Outgoing(primary, new RequestStartView(log.view(), nonce)), out);
+    }
+  }
+
+  /** Requests StartView from the current primary, at most once per retry interval. */
+  public void onPrimary(NodeId primary, Now now, Effects out) {
+    boolean due = log.muted() && goalView != log.view() && now.monotonicNanos() >= nextRequestNanos;
+    if (!due || log.incarnations().diskLost()) {
+      return;
+    }
+    nextRequestNanos = now.monotonicNanos() + retryNanos;
+    log.send(new Outgoing(primary, new RequestStartView(log.view(), nonce)), out);
+  }
+
+  /** Returns true if a StartView with this nonce answers this replica's request. */
+  public boolean matchesNonce(long answered) {
+    return answered == nonce && !log.incarnations().diskLost();
+  }
+
+  /** Records the last op of the installed log, which recovery must reach. */
+  public void setTarget(long op) {
+    if (goalView != log.view()) {
+      goalView = log.view();
+      goal = op;
+    }
+  }
+
+  /** Returns true if recovery has installed the current view's log and can fetch its ops. */
+  public boolean hasInstalledLog() {
+    return goalView == log.view();
+  }
+
+  /**
+   * Completes recovery if possible, and returns true if this call completed it.
+   *
+   * <p>Only durable ops count, because ops in memory could be lost again.
+   */
+  public boolean tryComplete(Effects out) {
+    if (!log.muted() || goalView != log.view() || log.durable() < goal || log.last() < goal) {
+      return false;
+    }
+    log.mute(false);
+    out.trace(new Trace.Noted("vsr repair", "recovered the primary's log up to op " + goal));
+    return true;
+  }
+}

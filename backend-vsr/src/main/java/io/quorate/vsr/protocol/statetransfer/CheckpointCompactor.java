@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.statetransfer;
+
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogCompactor;
+import io.quorate.vsr.protocol.log.VsrLog;
+import java.util.List;
+
+/**
+ * Compacts the log up to a checkpoint (VRR §5.1). It drops only ops covered both by this replica's
+ * snapshot and by the snapshots of a replication quorum. Rule: Cut only behind the checkpoints of a
+ * quorum.
+ */
+public final class CheckpointCompactor {
+  private final VsrLog log;
+  private final LoadIdGenerator loads;
+  private final LogCompactor compactor;
+  private final long retainSlots;
+  private long ofQuorum;
+  private boolean diskFull;
+
+  /**
+   * Creates an instance that knows no quorum checkpoint yet.
+   *
+   * @param retainSlots the number of ops to keep before the quorum's checkpoint
+   */
+  public CheckpointCompactor(VsrLog log, LoadIdGenerator loads, long retainSlots) {
+    this.log = log;
+    this.loads = loads;
+    this.compactor = new LogCompactor(log);
+    this.retainSlots = retainSlots;
+  }
+
+  /** Sets whether the disk is full, in which case no extra ops are kept for lagging backups. */
+  public void diskFull(boolean full) {
+    diskFull = full;
+  }
+
+  /** Returns the last op that a quorum is known to have in its snapshots. */
+  public long ofQuorum() {
+    return ofQuorum;
+  }
+
+  /**
+   * Compacts the log as far as checkpoints and retention allow.
+   *
+   * @param quorum the last op that a quorum can restore from snapshots
+   * @param pinned the last op that snapshot transfers in progress allow to be dropped
+   */
+  public void compact(long quorum, long pinned, Effects out) {
+    ofQuorum = Math.max(ofQuorum, quorum);
+    SnapshotRef snapshot = log.snapshot();
+    if (snapshot == null || compactor.isLoading()) {
+      return;
+    }
+    long allowed = Math.min(snapshot.slot(), ofQuorum);
+    long cut = Math.min(allowed - (diskFull ? 0 : retainSlots), Math.min(pinned, log.commit()));
+    if (cut > log.base().slot() && !compactor.tryCompact(cut, snapshot)) {
+      compactor.load(cut, loads.next(), out);
+    }
+  }
+
+  /** Finishes a compaction that needed a hash from disk. Returns false for an unrelated load. */
+  public boolean onLoaded(long id, List<Entry> entries) {
+    return compactor.onLoaded(id, entries);
+  }
+}

@@ -1,0 +1,203 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.statetransfer;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.Check;
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.protocol.log.VsrLog;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fills in the ops of the view's log that this replica lacks (VRR §5.2). It appends ops in order,
+ * buffers those that arrive early, and requests those that do not arrive.
+ *
+ * <p>Invariant: buffered ops come after the last stored op and total at most {@code aheadBytesMax}.
+ */
+public final class OpFetcher {
+  private static final int TIMEOUT_HEARTBEATS_MAX = 40;
+
+  private final VsrLog log;
+  private final long aheadBytesMax;
+  private final long gapDelayNanos;
+  private final long retryNanos;
+
+  /** The request timeout. It adapts, because the link may be slow and the reply large. */
+  private long timeoutNanos;
+
+  /** When the next op was first requested, or {@link Long#MIN_VALUE} if it has not been. */
+  private long requestedNanos = Long.MIN_VALUE;
+
+  private final TreeMap<Long, Entry> ahead = new TreeMap<>();
+  private long aheadBytes;
+  private long wanted;
+  private long nextRequestNanos = Long.MAX_VALUE;
+
+  /**
+   * Creates an instance with no missing ops.
+   *
+   * @param heartbeatNanos the minimum request timeout. The first request for a gap is delayed by a
+   *     tenth of this, in case the ops are still in flight
+   */
+  public OpFetcher(VsrLog log, long aheadBytesMax, long heartbeatNanos) {
+    this.log = log;
+    this.aheadBytesMax = aheadBytesMax;
+    this.gapDelayNanos = heartbeatNanos / 10;
+    this.retryNanos = heartbeatNanos;
+    this.timeoutNanos = heartbeatNanos;
+  }
+
+  /** Discards all state from the previous view. */
+  public void reset() {
+    ahead.clear();
+    aheadBytes = 0;
+    wanted = 0;
+    nextRequestNanos = Long.MAX_VALUE;
+    requestedNanos = Long.MIN_VALUE;
+  }
+
+  /**
+   * Records that the view's log extends at least to {@code op}, and schedules a request if it is
+   * missing.
+   */
+  public void expectThrough(long op, Now now) {
+    wanted = Math.max(wanted, op);
+    if (log.last() < wanted && nextRequestNanos == Long.MAX_VALUE) {
+      nextRequestNanos = now.monotonicNanos() + gapDelayNanos;
+    }
+  }
+
+  /** Adapts the request timeout when a reply arrives. */
+  public void onReply(Now now) {
+    if (requestedNanos != Long.MIN_VALUE) {
+      timeoutNanos = bounded(2 * (now.monotonicNanos() - requestedNanos));
+      requestedNanos = Long.MIN_VALUE;
+    }
+  }
+
+  private long bounded(long timeout) {
+    return Math.clamp(timeout, retryNanos, TIMEOUT_HEARTBEATS_MAX * retryNanos);
+  }
+
+  /** Makes a request due now, if any ops are missing. */
+  public void requestNow(Now now) {
+    if (log.last() < wanted()) {
+      nextRequestNanos = now.monotonicNanos();
+    }
+  }
+
+  /** Makes a request due now, unless one is already in flight or scheduled. */
+  public void requestIfIdle(Now now) {
+    if (nextRequestNanos == Long.MAX_VALUE) {
+      requestNow(now);
+    }
+  }
+
+  private long wanted() {
+    LogSummary targetLog = log.target();
+    return targetLog == null ? wanted : Math.max(wanted, targetLog.op());
+  }
+
+  /** Returns when {@link #request} is due, or {@link Long#MAX_VALUE} if no ops are missing. */
+  public long deadlineNanos() {
+    return nextRequestNanos;
+  }
+
+  /** Requests the next missing ops from {@code holder} if a request is due. */
+  public void request(@Nullable NodeId holder, Now now, Effects out) {
+    if (log.last() >= wanted()) {
+      nextRequestNanos = Long.MAX_VALUE;
+      requestedNanos = Long.MIN_VALUE;
+      return;
+    }
+    if (now.monotonicNanos() < nextRequestNanos) {
+      return;
+    }
+    if (requestedNanos == Long.MIN_VALUE) {
+      requestedNanos = now.monotonicNanos();
+    } else {
+      timeoutNanos = bounded(2 * timeoutNanos);
+    }
+    nextRequestNanos = now.monotonicNanos() + timeoutNanos;
+    if (holder != null) {
+      log.send(new Outgoing(holder, new GetState(log.view(), log.last() + 1, Long.MAX_VALUE)), out);
+    }
+  }
+
+  /**
+   * Appends or buffers an op from the primary.
+   *
+   * @return whether the log has grown
+   */
+  public boolean appendOrBuffer(Entry entry, Now now) {
+    long op = entry.slot();
+    if (op <= log.last()) {
+      Check.that(
+          op < log.base().slot() || log.viewAt(op) == entry.epoch(),
+          "op %s of view %s was prepared again in view %s",
+          op,
+          op < log.base().slot() ? 0 : log.viewAt(op),
+          entry.epoch());
+      return false;
+    }
+    if (op > log.last() + 1) {
+      buffer(entry);
+      expectThrough(op, now);
+      return false;
+    }
+    Check.that(
+        entry.parentHash().equals(log.lastHash()),
+        "%s does not link to the last entry of the log, whose hash is %s",
+        entry,
+        log.lastHash());
+    log.append(entry);
+    appendBuffered();
+    return true;
+  }
+
+  private void buffer(Entry entry) {
+    if (aheadBytes + entry.sizeBytes() <= aheadBytesMax
+        && ahead.putIfAbsent(entry.slot(), entry) == null) {
+      aheadBytes += entry.sizeBytes();
+    }
+  }
+
+  private void appendBuffered() {
+    while (!ahead.isEmpty() && ahead.firstKey() <= log.last() + 1) {
+      Entry entry = ahead.pollFirstEntry().getValue();
+      aheadBytes -= entry.sizeBytes();
+      if (entry.slot() == log.last() + 1) {
+        log.append(entry);
+      }
+    }
+  }
+
+  /**
+   * Appends the ops that match the target log during a view change. They may come from any replica.
+   *
+   * @return whether the log has grown
+   */
+  public boolean appendMatching(List<Entry> entries) {
+    boolean grown = false;
+    for (Entry entry : entries) {
+      LogSummary targetLog = log.target();
+      boolean named =
+          targetLog != null
+              && entry.slot() == log.last() + 1
+              && entry.epoch() == targetLog.viewAt(entry.slot())
+              && entry.parentHash().equals(log.lastHash());
+      if (named) {
+        log.append(entry);
+        grown = true;
+      }
+    }
+    return grown;
+  }
+}

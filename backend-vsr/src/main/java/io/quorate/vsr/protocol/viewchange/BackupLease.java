@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.viewchange;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Now;
+import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.message.VsrMessage;
+import io.quorate.vsr.message.VsrMessage.Commit;
+import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.StartView;
+
+/**
+ * A backup's side of the primary's lease. After each message from the primary, the backup promises
+ * not to help start another view for half the view-change timeout. While a quorum is bound by this
+ * promise, the primary can serve reads locally. It has no effect without {@code lease-reads}.
+ */
+final class BackupLease {
+  private final long lengthNanos;
+  private long untilNanos;
+
+  /** The latest view postponed until the promise expires, or 0 for none. */
+  private long laterView;
+
+  BackupLease(VsrConfig config) {
+    this.lengthNanos = config.safeguards().leaseReads() ? config.patienceMinNanos() : 0;
+  }
+
+  void renew(Now now) {
+    untilNanos = now.monotonicNanos() + lengthNanos;
+  }
+
+  /** Ends the promise because its view is over. */
+  void end(Now now) {
+    untilNanos = now.monotonicNanos();
+    laterView = 0;
+  }
+
+  /**
+   * Returns true if the message's later view must be postponed until the promise expires, because
+   * entering a view helps to start it. There is no need to wait if the primary itself has moved on,
+   * or if the later view has already started, which means that a quorum has waited. Rule: Outwait a
+   * lease before entering a later view.
+   */
+  boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
+    if (now.monotonicNanos() >= untilNanos
+        || from.equals(primary)
+        || message instanceof Prepare
+        || message instanceof Commit
+        || message instanceof StartView) {
+      return false;
+    }
+    laterView = Math.max(laterView, message.view());
+    return true;
+  }
+
+  /** Returns true if a later view is postponed. The caller must not renew the promise then. */
+  boolean hasViewWaiting() {
+    return laterView != 0;
+  }
+
+  /** Returns the postponed view once the promise has expired, otherwise 0. */
+  long viewToEnter(Now now) {
+    return now.monotonicNanos() >= untilNanos ? laterView : 0;
+  }
+
+  /** Returns the time from which {@link #viewToEnter} returns a view. */
+  long deadlineNanos() {
+    return laterView == 0 ? Long.MAX_VALUE : untilNanos;
+  }
+}

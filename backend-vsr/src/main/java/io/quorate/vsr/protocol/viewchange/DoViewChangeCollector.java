@@ -1,0 +1,208 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.viewchange;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Trace;
+import io.quorate.vsr.message.Incarnation;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.protocol.log.VsrLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The new primary's side of a view change (VRR §4.2 step 3), for one view at a time. It collects
+ * DoViewChange messages from a quorum, selects a log, and tracks which replicas can supply the
+ * missing ops.
+ */
+final class DoViewChangeCollector {
+  private final VsrLog log;
+  private final ReplicaGroup group;
+  private final SoftState state;
+  private final LogInstaller installer;
+  private final TreeMap<NodeId, DoViewChange> logs = new TreeMap<>();
+  private boolean gaveUp;
+  private boolean chosen;
+  private long commit;
+
+  DoViewChangeCollector(VsrLog log, ReplicaGroup group, SoftState state, LogInstaller installer) {
+    this.log = log;
+    this.group = group;
+    this.state = state;
+    this.installer = installer;
+  }
+
+  /** Discards all state from the previous view. */
+  void reset() {
+    logs.clear();
+    gaveUp = false;
+    chosen = false;
+    commit = 0;
+  }
+
+  /** Releases the collected logs once the view has started. */
+  void end() {
+    logs.clear();
+  }
+
+  /** Gives up the role of primary in this view. */
+  void giveUp() {
+    gaveUp = true;
+  }
+
+  boolean gaveUp() {
+    return gaveUp;
+  }
+
+  /** Builds this replica's DoViewChange message. */
+  DoViewChange ownLog() {
+    return new DoViewChange(
+        log.view(),
+        log.lastNormalView(),
+        log.commit(),
+        log.summary(),
+        log.last(),
+        log.faultyOps(),
+        log.incarnations().all());
+  }
+
+  /** Records another replica's log. Returns false if the message is ignored. */
+  boolean add(NodeId from, DoViewChange change, Effects out) {
+    boolean gathering =
+        group.leads(log.view())
+            && group.isVoter(from)
+            && !log.muted()
+            && (chosen || log.lastNormalView() < log.view());
+    if (!gathering) {
+      out.trace(new Trace.Ignored(from, change.name(), "not collecting logs for this view"));
+      return false;
+    }
+    logs.put(from, change);
+    addOwn();
+    return true;
+  }
+
+  /** Adds this replica's own log once it is durable. Returns true if this call added it. */
+  boolean addOwn() {
+    boolean due =
+        state.status() == Status.VIEW_CHANGE
+            && group.leads(log.view())
+            && log.lastNormalView() < log.view()
+            && log.settled()
+            && !logs.containsKey(group.self());
+    if (due) {
+      logs.put(group.self(), ownLog());
+    }
+    return due;
+  }
+
+  /** Discards logs that members reported before they lost their disks (VRR §4.3). */
+  private void dropOutdated(Effects out) {
+    TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
+    logs.forEach((node, change) -> reported.put(node, change.incarnations()));
+    for (NodeId node : Incarnation.outdated(reported)) {
+      logs.remove(node);
+      out.trace(new Trace.Ignored(node, "DoViewChange", "the sender has since lost its disk"));
+    }
+  }
+
+  /**
+   * Selects the log of the view once a quorum has reported.
+   *
+   * @return false if this replica must give up the view because it lacks ops that have been
+   *     compacted
+   */
+  boolean choose(Effects out) {
+    dropOutdated(out);
+    if (chosen
+        || gaveUp
+        || logs.size() < group.quorums().viewChange()
+        || !logs.containsKey(group.self())) {
+      return true;
+    }
+    return switch (LogSelector.choose(new ArrayList<>(logs.values()), group.quorums())) {
+      case LogSelector.Undecided undecided -> {
+        out.trace(
+            new Trace.Noted(
+                "vsr §4.2 wait",
+                "no intact copy of op "
+                    + undecided.op()
+                    + " for view "
+                    + log.view()
+                    + ", and too few nacks to discard it"));
+        yield true;
+      }
+      case LogSelector.Selected choice -> take(choice, out);
+    };
+  }
+
+  /** Installs the selected log. Rule: Complete the log before the view begins. */
+  private boolean take(LogSelector.Selected choice, Effects out) {
+    switch (installer.install(choice.log(), group.self(), out)) {
+      case INSTALLED -> {
+        chosen = true;
+        commit = choice.commit();
+      }
+      case PENDING -> {}
+      case NEEDS_SNAPSHOT -> {
+        // The missing ops have been compacted, and only a backup can receive a snapshot.
+        out.trace(
+            new Trace.Noted(
+                "vsr §4.2 forfeit",
+                "the log of view " + log.view() + " starts after op " + choice.log().base()));
+        gaveUp = true;
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Returns true if this replica has selected the log but has not yet started the view. */
+  boolean completing() {
+    return chosen && state.status() == Status.VIEW_CHANGE;
+  }
+
+  /** Returns true if the entire selected log is durable locally, so the view can start. */
+  boolean mayLead() {
+    return completing()
+        && !gaveUp
+        && log.target() == null
+        && log.settled()
+        && !log.membersUnread() // Rule: Know the members before the view begins.
+        && log.faulty().firstFrom(commit + 1) == Long.MAX_VALUE;
+  }
+
+  /** Returns the highest commit-number in the DoViewChange messages. */
+  long commit() {
+    return commit;
+  }
+
+  /**
+   * Returns a replica that holds the op, preferably not {@code before}, or null if there is none.
+   */
+  @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
+    LogSummary targetLog = log.target();
+    if (targetLog == null || !targetLog.has(op)) {
+      return null;
+    }
+    NodeId first = null;
+    boolean passed = false;
+    for (Map.Entry<NodeId, DoViewChange> known : logs.entrySet()) {
+      NodeId node = known.getKey();
+      if (!node.equals(group.self()) && known.getValue().holds(op, targetLog.viewAt(op))) {
+        if (passed) {
+          return node;
+        }
+        first = first == null ? node : first;
+      }
+      passed |= node.equals(before);
+    }
+    return first;
+  }
+}

@@ -1,0 +1,127 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.viewchange;
+
+import io.quorate.core.check.Check;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.protocol.group.Quorums;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Selects the log of a new view from a quorum of DoViewChange messages (VRR §4.2 step 3). Rule:
+ * Choose the log by view before length. Rule: Cut off only what enough deny.
+ */
+public final class LogSelector {
+  private LogSelector() {}
+
+  /** The result of the selection, given the messages received so far. */
+  public sealed interface Result {}
+
+  /**
+   * The selected log.
+   *
+   * @param log the log of the view; some sender holds each op that may have been committed
+   * @param commit the highest commit-number among the senders
+   */
+  public record Selected(LogSummary log, long commit) implements Result {}
+
+  /**
+   * No sender has an intact copy of this op, and too few nack it to prove that it was never
+   * committed. The view change waits rather than risk losing it.
+   */
+  public record Undecided(long op) implements Result {}
+
+  /**
+   * Selects the log of the new view.
+   *
+   * @param changes messages for the same view from at least a view-change quorum, one per replica
+   */
+  public static Result choose(List<DoViewChange> changes, Quorums quorums) {
+    Check.that(
+        changes.size() >= quorums.viewChange(),
+        "received %s DoViewChange messages, but the quorum is %s",
+        changes.size(),
+        quorums.viewChange());
+    List<DoViewChange> candidates = ofLatestNormalView(changes);
+    LogSummary log = longest(candidates);
+    long commit = 0;
+    for (DoViewChange change : changes) {
+      commit = Math.max(commit, change.commit());
+    }
+    // A replication quorum acknowledged each committed op. It intersects every view-change quorum,
+    // so the op is in the log of every later view.
+    Check.that(
+        log.op() >= commit,
+        "the selected log ends at op %s, but op %s is committed",
+        log.op(),
+        commit);
+    for (long op = firstInDoubt(changes, log, commit); op <= log.op(); op++) {
+      long view = log.viewAt(op);
+      int nacks = 0;
+      boolean held = false;
+      for (DoViewChange change : changes) {
+        held |= change.holds(op, view);
+        nacks += change.nacks(op, view) ? 1 : 0;
+      }
+      if (held) {
+        continue;
+      }
+      if (nacks < quorums.nack()) {
+        return new Undecided(op);
+      }
+      // The nacks prove that this op was never committed, and so no later op was either.
+      return new Selected(log.truncateAfter(op - 1), commit);
+    }
+    return new Selected(log, commit);
+  }
+
+  /**
+   * Keeps the logs with the highest last normal view. An older one may lack committed ops even if
+   * it is longer.
+   */
+  private static List<DoViewChange> ofLatestNormalView(List<DoViewChange> changes) {
+    long latest = 0;
+    for (DoViewChange change : changes) {
+      latest = Math.max(latest, change.lastNormalView());
+    }
+    List<DoViewChange> candidates = new ArrayList<>();
+    for (DoViewChange change : changes) {
+      if (change.lastNormalView() == latest) {
+        candidates.add(change);
+      }
+    }
+    return candidates;
+  }
+
+  private static LogSummary longest(List<DoViewChange> candidates) {
+    LogSummary longest = candidates.get(0).log();
+    for (DoViewChange change : candidates) {
+      LogSummary log = change.log();
+      if (log.op() > longest.op() || (log.op() == longest.op() && log.base() < longest.base())) {
+        longest = log;
+      }
+    }
+    for (DoViewChange change : candidates) {
+      long end = change.log().op();
+      Check.that(
+          end < longest.base() || longest.viewAt(end) == change.log().lastView(),
+          "two logs of one view differ at op %s: %s",
+          end,
+          candidates);
+    }
+    return longest;
+  }
+
+  /** Returns the first op that is neither known to be committed nor in a sender's intact prefix. */
+  private static long firstInDoubt(List<DoViewChange> changes, LogSummary log, long commit) {
+    long sure = Math.max(commit, log.base());
+    for (DoViewChange change : changes) {
+      if (change.faulty().isEmpty()) {
+        sure = Math.max(sure, Math.min(change.log().lastCommonOp(log), change.bodies()));
+      }
+    }
+    return sure + 1;
+  }
+}

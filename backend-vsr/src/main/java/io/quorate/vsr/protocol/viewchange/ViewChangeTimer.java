@@ -1,0 +1,124 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.viewchange;
+
+import io.quorate.core.protocol.Now;
+import io.quorate.core.quorum.AdaptiveTimeout;
+import io.quorate.core.quorum.Quiescence;
+import io.quorate.vsr.VsrConfig;
+import java.util.random.RandomGenerator;
+
+/**
+ * The view-change timer, which detects a failed primary. The timeout is randomized on each reset
+ * and doubles after each failed view.
+ */
+final class ViewChangeTimer {
+  /** Maximum number of times the timeout doubles. */
+  private static final int BACK_OFF_MAX = 4;
+
+  private final VsrConfig config;
+  private final AdaptiveTimeout timeout;
+  private final RandomGenerator random;
+  private long deadlineNanos = Long.MAX_VALUE;
+  private long quietSinceNanos;
+  private long followsSinceNanos;
+  private long heardNanos;
+  private long heardView;
+  private int failures;
+
+  ViewChangeTimer(VsrConfig config, AdaptiveTimeout timeout, RandomGenerator random) {
+    this.config = config;
+    this.timeout = timeout;
+    this.random = random;
+  }
+
+  /** Starts the timer. With leases, it assumes contact with the primary just before the restart. */
+  void start(Now now) {
+    quietSinceNanos =
+        config.safeguards().leaseReads()
+            ? now.monotonicNanos()
+            : now.monotonicNanos() - timeout.limitNanos();
+    restart(now);
+  }
+
+  /** Resets the timer to a new random timeout. */
+  void restart(Now now) {
+    long min = timeout.minNanos(now) << Math.min(failures, BACK_OFF_MAX);
+    deadlineNanos = now.monotonicNanos() + random.nextLong(min, 2 * min);
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /**
+   * Returns true if the primary has been silent long enough to join another replica's view change.
+   */
+  boolean isQuiet(Now now) {
+    return now.monotonicNanos() - quietSinceNanos >= timeout.minNanos(now);
+  }
+
+  /** Extends the deadline if a heartbeat may have arrived while this process was paused. */
+  void extendAfterProcessPause(Now now) {
+    long nowNanos = now.monotonicNanos();
+    if (nowNanos >= deadlineNanos
+        && timeout.isTimerLate(deadlineNanos, now)
+        && nowNanos - quietSinceNanos < timeout.limitNanos()) {
+      deadlineNanos = nowNanos + config.timing().heartbeatInterval().toNanos();
+    }
+  }
+
+  /** Counts the previous view as failed and resets the timer. */
+  void onView(Now now) {
+    failures++;
+    quietSinceNanos = now.monotonicNanos();
+    restart(now);
+  }
+
+  /** Resets the backoff because the view has a working primary. */
+  void resetBackoff() {
+    failures = 0;
+  }
+
+  /** Resets the backoff and the timer when this replica becomes a backup. */
+  void follow(Now now) {
+    failures = 0;
+    followsSinceNanos = now.monotonicNanos();
+    restart(now);
+  }
+
+  /**
+   * Records a message from the primary and resets the timer.
+   *
+   * @param pauseNanos the extra delay before the primary's next heartbeat
+   */
+  void onPrimaryContact(long view, long pauseNanos, Now now) {
+    long pause = Math.min(pauseNanos, Quiescence.MAX_PAUSE.toNanos());
+    quietSinceNanos = now.monotonicNanos() + pause;
+    if (heardView == view) {
+      timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
+    }
+    heardView = view;
+    heardNanos = quietSinceNanos;
+    restart(now);
+    deadlineNanos += pause;
+  }
+
+  /**
+   * Speeds up failover when the primary's process dies. A backup that loses its connection to the
+   * primary starts or joins a view change immediately. If the primary is alive, its heartbeats soon
+   * resume.
+   *
+   * <p>This applies only after following the primary for a full view-change timeout, so that
+   * flapping connections do not keep the group without a primary. It is disabled with lease reads,
+   * which depend on the timeout.
+   */
+  void onDisconnected(Now now) {
+    long nowNanos = now.monotonicNanos();
+    if (!config.safeguards().leaseReads()
+        && nowNanos - followsSinceNanos >= config.patienceMaxNanos()) {
+      quietSinceNanos = nowNanos - timeout.limitNanos();
+      deadlineNanos = nowNanos;
+    }
+  }
+}

@@ -1,0 +1,37 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.viewchange;
+
+import io.quorate.api.NodeId;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The StartViewChange votes received. Only each replica's latest vote counts, until it expires. */
+final class ViewChangeVotes {
+  private record Vote(long view, long untilNanos) {}
+
+  private final Map<NodeId, Vote> votes = new TreeMap<>();
+  private final long lifeNanos;
+
+  ViewChangeVotes(long lifeNanos) {
+    this.lifeNanos = lifeNanos;
+  }
+
+  void record(NodeId voter, long view, long nowNanos) {
+    votes.put(voter, new Vote(view, nowNanos + lifeNanos));
+  }
+
+  int count(long view, long nowNanos) {
+    int count = 0;
+    for (Vote vote : votes.values()) {
+      if (vote.view == view && vote.untilNanos > nowNanos) {
+        count++;
+      }
+    }
+    return count;
+  }
+
+  void clear() {
+    votes.clear();
+  }
+}

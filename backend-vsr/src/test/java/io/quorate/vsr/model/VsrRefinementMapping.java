@@ -1,0 +1,177 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.model;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.fixture.LogRefinementChecker;
+import io.quorate.sim.refinement.LogChain;
+import io.quorate.sim.refinement.StepEffects;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.CommitOk;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.PrepareOk;
+import io.quorate.vsr.model.Specification.Replica;
+import io.quorate.vsr.protocol.log.Superblock;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Maps each step of a simulated replica to actions of the specification. */
+final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
+
+  VsrRefinementMapping() {
+    super(empty -> new Specification(empty, empty.members().voters().size()));
+  }
+
+  @Override
+  protected void restart(NodeId node, DurableState found) {
+    LogChain durable = disk(node).durable();
+    byte[] bytes = found.hardState();
+    Superblock block = bytes == null ? Superblock.NONE : Superblock.decode(bytes);
+    LogChain named = named(block.target(), durable);
+    specification.restart(node, block.view(), block.lastNormalView(), named, durable);
+    SnapshotRef snapshot = found.snapshot();
+    if (snapshot != null) {
+      specification.installSnapshot(node, logs.of(snapshot.hash()));
+    }
+  }
+
+  /** Returns the target log if it extends past the stored log, otherwise the stored log. */
+  private LogChain named(@Nullable LogSummary target, LogChain here) {
+    return target == null || target.op() <= here.slot()
+        ? here
+        : logs.endingAt(target.op(), target.lastView());
+  }
+
+  @Override
+  public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
+    Replica replica = specification.replica(node);
+    if (event instanceof Event.Persisted persisted) {
+      disk(node).persisted(persisted.token());
+      specification.onPersisted(node, disk(node).durable());
+    }
+    for (DurableWrite write : seen.writes()) {
+      changeView(node, write);
+    }
+    // A DoViewChange describes the log on entering the view, before this step's other changes.
+    seen.sent().forEach(each -> offer(node, each.message(), disk(node).durable()));
+    seen.released().forEach(each -> offer(node, each.message(), replica.here));
+    if (event instanceof Event.Received received) {
+      onReceive(node, received.from(), received.message());
+    }
+    for (DurableWrite write : seen.writes()) {
+      install(node, write);
+    }
+    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.view && !replica.leads) {
+      specification.lead(node);
+    }
+    if (replica.leads && seen.committed() > replica.commit) {
+      specification.advanceCommit(node, seen.committed()); // new ops may depend on this commit
+    }
+    seen.writes().forEach(write -> write(node, write));
+    if (seen.committed() > replica.commit) {
+      specification.onCommit(node, seen.committed());
+    }
+    if (after.role() != Role.LEADER) {
+      specification.stepDown(node);
+    }
+    seen.sent().forEach(each -> onSend(node, each.message(), disk(node).durable()));
+    seen.released().forEach(each -> onSend(node, each.message(), disk(node).last()));
+    compare(after, replica.view, replica.here, replica.commit, replica.leads);
+  }
+
+  private void onReceive(NodeId node, NodeId from, ProtocolMessage message) {
+    switch (message) {
+      case DoViewChange offer -> specification.receiveDoViewChange(node, from, offer);
+      case PrepareOk ok -> specification.receiveAck(node, from, ok.view(), ok.op());
+      case CommitOk ok -> specification.receiveAck(node, from, ok.view(), ok.op());
+      default -> {}
+    }
+  }
+
+  private void changeView(NodeId node, DurableWrite write) {
+    byte[] bytes = write.hardState();
+    if (bytes != null && Superblock.decode(bytes).view() > specification.replica(node).view) {
+      specification.enter(node, Superblock.decode(bytes).view());
+    }
+  }
+
+  /** Installs the view's log in the model if this write advances the last normal view. */
+  private void install(NodeId node, DurableWrite write) {
+    Replica replica = specification.replica(node);
+    byte[] bytes = write.hardState();
+    Superblock block = bytes == null ? Superblock.NONE : Superblock.decode(bytes);
+    if (block.lastNormalView() <= replica.lastNormal) {
+      return;
+    }
+    beginBehind(node, write);
+    LogChain named = named(block.target(), logs.after(replica.here, write));
+    if (specification.ledger(replica.view) == null) {
+      specification.choose(node, named, offer(replica));
+    } else {
+      specification.onStartView(node, named);
+    }
+  }
+
+  /** Returns the DoViewChange that the replica would send to another primary. */
+  private static DoViewChange offer(Replica replica) {
+    LogChain log = replica.log;
+    List<LogSummary.Run> runs = new ArrayList<>();
+    for (LogChain at = log; at != null && at.slot() > 0; at = at.parent()) {
+      if (!runs.isEmpty() && runs.getFirst().view() == at.epoch()) {
+        runs.removeFirst();
+      }
+      runs.addFirst(new LogSummary.Run(at.slot(), at.epoch()));
+    }
+    return new DoViewChange(
+        replica.view,
+        replica.lastNormal,
+        replica.commit,
+        new LogSummary(0, 0, runs, log.slot(), log.hash()),
+        replica.here.slot(),
+        List.of());
+  }
+
+  private void beginBehind(NodeId node, DurableWrite write) {
+    LogBase base = write.base();
+    if (base != null && base.slot() > specification.replica(node).commit) {
+      specification.installSnapshot(node, logs.of(base.hash()));
+    }
+  }
+
+  private void write(NodeId node, DurableWrite write) {
+    Replica replica = specification.replica(node);
+    beginBehind(node, write);
+    LogChain here = logs.after(replica.here, write);
+    if (!here.equals(replica.here) && replica.leads) {
+      specification.onSubmitted(node, here);
+    } else if (!here.equals(replica.here) && replica.completes) {
+      specification.fetch(node, here);
+    } else if (!here.equals(replica.here)) {
+      specification.onPrepare(node, here);
+    }
+    disk(node).write(write, here);
+  }
+
+  private void offer(NodeId node, ProtocolMessage message, LogChain onDisk) {
+    if (message instanceof DoViewChange offer) {
+      specification.offer(node, offer, onDisk);
+    }
+  }
+
+  private void onSend(NodeId node, ProtocolMessage message, LogChain onDisk) {
+    switch (message) {
+      case PrepareOk ok -> specification.acknowledge(node, ok.op(), onDisk);
+      case CommitOk ok -> specification.acknowledge(node, ok.op(), onDisk);
+      default -> {}
+    }
+  }
+}

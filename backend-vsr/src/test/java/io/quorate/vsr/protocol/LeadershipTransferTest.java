@@ -1,0 +1,130 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol;
+
+import static io.quorate.vsr.protocol.VsrFixture.N1;
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.vsr.message.VsrMessage.Commit;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.StartView;
+import io.quorate.vsr.message.VsrMessage.StartViewChange;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests leadership transfer, which is a view change (VRR §4.2) to the target's next view. */
+final class LeadershipTransferTest {
+  @Test // The primary stops preparing ops, and steps down once the target has caught up.
+  void theTargetHasTheWholeLogFirst() {
+    VsrFixture n1 = VsrFixture.serving().propose("x").persist();
+    n1.transfer(N2);
+    assertThat(n1.saturated()).isTrue();
+    assertThat(n1.sentTo(N2, StartViewChange.class)).isEmpty();
+    n1.propose("late");
+    assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
+    assertThat(n1.out().rejected.getFirst().leader()).isEqualTo(N2);
+    n1.acknowledge(N3, 2);
+    assertThat(n1.sentTo(N2, StartViewChange.class)).as("the target has not caught up").isEmpty();
+    n1.acknowledge(N2, 2);
+    assertThat(n1.sentTo(N2, StartViewChange.class))
+        .containsExactly(new StartViewChange(3, 4, true));
+    assertThat(n1.sentTo(N3, StartViewChange.class))
+        .containsExactly(new StartViewChange(3, 4, true));
+  }
+
+  @Test // Views are skipped, so any voter can be the target.
+  void proposesNextViewOfTarget() {
+    VsrFixture n1 = VsrFixture.serving().acknowledge(N3, 1);
+    n1.transfer(N3);
+    assertThat(n1.sentTo(N2, StartViewChange.class))
+        .containsExactly(new StartViewChange(3, 5, true));
+  }
+
+  @Test // Heartbeats would make the backups withdraw their votes.
+  void resendsVoteAndSuspendsHeartbeats() {
+    VsrFixture n1 = VsrFixture.serving();
+    n1.transfer(N2);
+    n1.clearOutputs().run(120);
+    assertThat(n1.sentTo(N3, StartViewChange.class))
+        .hasSize(2)
+        .containsOnly(new StartViewChange(3, 4, true));
+    assertThat(n1.sentTo(N3, Commit.class)).isEmpty();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+  }
+
+  @Test // The admin request completes when a quorum has voted for the new view.
+  void completesAdminRequestAfterTransfer() {
+    VsrFixture n1 = VsrFixture.serving();
+    long request = n1.transfer(N2);
+    assertThat(n1.out().admins).isEmpty();
+    n1.receive(N2, new StartViewChange(3, 4, false)).persist();
+    assertThat(n1.out().admins).containsEntry(request, "done");
+    assertThat(n1.status().epoch()).isEqualTo(4);
+    assertThat(n1.lastTo(N2, DoViewChange.class).lastNormalView()).isEqualTo(3);
+  }
+
+  @Test // The target does not wait for a view-change timeout.
+  void theTargetLeadsAtOnce() {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
+    n1.receive(N2, new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();
+    n1.receive(N2, new StartViewChange(1, 3, true)).persist();
+    n1.receive(N2, new DoViewChange(3, 1, 1, summary(1), 1, List.of())).persist();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    assertThat(n1.lastTo(N3, StartView.class).view()).isEqualTo(3);
+  }
+
+  @Test // The primary resumes if the target does not take over in time.
+  void abortsTransferAfterTimeout() {
+    VsrFixture n1 = VsrFixture.serving();
+    long request = n1.transfer(N2);
+    for (int i = 0; i < 7; i++) {
+      n1.run(50).acknowledge(N3, 1);
+    }
+    assertThat(n1.out().admins).containsEntry(request, "INDETERMINATE");
+    assertThat(n1.saturated()).isFalse();
+    n1.clearOutputs().run(50).propose("goes on");
+    assertThat(n1.status().lastSlot()).isEqualTo(2);
+    assertThat(n1.sentTo(N2, Commit.class)).isNotEmpty();
+    n1.receive(N2, new StartViewChange(3, 4, false));
+    assertThat(n1.status().role()).as("a late vote is ignored").isEqualTo(Role.LEADER);
+  }
+
+  @Test
+  void defaultsToMostUpToDateBackup() {
+    VsrFixture n1 = VsrFixture.serving().propose("x").persist().acknowledge(N3, 2);
+    n1.transfer(null);
+    assertThat(n1.sentTo(N2, StartViewChange.class))
+        .containsExactly(new StartViewChange(3, 5, true));
+    assertThat(n1.out().admins).isEmpty();
+  }
+
+  @Test
+  void rejectsInvalidTransfers() {
+    VsrFixture n1 = VsrFixture.serving();
+    long self = n1.transfer(N1);
+    long unknown = n1.transfer(NodeId.of("n9"));
+    n1.transfer(N3);
+    long second = n1.transfer(N2);
+    assertThat(n1.out().admins)
+        .containsEntry(self, "done")
+        .containsEntry(unknown, "UNSUPPORTED")
+        .containsEntry(second, "OVERLOADED");
+    VsrFixture backup = new VsrFixture().stored(1, 1, 1).start();
+    long notPrimary = backup.transfer(N2);
+    assertThat(backup.out().admins).containsEntry(notPrimary, "NOT_LEADER");
+  }
+
+  @Test // The transfer fails if the view ends before the target has caught up.
+  void transferFailsIfViewEnds() {
+    VsrFixture n1 = VsrFixture.serving();
+    long request = n1.transfer(N3);
+    n1.receive(N2, new Commit(4, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0));
+    assertThat(n1.out().admins).containsEntry(request, "NOT_READY");
+  }
+}

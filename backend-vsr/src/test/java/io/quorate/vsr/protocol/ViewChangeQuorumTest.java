@@ -1,0 +1,247 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol;
+
+import static io.quorate.vsr.protocol.VsrFixture.N2;
+import static io.quorate.vsr.protocol.VsrFixture.N3;
+import static io.quorate.vsr.protocol.VsrFixture.entries;
+import static io.quorate.vsr.protocol.VsrFixture.summary;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.protocol.Event;
+import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.Commit;
+import io.quorate.vsr.message.VsrMessage.CommitOk;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.GetState;
+import io.quorate.vsr.message.VsrMessage.NewState;
+import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.PrepareOk;
+import io.quorate.vsr.message.VsrMessage.StartView;
+import io.quorate.vsr.message.VsrMessage.StartViewChange;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests vote counting, log collection and failed view changes (VRR §4.2). */
+final class ViewChangeQuorumTest {
+  private static Commit commit(long view, long op, long commit) {
+    return new Commit(view, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
+  }
+
+  private static DoViewChange change(long normal, long commit, LogSummary log, long bodies) {
+    return new DoViewChange(3, normal, commit, log, bodies, List.of());
+  }
+
+  /** Returns a backup in view 1, whose primary is n2. */
+  private static VsrFixture backup(long... viewsOfOrigin) {
+    VsrFixture n1 = new VsrFixture().stored(1, 1, viewsOfOrigin).start();
+    return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist().clearOutputs();
+  }
+
+  /** Returns a replica that has entered view 2 but has not received its log. */
+  private static VsrFixture inViewChange(long... viewsOfOrigin) {
+    return backup(viewsOfOrigin).receive(N2, new StartViewChange(1, 2, true)).persist();
+  }
+
+  @Test // Step 1: votes expire, so stale votes cannot form a quorum.
+  void anOldVoteDoesNotCount() {
+    VsrFixture n1 = backup(1).receive(N3, new StartViewChange(1, 2, false)).run(310);
+    assertThat(n1.status().epoch()).isEqualTo(1);
+    assertThat(n1.sentTo(N3, StartViewChange.class)).isNotEmpty();
+  }
+
+  @Test // Step 1: only votes for the same view form a quorum.
+  void votesForDifferentViewsDoNotAddUp() {
+    VsrFixture n1 = VsrFixture.serving().acknowledge(N3, 1);
+    n1.transfer(N3);
+    assertThat(n1.lastTo(N2, StartViewChange.class).proposed()).isEqualTo(5);
+    n1.receive(N2, new StartViewChange(3, 4, false));
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    n1.receive(N2, new StartViewChange(3, 5, false));
+    assertThat(n1.status().epoch()).isEqualTo(5);
+  }
+
+  @Test // Step 1: a replica that is voting for a view switches to a later proposed view.
+  void joinsVoteForLaterView() {
+    VsrFixture n1 = backup(1).run(310).clearOutputs().receive(N3, new StartViewChange(1, 5, false));
+    assertThat(n1.sentTo(N2, StartViewChange.class))
+        .containsExactly(new StartViewChange(1, 5, false));
+    assertThat(n1.status().epoch()).isEqualTo(5);
+  }
+
+  @Test // Steps 1 and 2: DoViewChange waits for the disk, and is resent until the view starts.
+  void resendsDoViewChangeUntilViewStarts() {
+    VsrFixture n1 = inViewChange(1, 1);
+    assertThat(n1.sentTo(N3, DoViewChange.class)).hasSize(1);
+    n1.clearOutputs().run(110);
+    assertThat(n1.sentTo(N3, DoViewChange.class))
+        .hasSize(2)
+        .containsOnly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of()));
+    n1.receive(N3, new StartView(2, 0, summary(1, 1), 0)).persist().clearOutputs().run(110);
+    assertThat(n1.sentTo(N3, DoViewChange.class)).isEmpty();
+  }
+
+  @Test // Step 2: ops from the old view are no longer appended or acknowledged.
+  void normalOperationStops() {
+    VsrFixture n1 = inViewChange(1).clearOutputs();
+    n1.receive(N2, new Prepare(1, 1, entries(1, 1).get(1))).receive(N2, commit(1, 2, 2)).persist();
+    assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
+    assertThat(n1.sentTo(N2, CommitOk.class)).isEmpty();
+    assertThat(n1.status().lastSlot()).isEqualTo(1);
+    assertThat(n1.status().commitSlot()).isZero();
+  }
+
+  @Test // Step 3: the quorum must include the new primary's own durable log.
+  void aPrimaryGathersAQuorumOfLogs() {
+    VsrFixture n1 = backup(1).receive(N2, new StartViewChange(1, 3, true));
+    n1.receive(N2, change(1, 0, summary(1), 1));
+    assertThat(n1.out().writes).as("no log is selected yet").hasSize(1);
+    n1.persist();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    VsrFixture alone = backup(1).receive(N2, new StartViewChange(1, 3, true)).persist();
+    assertThat(alone.status().role()).isEqualTo(Role.CANDIDATE);
+  }
+
+  @Test // Step 3: an op that no replica stores and a quorum nacks was never committed.
+  void truncatesMissingOpAfterNackQuorum() {
+    VsrFixture n1 = new VsrFixture().stored(3, 2, 2).start();
+    n1.receive(N2, change(2, 0, summary(2, 2), 1)).persist();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    assertThat(n1.lastTo(N3, StartView.class).log().op()).isEqualTo(1);
+  }
+
+  @Test // Step 3: a missing op can be fetched from a replica with an earlier last normal view.
+  void fetchesOpFromAnyReplica() {
+    VsrFixture n1 = new VsrFixture().stored(3, 2, 1).start();
+    n1.receive(N3, change(1, 0, summary(1, 1, 1), 3)).persist();
+    assertThat(n1.status().role()).as("n1 already has the selected log").isEqualTo(Role.LEADER);
+    VsrFixture named = new VsrFixture().stored(3, 1, 1).start();
+    named.receive(N2, change(2, 2, summary(1, 1, 2), 1)).persist();
+    assertThat(named.status().role())
+        .as("committed op 2 is not available yet")
+        .isEqualTo(Role.CANDIDATE);
+    named.receive(N3, change(1, 0, summary(1, 1), 2)).persist().run(60);
+    assertThat(named.sentTo(N3, GetState.class)).isNotEmpty();
+    named.receive(N3, new NewState(3, entries(1, 1).subList(1, 2))).persist();
+    assertThat(named.status().role()).isEqualTo(Role.LEADER);
+    assertThat(named.lastTo(N2, StartView.class).log().op()).isEqualTo(2);
+  }
+
+  @Test // Step 3: fetched ops must match the selected log.
+  void anOpOfAnotherLogIsNotTaken() {
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
+    n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
+    n1.receive(N3, new NewState(3, entries(1, 1).subList(1, 2))).persist();
+    assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
+    n1.receive(N2, new NewState(3, entries(1, 2).subList(1, 2))).persist();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    assertThat(n1.epochs()).containsExactly(1L, 2L);
+  }
+
+  @Test // Step 3: a DoViewChange that arrives after the selection does not change it.
+  void theChoiceIsMadeOnce() {
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
+    n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
+    n1.receive(N3, change(2, 0, summary(1, 2, 2), 3)).persist();
+    n1.receive(N2, new NewState(3, entries(1, 2).subList(1, 2))).persist();
+    assertThat(n1.lastTo(N3, StartView.class).log()).isEqualTo(summary(1, 2));
+  }
+
+  @Test // Step 3: ops up to the highest reported commit-number need no new acknowledgements.
+  void theHighestCommitIsTaken() {
+    VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 2, 1, 2, 2);
+    assertThat(n1.status().commitSlot()).isEqualTo(2);
+    assertThat(n1.out().commits).containsExactly(2L);
+    n1.acknowledge(N3, 3);
+    assertThat(n1.out().commits).containsExactly(2L, 3L);
+  }
+
+  @Test // Step 3: the selection is persisted before missing ops are fetched.
+  void theChoiceSurvivesACrash() {
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
+    n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
+    n1.crashAndStart().receive(N2, new StartViewChange(3, 4, false)).persist();
+    DoViewChange offered = n1.lastTo(N2, DoViewChange.class);
+    assertThat(offered.lastNormalView()).isEqualTo(3);
+    assertThat(offered.log()).isEqualTo(summary(1, 2));
+    assertThat(offered.bodies()).isEqualTo(1);
+  }
+
+  @Test // A new primary that needs compacted ops proposes the next view.
+  void primaryThatNeedsSnapshotGivesUpView() {
+    LogSummary behind = new LogSummary(3, 1, List.of(new LogSummary.Run(4, 2)), 4, null);
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
+    n1.receive(N2, change(2, 3, behind, 4)).persist();
+    assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);
+    assertThat(n1.lastTo(N3, StartViewChange.class)).isEqualTo(new StartViewChange(3, 4, true));
+    assertThat(n1.epochs()).containsExactly(1L);
+  }
+
+  @Test // Step 5: the log of a view is installed only once.
+  void aRepeatedStartViewChangesNothing() {
+    VsrFixture n1 = inViewChange(1, 1).receive(N3, new StartView(2, 0, summary(1, 1), 0)).persist();
+    n1.clearOutputs().receive(N3, new StartView(2, 0, summary(1, 1), 0));
+    assertThat(n1.out().writes).isEmpty();
+    assertThat(n1.out().sent).isEmpty();
+  }
+
+  @Test // Step 5: the log of every later view must contain all committed ops.
+  void backupHaltsIfViewLacksCommittedOps() {
+    VsrFixture n1 = backup(1, 1).receive(N2, commit(1, 2, 2));
+    n1.clearOutputs().receive(N3, new StartView(2, 0, summary(1, 2), 0));
+    assertThat(n1.out().halts)
+        .singleElement()
+        .asString()
+        .contains("slot 2 of epoch 1 was committed");
+    assertThat(n1.out().writes).allMatch(write -> write.truncateFrom() == 0);
+  }
+
+  @Test // Step 5: the last matching op is read from disk if it is no longer in memory.
+  void loadsLastCommonOpFromDisk() {
+    VsrConfig.Pipeline p = VsrConfig.Pipeline.defaults();
+    VsrConfig small =
+        VsrConfig.defaults()
+            .with(
+                new VsrConfig.Pipeline(
+                    p.prepareBytesMax(),
+                    p.aheadBytesMax(),
+                    p.batchesInFlightMax(),
+                    p.uncommittedBytesMax(),
+                    1));
+    VsrFixture n1 = new VsrFixture().config(small).stored(1, 1, 1, 1, 1, 1).start();
+    n1.receive(N2, commit(1, 4, 3)).persist().receive(N3, commit(2, 4, 3)).persist();
+    n1.receive(N3, new StartView(2, 3, summary(1, 1, 1, 2), 0));
+    assertThat(n1.out().writes).isEmpty();
+    n1.step(new Event.Loaded(n1.out().loads.getFirst().loadId(), entries(1, 1, 1).subList(2, 3)));
+    n1.receive(N3, new StartView(2, 3, summary(1, 1, 1, 2), 0));
+    assertThat(n1.out().loads).hasSize(1);
+    n1.persist();
+    assertThat(n1.status().lastSlot()).isEqualTo(3);
+    assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(3);
+  }
+
+  @Test // If the new primary is also down, the replicas move on to the next view.
+  void movesOnIfViewDoesNotStart() {
+    VsrFixture n1 = inViewChange(1).clearOutputs();
+    n1.run(290);
+    assertThat(n1.sentTo(N2, StartViewChange.class)).as("the timeout has doubled").isEmpty();
+    n1.run(310);
+    assertThat(n1.sentTo(N2, StartViewChange.class)).contains(new StartViewChange(2, 3, false));
+    n1.receive(N2, new StartViewChange(2, 3, false)).persist();
+    n1.receive(N2, change(1, 0, summary(1), 1)).persist();
+    assertThat(n1.status().role()).isEqualTo(Role.LEADER);
+    assertThat(n1.status().epoch()).isEqualTo(3);
+  }
+
+  @Test // A recovering replica does not vote, count votes or collect logs.
+  void recoveringReplicaIgnoresViewChange() {
+    VsrFixture n1 = new VsrFixture().stored(3, 1, 1).uncertainHead().start().persist();
+    n1.receive(N2, change(1, 0, summary(1), 1)).receive(N3, change(1, 0, summary(1), 1)).persist();
+    n1.receive(N2, new StartViewChange(3, 4, false)).receive(N3, new StartViewChange(3, 4, true));
+    assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
+    assertThat(n1.status().epoch()).isEqualTo(3);
+    assertThat(n1.out().sent).isEmpty();
+  }
+}

@@ -1,0 +1,228 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.protocol.viewchange;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.protocol.group.Quorums;
+import io.quorate.vsr.protocol.viewchange.LogSelector.Selected;
+import io.quorate.vsr.protocol.viewchange.LogSelector.Undecided;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests log selection (VRR §4.2 step 3) with examples, and exhaustively for small histories. */
+final class LogSelectorTest {
+  private static final Quorums THREE = Quorums.of(3, 0, 0);
+  private static final long VIEW = 9;
+
+  private static LogSummary log(long base, long... views) {
+    List<LogSummary.Run> runs = new ArrayList<>();
+    for (int i = 0; i < views.length; i++) {
+      if (i == 0 || views[i - 1] != views[i]) {
+        runs.add(new LogSummary.Run(base + 1 + i, views[i]));
+      }
+    }
+    return new LogSummary(base, 0, runs, base + views.length, null);
+  }
+
+  private static DoViewChange change(long normal, long commit, LogSummary log) {
+    return new DoViewChange(VIEW, normal, commit, log, log.op(), List.of());
+  }
+
+  private static DoViewChange faulty(DoViewChange whole, Long... ops) {
+    return new DoViewChange(
+        VIEW, whole.lastNormalView(), whole.commit(), whole.log(), whole.bodies(), List.of(ops));
+  }
+
+  private static DoViewChange bodies(DoViewChange whole, long bodies) {
+    return new DoViewChange(
+        VIEW, whole.lastNormalView(), whole.commit(), whole.log(), bodies, List.of());
+  }
+
+  @Test // The log with the highest last normal view wins, even if it is shorter.
+  void prefersLaterViewToLongerLog() {
+    DoViewChange longer = change(1, 0, log(0, 1, 1, 1, 1, 1));
+    DoViewChange later = change(2, 1, log(0, 1, 2));
+    assertThat(LogSelector.choose(List.of(longer, later), THREE))
+        .isEqualTo(new Selected(log(0, 1, 2), 1));
+  }
+
+  @Test
+  void prefersLongestLogWithinView() {
+    DoViewChange shorter = change(2, 1, log(0, 1, 2));
+    DoViewChange longer = change(2, 1, log(0, 1, 2, 2, 2));
+    assertThat(LogSelector.choose(List.of(shorter, longer), THREE))
+        .isEqualTo(new Selected(longer.log(), 1));
+  }
+
+  @Test // The highest commit-number wins, regardless of its sender's last normal view.
+  void commitIsTheHighestOfAll() {
+    DoViewChange knows = change(1, 2, log(0, 1, 1));
+    DoViewChange later = change(2, 0, log(0, 1, 1, 2));
+    assertThat(LogSelector.choose(List.of(knows, later), THREE))
+        .isEqualTo(new Selected(later.log(), 2));
+  }
+
+  @Test // No replica stores the op, and a quorum nacks it.
+  void truncatesAfterNackQuorum() {
+    DoViewChange names = bodies(change(2, 1, log(0, 1, 2, 2)), 1);
+    DoViewChange without = change(1, 1, log(0, 1));
+    assertThat(LogSelector.choose(List.of(names, without), THREE))
+        .isEqualTo(new Selected(log(0, 1), 1));
+  }
+
+  @Test
+  void corruptOpIsNotNacked() {
+    DoViewChange damaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
+    DoViewChange without = change(2, 1, log(0, 1));
+    assertThat(LogSelector.choose(List.of(damaged, without), THREE)).isEqualTo(new Undecided(2));
+    DoViewChange alsoDamaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
+    assertThat(LogSelector.choose(List.of(damaged, alsoDamaged), THREE))
+        .isEqualTo(new Undecided(2));
+  }
+
+  @Test // One intact copy is enough, regardless of its holder's last normal view.
+  void usesIntactCopyFromEarlierView() {
+    DoViewChange damaged = faulty(change(3, 1, log(0, 1, 2)), 2L);
+    DoViewChange whole = change(2, 1, log(0, 1, 2));
+    assertThat(LogSelector.choose(List.of(damaged, whole), THREE))
+        .isEqualTo(new Selected(log(0, 1, 2), 1));
+  }
+
+  @Test // Conflicting logs within one view indicate a safety violation.
+  void aForkWithinAViewHalts() {
+    DoViewChange one = change(2, 0, log(0, 1, 1));
+    DoViewChange other = change(2, 0, log(0, 1, 2));
+    assertThatThrownBy(() -> LogSelector.choose(List.of(one, other), THREE))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("differ");
+  }
+
+  @Test // Halting is safer than starting a view without a committed op.
+  void aLogWithoutWhatWasCommittedHalts() {
+    DoViewChange knows = change(1, 3, log(0, 1, 1, 1));
+    DoViewChange later = change(2, 0, log(0, 1, 2));
+    assertThatThrownBy(() -> LogSelector.choose(List.of(knows, later), THREE))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining("committed");
+  }
+
+  @Test // With a replication quorum of 2 out of 4, three nacks are required.
+  void nackQuorumDependsOnReplicationQuorum() {
+    Quorums four = Quorums.of(4, 2, 3);
+    assertThat(four.nack()).isEqualTo(3);
+    DoViewChange names = bodies(change(2, 1, log(0, 1, 2)), 1);
+    DoViewChange without = change(1, 1, log(0, 1));
+    DoViewChange damaged = faulty(change(2, 1, log(0, 1, 2)), 2L);
+    assertThat(LogSelector.choose(List.of(names, without, damaged), four))
+        .isEqualTo(new Undecided(2));
+    assertThat(LogSelector.choose(List.of(names, without, without), four))
+        .isEqualTo(new Selected(log(0, 1), 1));
+  }
+
+  /**
+   * Enumerates all histories of three replicas (a, b, c), two views and up to two ops. Primary b
+   * replicates ops in view 1, and c starts view 2 with the log of any quorum. Each replica has a
+   * prefix of its view's log, and any copy may be corrupt. For every view-change quorum, the
+   * selection must keep or wait for each op that a quorum acknowledged in one view.
+   */
+  @Test
+  void nothingAcknowledgedByAQuorumIsEverCut() {
+    long[] checked = new long[3];
+    for (int first = 0; first < 27; first++) {
+      int[] inOne = {first % 3, first / 3 % 3, first / 9};
+      histories(inOne, checked);
+    }
+    assertThat(checked[0]).isGreaterThan(10_000);
+    assertThat(checked[1]).isPositive(); // some selections were undecided
+    assertThat(checked[2]).isPositive(); // some selections truncated the log
+  }
+
+  /** Enumerates view 2: c starts it with a or b, and each of them joins it or stays in view 1. */
+  private static void histories(int[] inOne, long[] checked) {
+    int committedInOne = second(inOne);
+    for (int with = 0; with < 2; with++) {
+      int begins = Math.max(inOne[2], inOne[with]);
+      for (int more = 0; more <= 2 - begins; more++) {
+        for (int joined = 0; joined < 4; joined++) {
+          for (int spread = 0; spread < 9; spread++) {
+            ReplicaLog[] copies = new ReplicaLog[3];
+            copies[2] = new ReplicaLog(2, begins, more, begins + more);
+            for (int r = 0; r < 2; r++) {
+              int has = r == 0 ? spread % 3 : spread / 3;
+              boolean joins = (joined >> r & 1) == 1;
+              int kept = Math.min(inOne[r], begins);
+              copies[r] =
+                  joins
+                      ? new ReplicaLog(
+                          2, begins, more, Math.max(kept, Math.min(has, begins + more)))
+                      : new ReplicaLog(1, inOne[r], 0, inOne[r]);
+            }
+            damages(copies, committedInOne, begins, checked);
+          }
+        }
+      }
+    }
+  }
+
+  private record ReplicaLog(long normal, int ofOne, int ofTwo, int bodies) {
+    DoViewChange change(int damaged) {
+      long[] views = new long[ofOne + ofTwo];
+      for (int i = 0; i < views.length; i++) {
+        views[i] = i < ofOne ? 1 : 2;
+      }
+      List<Long> faulty = new ArrayList<>();
+      for (long op = 1; op <= bodies; op++) {
+        if ((damaged >> (op - 1) & 1) == 1) {
+          faulty.add(op);
+        }
+      }
+      return new DoViewChange(VIEW, normal, 0, log(0, views), bodies, faulty);
+    }
+  }
+
+  private static void damages(ReplicaLog[] copies, int committedInOne, int begins, long[] checked) {
+    int[] acknowledged = new int[3];
+    for (int r = 0; r < 3; r++) {
+      acknowledged[r] = copies[r].normal == 2 ? copies[r].bodies : 0;
+    }
+    int committed = Math.max(committedInOne, second(acknowledged));
+    if (committedInOne > begins) {
+      return; // impossible history: view 2 would have lost a committed op
+    }
+    for (int damaged = 0; damaged < 64; damaged++) {
+      for (int absent = -1; absent < 3; absent++) {
+        List<DoViewChange> changes = new ArrayList<>();
+        for (int r = 0; r < 3; r++) {
+          if (r != absent) {
+            changes.add(copies[r].change(damaged >> 2 * r & 3));
+          }
+        }
+        checked[0]++;
+        switch (LogSelector.choose(changes, THREE)) {
+          case Undecided undecided -> checked[1]++;
+          case Selected chosen -> {
+            LogSummary longest = copies[2].change(0).log();
+            assertThat(chosen.log().op())
+                .as("%s of %s", chosen, changes)
+                .isGreaterThanOrEqualTo(committed);
+            if (chosen.log().op() < longest.op()) {
+              checked[2]++;
+            }
+          }
+        }
+      }
+    }
+  }
+
+  private static int second(int[] three) {
+    int[] sorted = three.clone();
+    java.util.Arrays.sort(sorted);
+    return sorted[1];
+  }
+}

@@ -1,0 +1,147 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.world;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.vsr.message.LogSummary;
+import io.quorate.vsr.message.LogSummary.Run;
+import io.quorate.vsr.message.VsrMessage;
+import io.quorate.vsr.message.VsrMessage.Commit;
+import io.quorate.vsr.message.VsrMessage.CommitOk;
+import io.quorate.vsr.message.VsrMessage.DoViewChange;
+import io.quorate.vsr.message.VsrMessage.Prepare;
+import io.quorate.vsr.message.VsrMessage.PrepareOk;
+import io.quorate.vsr.message.VsrMessage.StartView;
+import io.quorate.vsr.message.VsrMessage.StartViewChange;
+import io.quorate.vsr.protocol.log.Superblock;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests the invariant checker directly, because correct VSR never triggers it in a simulation. */
+final class ViewInvariantTest {
+  private static final NodeId N1 = NodeId.of("n1");
+  private static final NodeId N2 = NodeId.of("n2");
+  private static final NodeId N3 = NodeId.of("n3");
+
+  private final ViewInvariant rules = new ViewInvariant();
+
+  private static Prepare prepare(long view, long op, long timeNanos) {
+    return new Prepare(
+        view,
+        0,
+        Entry.control(EntryKind.TAKEOVER, op, view, 1, timeNanos, ChainHash.ROOT, new byte[0]));
+  }
+
+  private static Commit commit(long view) {
+    return new Commit(view, 0, 0, 0, 1, Long.MAX_VALUE, 0, 0);
+  }
+
+  private static LogSummary log(long op, Run... runs) {
+    return new LogSummary(0, 0, List.of(runs), op, null);
+  }
+
+  private static DoViewChange offer(long view, long lastNormalView) {
+    return new DoViewChange(view, lastNormalView, 0, log(0), 0, List.of());
+  }
+
+  private void refused(NodeId from, NodeId to, VsrMessage message, String why) {
+    assertThatThrownBy(() -> rules.onLeave(from, to, message))
+        .isInstanceOf(InvariantViolation.class)
+        .hasMessageContaining(why);
+  }
+
+  @Test // VRR §4.1 step 3
+  void anOpThatIsPreparedTwiceInAViewIsFound() {
+    rules.onLeave(N2, N1, prepare(1, 5, 10));
+    rules.onLeave(N2, N3, prepare(1, 5, 10));
+    refused(N2, N1, prepare(1, 5, 11), "was already prepared with a different hash");
+  }
+
+  @Test // A view that is not durable is a violation even if no crash follows.
+  void detectsViewThatIsNotDurable() {
+    byte[] behind = new Superblock(3, 2, false, null, false, List.of()).encode();
+
+    for (VsrMessage message : List.of(offer(4, 2), offer(3, 3), commit(3))) {
+      assertThatThrownBy(() -> rules.onPromise(N1, N2, message, behind))
+          .isInstanceOf(InvariantViolation.class)
+          .hasMessageContaining("before persisting it");
+    }
+    assertThatCode(() -> rules.onPromise(N1, N2, offer(3, 2), behind)).doesNotThrowAnyException();
+  }
+
+  @Test // VRR §4
+  void aSecondPrimaryIsFound() {
+    rules.onLeave(N2, N1, commit(1));
+    refused(N3, N1, commit(1), "n3 is a second primary of view 1");
+  }
+
+  @Test // VRR §4
+  void aSecondPrimaryThatBeginsTheViewIsFound() {
+    rules.onLeave(N2, N1, prepare(1, 1, 10));
+    refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 is a second primary of view 1");
+  }
+
+  @Test // Rule: Promise only what is durable
+  void aPromiseInAnEarlierViewIsFound() {
+    rules.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
+    refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "n1 went back to view 1 from view 4");
+  }
+
+  @Test // Sending DoViewChange also rules out earlier views.
+  void aPromiseAfterALaterViewWasEnteredIsFound() {
+    rules.onLeave(N1, N2, offer(4, 1));
+    refused(N1, N2, new PrepareOk(1, 1, null, 0), "n1 went back to view 1 from view 4");
+  }
+
+  @Test // Rule: Promise only what is durable
+  void detectsReportedLogOlderThanAcknowledgement() {
+    rules.onLeave(N1, N3, new PrepareOk(2, 1, null, 0));
+    refused(N1, N2, offer(4, 1), "n1 reported last normal view 1 after operating in view 2");
+  }
+
+  @Test // A view in which the sender was primary also counts as a normal view.
+  void detectsReportedLogOlderThanOwnView() {
+    rules.onLeave(N2, N1, commit(1));
+    refused(N2, N3, offer(2, 0), "n2 reported last normal view 0 after operating in view 1");
+  }
+
+  @Test // VRR §4.2 step 4
+  void twoLogsOfAViewAreFound() {
+    rules.onLeave(N2, N1, new StartView(4, 0, log(3, new Run(1, 1)), 0));
+    refused(
+        N2,
+        N3,
+        new StartView(4, 0, log(3, new Run(1, 1), new Run(3, 2)), 0),
+        "conflicting logs in view 4");
+  }
+
+  @Test // VRR §4.2 step 1
+  void aVoteForAnEarlierViewIsFound() {
+    refused(N1, N2, new StartViewChange(3, 3, false), "n1 voted for a view that is not later");
+  }
+
+  @Test // Messages released by one fsync are ordered only per receiver.
+  void allowsValidMessages() {
+    assertThatCode(
+            () -> {
+              rules.onLeave(N2, N1, new StartView(1, 0, log(1, new Run(1, 1)), 0));
+              rules.onLeave(N2, N3, new StartView(1, 0, log(2, new Run(1, 1)), 0));
+              rules.onLeave(N2, N1, prepare(1, 1, 10));
+              rules.onLeave(N1, N2, new PrepareOk(1, 1, null, 0));
+              rules.onLeave(N1, N3, offer(2, 1));
+              rules.onLeave(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0));
+              rules.onLeave(N1, N2, new StartViewChange(1, 3, false));
+              rules.onLeave(N3, N1, commit(2));
+              rules.onLeave(N3, N1, prepare(2, 1, 99));
+              rules.onLeave(N1, N3, offer(5, 1));
+            })
+        .doesNotThrowAnyException();
+  }
+}

@@ -1,0 +1,225 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.api.NodeId;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.Overloaded;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.ErrorHandler;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.Json;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.MembershipChangeRules;
+import io.quorate.core.group.Part;
+import io.quorate.node.QuorateClient;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import picocli.CommandLine;
+
+/** Requests a membership change and tracks it until it completes. */
+final class MembershipChangeRunner {
+  private static final long POLL_MILLIS = 100;
+
+  private final QuorateClient client;
+  private final MemberChange change;
+  private final Duration timeout;
+  private final PrintWriter out;
+  private final PrintWriter err;
+  private boolean indeterminate;
+
+  MembershipChangeRunner(
+      QuorateClient client, MemberChange change, Duration timeout, CommandLine commandLine) {
+    this.client = client;
+    this.change = change;
+    this.timeout = timeout;
+    this.out = commandLine.getOut();
+    this.err = commandLine.getErr();
+  }
+
+  /** Prints the result of a dry run. Fails the command if the change would be rejected. */
+  int dryRun(boolean forced) {
+    LeaderView view = LeaderView.of(client, timeout);
+    if (view.hasDynamicMembership()) {
+      throw CommandFailure.failed(
+          "would be refused: with backend = s3 replicas "
+              + view.describeLastChange().replaceFirst("members ", ""));
+    }
+    Configuration now = view.configuration();
+    requireFreeAddress(view);
+    String objection = MembershipChangeRules.rejectionReason(now, change, forced, view::isAlive);
+    if (objection != null) {
+      throw CommandFailure.failed("would be refused: " + objection);
+    }
+    Configuration begun = MembershipChangeRules.firstStep(now, change);
+    Configuration end = MembershipChangeRules.steps(begun).getLast();
+    out.println("current members: " + now);
+    if (!begun.equals(now)) {
+      out.println("after the first step: " + begun);
+    }
+    if (!end.equals(begun)) {
+      out.println("final members: " + end);
+    }
+    if (change instanceof MemberChange.Move move) {
+      out.println(
+          "the address of %s would change to %s (currently %s)"
+              .formatted(move.node(), move.address(), view.addresses().get(move.node())));
+    }
+    out.println("nothing was changed");
+    return 0;
+  }
+
+  /**
+   * Checks for address conflicts. The leader cannot, because the initial members' addresses are not
+   * in the log.
+   */
+  private void requireFreeAddress(LeaderView view) {
+    List<Member> members =
+        view.members().stream()
+            .map(member -> new Member(member.node(), member.part(), view.address(member)))
+            .toList();
+    String taken = MembershipChangeRules.addressConflict(members, change);
+    if (taken != null) {
+      throw CommandFailure.failed(taken);
+    }
+  }
+
+  /** Requests the change and waits until it completes or makes no progress within the timeout. */
+  int run(boolean forced, boolean json) throws InterruptedException {
+    long timeoutNanos = timeout.toNanos();
+    long lastProgressNanos = System.nanoTime();
+    boolean submitted = false;
+    String state = "";
+    while (System.nanoTime() - lastProgressNanos < timeoutNanos) {
+      LeaderView view = LeaderView.tryFetch(client, timeout);
+      if (view != null) {
+        if (submitted && isDone(view)) {
+          return done(view, json);
+        }
+        if (!submitted) {
+          requireFreeAddress(view);
+          submitted = submit(view, forced);
+        }
+        String now =
+            submitted ? state(view) : view.leader() + " (leader) has not accepted the request yet";
+        if (!now.equals(state)) {
+          state = now;
+          lastProgressNanos = System.nanoTime();
+          if (!json) {
+            err.println(now);
+          }
+        }
+      }
+      Thread.sleep(POLL_MILLIS);
+    }
+    if (submitted) {
+      throw CommandFailure.failed(
+          "no progress for "
+              + Formats.time(timeout)
+              + ": "
+              + state
+              + ". The change continues in the background; see quorate admin members");
+    }
+    if (indeterminate) {
+      throw CommandFailure.failed(
+          "no leader confirmed the request within "
+              + Formats.time(timeout)
+              + ", so the change may still happen; see quorate admin members");
+    }
+    LeaderView finalView = LeaderView.of(client, timeout);
+    throw CommandFailure.failed(
+        finalView.leader()
+            + " did not accept the request within "
+            + Formats.time(timeout)
+            + "; nothing was changed");
+  }
+
+  /**
+   * Sends the request and returns true if it was accepted. Returns false if it should be retried
+   * because the leader changed or is busy, or because the outcome is unknown. After an unknown
+   * outcome, a rejection counts as acceptance, since the earlier attempt may have succeeded.
+   */
+  private boolean submit(LeaderView view, boolean forced) {
+    Configuration from = view.configuration();
+    try {
+      client.changeMembers(view.leader(), new ChangeRequest(change, from, forced)).join();
+      return true;
+    } catch (CompletionException e) {
+      Throwable cause = ErrorHandler.unwrap(e);
+      if (cause instanceof Indeterminate) {
+        indeterminate = true;
+        return false;
+      }
+      if (cause instanceof NotLeader || cause instanceof Overloaded) {
+        return false;
+      }
+      if (indeterminate) {
+        return true;
+      }
+      throw CommandFailure.failed(String.valueOf(cause.getMessage()));
+    }
+  }
+
+  private boolean isDone(LeaderView view) {
+    Configuration now = view.configuration();
+    Member member = now.member(change.node());
+    if (now.isJoint()) {
+      return false;
+    }
+    return switch (change) {
+      case MemberChange.Add add ->
+          member != null
+              && member.part() == (add.learner() ? Part.LEARNER : Part.VOTER)
+              && view.isAlive(add.node());
+      case MemberChange.Replace replace ->
+          member != null && member.part() == Part.VOTER && !now.has(replace.gone());
+      case MemberChange.Remove remove -> member == null;
+      case MemberChange.Move move -> member != null && member.address().equals(move.address());
+    };
+  }
+
+  private String state(LeaderView view) {
+    NodeId node = change.node();
+    Member member = view.configuration().member(node);
+    if (member == null) {
+      return node + " is not in the group";
+    }
+    String what = node + " is " + member.part().word();
+    if (member.part() != Part.JOINING && member.part() != Part.LEARNER) {
+      return what;
+    }
+    return view.isAlive(node)
+        ? what + ", " + view.behind(node) + " log entries behind"
+        : what + ", but does not respond. Start it with quorate serve --join";
+  }
+
+  private int done(LeaderView view, boolean json) {
+    if (json) {
+      ObjectNode object = Json.object();
+      object.put("members", view.configuration().toString());
+      object.put("since_slot", view.view().slot());
+      out.println(object);
+    } else {
+      out.println("the members are now " + view.configuration() + resultNote());
+    }
+    return 0;
+  }
+
+  private String resultNote() {
+    return switch (change) {
+      case MemberChange.Remove remove ->
+          "; " + remove.node() + " will shut down, and its data directory is no longer needed";
+      case MemberChange.Replace replace ->
+          "; " + replace.gone() + " will shut down if it is still running";
+      case MemberChange.Add add -> "";
+      case MemberChange.Move move -> "; " + move.node() + " now has the address " + move.address();
+    };
+  }
+}

@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.quorate.cli.support.ErrorHandler;
+import io.quorate.node.ServeSettings;
+import io.quorate.node.ServeSettings.LogLevel;
+import io.quorate.node.config.ConfigurationException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Configures logging for {@code serve}. The level is reloaded from the configuration file, so it
+ * can be changed without a restart.
+ */
+final class LogLevelReloader {
+  private static final String LEVEL = "quorate.log";
+
+  private final Path file;
+  private final Supplier<ServeSettings> reader;
+  private LogLevel level;
+  private long changed;
+
+  /**
+   * Starts with the level that the file currently specifies.
+   *
+   * @param reader reloads the settings from the file
+   */
+  LogLevelReloader(Path file, LogLevel level, Supplier<ServeSettings> reader) {
+    this.file = file;
+    this.reader = reader;
+    this.level = level;
+    this.changed = changeMillis();
+  }
+
+  /** Configures logging for this process. Must be called before the first logger is created. */
+  static LogLevelReloader begin(Path file, ServeSettings settings, Supplier<ServeSettings> reader) {
+    System.setProperty("quorate.log.format", settings.logFormat().name().toLowerCase(Locale.ROOT));
+    if (System.getProperty(LEVEL) != null) { // the property always overrides the file
+      return new LogLevelReloader(file, settings.logLevel(), () -> settings);
+    }
+    System.setProperty(LEVEL, settings.logLevel().name());
+    return new LogLevelReloader(file, settings.logLevel(), reader);
+  }
+
+  /** Reloads the level if the file has changed. */
+  void reloadIfChanged() {
+    long now = changeMillis();
+    if (now == changed || now == 0) {
+      return;
+    }
+    changed = now;
+    Logger all = (Logger) LoggerFactory.getLogger("io.quorate");
+    try {
+      LogLevel wanted = reader.get().logLevel();
+      if (wanted != level) {
+        level = wanted;
+        all.setLevel(Level.INFO); // make the next line visible at any level
+        all.info("log level changed to {}", wanted);
+        all.setLevel(Level.toLevel(wanted.name()));
+      }
+    } catch (ConfigurationException e) {
+      all.warn(
+          "cannot reload {}; the log level stays {}: {}", file, level, ErrorHandler.describe(e));
+    }
+  }
+
+  /**
+   * Returns the file's modification time, or 0 if it is missing, as while an editor replaces it.
+   */
+  private long changeMillis() {
+    try {
+      return Files.getLastModifiedTime(file).toMillis();
+    } catch (IOException e) {
+      return 0;
+    }
+  }
+}

@@ -1,0 +1,162 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.api.error.Closed;
+import io.quorate.bench.compare.Prices;
+import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.Json;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.micrometer.ReplicaMetrics;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Serves a replica's metrics, health and readiness endpoints over HTTP. */
+final class MonitoringServer implements AutoCloseable {
+  private static final String JSON = "application/json";
+  private static final String TEXT = "text/plain; charset=utf-8";
+  private static final String PROMETHEUS = "text/plain; version=0.0.4; charset=utf-8";
+
+  /** The monitored replica, available once it has started. */
+  private record MonitoredNode(QuorateNode node, BooleanSupplier stopping) {}
+
+  private record Response(int status, String type, String text) {}
+
+  private final HttpServer server;
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private volatile @Nullable MonitoredNode monitored;
+
+  private MonitoringServer(HttpServer server) {
+    this.server = server;
+  }
+
+  /**
+   * Starts the HTTP server. Until a replica is attached, it reports that the replica is starting.
+   *
+   * @throws StartException if the address cannot be bound
+   */
+  static MonitoringServer open(Endpoint at) {
+    MonitoringServer pages;
+    try {
+      pages =
+          new MonitoringServer(HttpServer.create(new InetSocketAddress(at.host(), at.port()), 0));
+    } catch (IOException | IllegalArgumentException e) {
+      throw new StartException(
+          "cannot serve HTTP on "
+              + at
+              + ": "
+              + e.getMessage()
+              + "; set quorate.http to a free port on this machine, or remove the setting",
+          e);
+    }
+    pages.server.setExecutor(pages.threads);
+    pages.server.createContext("/", pages::handle);
+    pages.server.start();
+    return pages;
+  }
+
+  /**
+   * Attaches the replica to monitor.
+   *
+   * @param stopping returns true once the replica is shutting down
+   */
+  void attach(QuorateNode node, BooleanSupplier stopping) {
+    Prices prices = Prices.shipped("standard");
+    new ReplicaMetrics(node, prices::dollars).bindTo(registry);
+    new JvmMemoryMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    monitored = new MonitoredNode(node, stopping);
+  }
+
+  private void handle(HttpExchange exchange) throws IOException {
+    try (exchange) {
+      Response page = page(exchange.getRequestMethod(), exchange.getRequestURI().getPath());
+      byte[] body = page.text.getBytes(StandardCharsets.UTF_8);
+      exchange.getResponseHeaders().set("Content-Type", page.type);
+      boolean head = exchange.getRequestMethod().equals("HEAD");
+      exchange.sendResponseHeaders(page.status, head ? -1 : body.length);
+      if (!head) {
+        exchange.getResponseBody().write(body);
+      }
+    }
+  }
+
+  private Response page(String method, String path) {
+    if (!method.equals("GET") && !method.equals("HEAD")) {
+      return new Response(405, TEXT, "method not allowed; use GET or HEAD\n");
+    }
+    return switch (path) {
+      case "/metrics" -> new Response(200, PROMETHEUS, registry.scrape());
+      case "/health" -> state(false);
+      case "/ready" -> state(true);
+      default -> new Response(404, TEXT, "not found; use /metrics, /health or /ready\n");
+    };
+  }
+
+  /**
+   * Builds the response to a health or readiness check.
+   *
+   * @param readiness true for readiness, which requires that clients can be served. For health, a
+   *     replica that only lacks a leader passes, since that is not a local fault.
+   */
+  private Response state(boolean readiness) {
+    MonitoredNode present = monitored;
+    if (present == null) {
+      return state(!readiness, "is starting", null);
+    }
+    try {
+      ReplicaReport report = present.node.status();
+      boolean stopping = present.stopping.getAsBoolean();
+      boolean ok = readiness ? report.isServed() && !stopping : isHealthy(report);
+      return state(ok, stopping ? "is ending" : report.health(), report);
+    } catch (Closed e) {
+      return state(false, "has ended", null);
+    }
+  }
+
+  private static boolean isHealthy(ReplicaReport report) {
+    ReplicaStatus status = report.protocol();
+    boolean stopped = status.role() == Role.HALTED || status.phase().equals(ReplicaStatus.ASIDE);
+    return report.healthy() || (status.leader() == null && !stopped);
+  }
+
+  private static Response state(boolean good, String why, @Nullable ReplicaReport report) {
+    ObjectNode json = Json.object().put("ok", good).put("why", why);
+    if (report != null) {
+      ReplicaStatus status = report.protocol();
+      NodeId leader = status.leader();
+      json.put("node", status.self().value())
+          .put("role", Formats.role(status.role()))
+          .put("epoch", status.epoch())
+          .put("leader", leader == null ? null : leader.value());
+    }
+    return new Response(good ? 200 : 503, JSON, json + "\n");
+  }
+
+  @Override
+  public void close() {
+    server.stop(0);
+    threads.shutdownNow();
+    registry.close();
+  }
+}

@@ -1,0 +1,28 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import io.quorate.api.Role;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+
+/**
+ * Decides when {@code serve} reports that its replica is ready. Knowing a leader is not enough: the
+ * replay of the log may still halt the replica.
+ */
+final class ReadinessCheck {
+  /** The end of the log when a leader was first known; -1 before that. */
+  private long targetSlot = -1;
+
+  /** Returns true if the replica serves clients and has applied the log that it started with. */
+  boolean isReady(ReplicaReport report) {
+    ReplicaStatus status = report.protocol();
+    if (status.role() == Role.HALTED || !report.isServed()) {
+      return false;
+    }
+    long endSlot = Math.max(status.lastSlot(), status.commitSlot());
+    // The leader may truncate entries that were never committed.
+    targetSlot = targetSlot < 0 ? endSlot : Math.min(targetSlot, endSlot);
+    return report.appliedSlot() >= targetSlot;
+  }
+}

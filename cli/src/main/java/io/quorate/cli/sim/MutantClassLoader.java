@@ -1,0 +1,129 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.sim;
+
+import io.quorate.cli.support.Arguments;
+import io.quorate.sim.rule.Rule;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+
+/**
+ * A class loader that reloads all of Quorate with copies of the protocols in which rules can be
+ * disabled. The copies are resources of this module, so no other class loader picks them up.
+ */
+final class MutantClassLoader extends ClassLoader {
+  private static final String NAME = "rules-left-out";
+  private static final String PACKAGE_PREFIX = "io.quorate.";
+  private static final String COPIES = "rules-left-out/";
+
+  private MutantClassLoader(ClassLoader parent) {
+    super(NAME, parent);
+  }
+
+  /** Returns true if this code is already running in the class loader with the copies. */
+  static boolean isActive() {
+    return NAME.equals(MutantClassLoader.class.getClassLoader().getName());
+  }
+
+  /** Lists the rules, or reruns the command with the copies. Returns the exit status. */
+  static int run(String rule, CommandSpec command) {
+    if (rule.equals("list")) {
+      PrintWriter out = command.commandLine().getOut();
+      out.print(list());
+      out.flush();
+      return 0;
+    }
+    Rule unused = Arguments.parse("--without: ", () -> Rule.named(rule));
+    CommandLine root = command.root().commandLine();
+    return execute(root, root.getParseResult().originalArgs().toArray(new String[0]));
+  }
+
+  private static String list() {
+    StringBuilder text = new StringBuilder();
+    for (Rule rule : Rule.values()) {
+      text.append(rule.word())
+          .append(" (")
+          .append(String.join(", ", rule.protocols()))
+          .append("): ")
+          .append(rule.heading())
+          .append("\n  without it ")
+          .append(rule.instead())
+          .append("\n  ")
+          .append(exampleCommand(rule))
+          .append('\n');
+    }
+    return text.toString();
+  }
+
+  /** Explains how disabling the rule caused a failure. */
+  static String explainFailure(Rule rule, String failure) {
+    return rule.whyItBroke() + " Result: " + Rule.plain(failure);
+  }
+
+  /** Returns the message for runs that passed although the rule was disabled. */
+  static String noFailureMessage(Rule rule) {
+    return "This run found no violation without the rule \"%s\". Try: %s"
+        .formatted(rule.heading(), exampleCommand(rule));
+  }
+
+  /** Returns a command that demonstrates the rule, using its sample scenario if available. */
+  private static String exampleCommand(Rule rule) {
+    String scenario = "samples/rules/" + rule.word() + ".txt";
+    boolean exists = Files.exists(Path.of(System.getProperty("quorate.root", "."), scenario));
+    return "./quorate sim --without "
+        + rule.word()
+        + (exists ? " --scenario " + scenario : " --seed 1..200");
+  }
+
+  private static int execute(CommandLine root, String[] args) {
+    MutantClassLoader loader = new MutantClassLoader(MutantClassLoader.class.getClassLoader());
+    Thread thread = Thread.currentThread();
+    ClassLoader before = thread.getContextClassLoader();
+    thread.setContextClassLoader(loader);
+    try {
+      String main = root.getCommand().getClass().getName();
+      Object command = loader.loadClass(main).getMethod("commandLine").invoke(null);
+      return ((CommandLine) command).setOut(root.getOut()).setErr(root.getErr()).execute(args);
+    } catch (ReflectiveOperationException e) {
+      throw new LinkageError("cannot load the protocol classes for --without", e);
+    } finally {
+      thread.setContextClassLoader(before);
+    }
+  }
+
+  @Override
+  protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+    if (!name.startsWith(PACKAGE_PREFIX)) {
+      return super.loadClass(name, resolve);
+    }
+    synchronized (getClassLoadingLock(name)) {
+      Class<?> known = findLoadedClass(name);
+      return known == null ? findClass(name) : known;
+    }
+  }
+
+  @Override
+  protected Class<?> findClass(String name) throws ClassNotFoundException {
+    String file = name.replace('.', '/') + ".class";
+    byte[] copy = read(COPIES + file);
+    byte[] bytes = copy == null ? read(file) : copy;
+    if (bytes == null) {
+      throw new ClassNotFoundException(name);
+    }
+    return defineClass(name, bytes, 0, bytes.length);
+  }
+
+  private byte @Nullable [] read(String resource) throws ClassNotFoundException {
+    try (InputStream in = getParent().getResourceAsStream(resource)) {
+      return in == null ? null : in.readAllBytes();
+    } catch (IOException e) {
+      throw new ClassNotFoundException(resource + " cannot be read", e);
+    }
+  }
+}

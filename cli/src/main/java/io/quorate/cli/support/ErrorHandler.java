@@ -1,0 +1,93 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.plugin.StartException;
+import io.quorate.samples.kv.KvRefused;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import picocli.CommandLine;
+import picocli.CommandLine.IExecutionExceptionHandler;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** Maps exceptions to error messages and exit statuses. */
+public final class ErrorHandler implements IExecutionExceptionHandler {
+  private static final int FAILED = 1;
+  private static final int USAGE_ERROR = 2;
+
+  @Override
+  public int handleExecutionException(Exception failure, CommandLine command, ParseResult result) {
+    Throwable cause = unwrap(failure);
+    PrintWriter err = command.getErr();
+    int code = code(cause);
+    err.println("quorate: " + describe(cause));
+    if (System.getenv("QUORATE_TRACE") != null) {
+      cause.printStackTrace(err);
+    }
+    return code;
+  }
+
+  private static int code(Throwable cause) {
+    if (cause instanceof CommandFailure known) {
+      return known.exitCode();
+    }
+    return cause instanceof ConfigurationException
+            || cause instanceof StartException
+            || cause instanceof CommandTooLarge
+        ? USAGE_ERROR
+        : FAILED;
+  }
+
+  /** Returns the user-facing message for a failure. */
+  public static String describe(Throwable cause) {
+    String message = cause.getMessage();
+    if (cause instanceof ConsensusException known) {
+      return switch (known.outcome()) {
+        case APPLIED -> message + " (it was applied)";
+        case NOT_APPLIED -> message + " (it was not applied)";
+        case INDETERMINATE -> message + " (it may or may not have been applied)";
+      };
+    }
+    if (message != null
+        && (cause instanceof CommandFailure
+            || cause instanceof ConfigurationException
+            || cause instanceof StartException
+            || cause instanceof StorageFault
+            || cause instanceof ContenderFailure
+            || cause instanceof KvRefused
+            || cause instanceof IOException)) {
+      return message;
+    }
+    return "unexpected error: " + cause + " (set QUORATE_TRACE=1 for a stack trace)";
+  }
+
+  /** Strips the wrapper exceptions that futures add to a failure. */
+  public static Throwable unwrap(Throwable failure) {
+    Throwable cause = failure;
+    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+
+  /** Reports invalid options, with suggestions and a pointer to the help. */
+  static int handleUsageError(ParameterException failure, String[] args) {
+    CommandLine command = failure.getCommandLine();
+    PrintWriter err = command.getErr();
+    String message = String.valueOf(failure.getMessage());
+    err.println("quorate: " + (message.startsWith("Error: ") ? message.substring(7) : message));
+    UnmatchedArgumentException.printSuggestions(failure, err);
+    err.println("See: " + command.getCommandSpec().qualifiedName() + " --help");
+    return USAGE_ERROR;
+  }
+}

@@ -1,0 +1,254 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the message and exit status of usage errors. */
+class UsageErrorsTest {
+  @TempDir private Path tempDir;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '¦',
+      quoteCharacter = '`',
+      textBlock =
+"""
+          surve ¦ Unmatched argument at index 0: 'surve'
+          serve ¦ Missing required options: '--config=<file>', '--node=<name>'
+          serve --config x.conf ¦ Missing required option: '--node=<name>'
+          serve --config x.conf --node n1 --prnt-config ¦ Unknown option: '--prnt-config'
+          serve --config x.conf --node n1 --set raft.pre-vote ¦ Value for option option '--set' (<key=value>) should be in KEY=VALUE format but was raft.pre-vote
+          serve --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
+          serve --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
+          recover --config x.conf --node n1 ¦ pass --lost-disk to confirm that this replica's data is permanently lost. If its latest files still exist, put them back instead
+          recover --amnesia --config x.conf ¦ Missing required option: '--node=<name>'
+          recover --amnesia --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
+          recover --amnesia --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
+          kv get a ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
+          kv get --config a.conf --connect h:1 a ¦ --config=<file>, --connect=<host:port,...> are mutually exclusive (specify only one)
+          kv get --connect localhost a ¦ --connect: "localhost" has no port; use host:port
+          kv get --connect h:1 --timeout 5 a ¦ Invalid value for option '--timeout': has no unit: must be a duration with its unit, such as 150 ms, was "5"
+          kv get --connect h:1 --consistency eventual a ¦ Invalid value for option '--consistency': "eventual" must be one of linearizable, lease, bounded:<ms>, local
+          kv get --connect h:1 --consistency bounded:0 a ¦ Invalid value for option '--consistency': "bounded:0" needs a positive number of milliseconds, such as bounded:500
+          kv get --connect h:1 ¦ Missing required parameter: '<key>'
+          kv put --connect h:1 a ¦ Missing required parameter: '<value>'
+          kv cas --connect h:1 a b ¦ Missing required argument (specify one of these): (--expect=<value> | --absent)
+          kv incr --connect h:1 a --by one ¦ Invalid value for option '--by': 'one' is not a long
+          kv load --connect h:1 ¦ Missing required argument (specify one of these): (<file> | --generate=<n>)
+          kv load --connect h:1 nowhere.json ¦ the file nowhere.json does not exist
+          kv load --connect h:1 --generate 0 ¦ --generate must be positive, was 0
+          kv load --connect h:1 --generate 5 --outstanding 0 ¦ --outstanding must be between 1 and 1024, was 0
+          kv load --connect h:1 --generate 5 --value-size 5 ¦ Invalid value for option '--value-size': has no unit: must be a size with its unit, such as 64 MiB, was "5"
+          admin transfer ¦ Missing required argument (specify one of these): (--config=<file> | --connect=<host:port,...>)
+          s3 probe ¦ Missing required option: '--bucket=<name>'
+          s3 probe --bucket b --endpoint 127.0.0.1:9000 ¦ --endpoint: "127.0.0.1:9000" is not a URL such as http://127.0.0.1:9000
+          s3 serve --latency slow ¦ Invalid value for option '--latency': expected one of [NONE, STANDARD, EXPRESS] (case-insensitive) but was 'slow'
+          s3 serve --port 70000 ¦ --port must be between 0 and 65535, was 70000
+          s3 serve --faults rain=1 ¦ --faults: invalid fault: rain=1; use name=value, where name is one of seed, throttled, conflicts, errors, lost, late, late-max-ms, slow-lists
+          compare --price no/such ¦ price file no/such does not exist
+          compare --price pom.xml ¦ invalid price file pom.xml: error in line 1. See docs/results.md for the format
+          compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= followed by comma-separated values, such as clients=1,16,64; was "cores=1"
+          compare --sweep clients=1,many ¦ --sweep clients needs positive integers, was "many"
+          compare --sweep replicas=1,3 ¦ --fault kill-leader needs --replicas 3 or more. Pass --fault none for a smaller group
+          compare --against no/such ¦ results file no/such does not exist
+          compare --against pom.xml ¦ pom.xml is not valid JSON. Pass the results.json of a comparison
+          compare --peers etcd ¦ unknown peer "etcd". Use one of: ratis, jraft, aeron
+          compare --set quorate.rocksdb.log=paper ¦ quorate.rocksdb.log must be one of auto, segments, rocksdb, was "paper"
+          compare --set raft.pre-vot=false ¦ quorate.raft.pre-vot is not a known key; did you mean quorate.raft.pre-vote?
+          compare --backends raft,s3 --set quorate.s3.linger=5 ¦ quorate.s3.linger has no unit: must be a duration with its unit, such as 150 ms, was "5"
+          compare --sweep linger=5ms --backends s3 --set s3.puts-in-flight=none ¦ quorate.s3.puts-in-flight must be a whole number between 1 and 16, was "none"
+          compare --layout moon ¦ --layout must be local or process, was "moon"
+          compare --durability hope ¦ --durability must be fsync or os, was "hope"
+          compare --consistency bounded ¦ --consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local, was "bounded"
+          compare --fault pause-leader ¦ --fault pause-leader pauses a whole process. Pass --layout process
+          compare --fault stall-disk ¦ --fault stall-disk does not apply to s3, which has no local log. Pass --backends raft,vsr,paxos, or use --fault s3-503
+          compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk is not supported for aeron, whose disk access cannot be intercepted. Remove --peers
+          compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"
+          compare --rate 200/m ¦ Invalid value for option '--rate': "200/m" is not a rate. Pass calls per second, such as 200/s
+          compare --rate -1 ¦ --rate must be 1 to 10000000 calls per second, was -1
+          sim --backend zab ¦ --backend: "zab" cannot be simulated; available: paxos, raft, s3, vsr, all
+          sim --seed 5..1 ¦ Invalid value for option '--seed': "5..1" must be a seed such as 7, or a range such as 1..1000
+          sim --faults rain --time 1s ¦ --faults: fault family "rain" is unknown; use swarm, none, or any of [crash, pause, partition, flap, clog, slow, loss, kind, client, disk-stall, disk-error, disk-rot, disk-tail, old-copy, clock, takeover, reset, election, drift, other-group, log-rot, disk-lost, members, upgrade]
+          sim --scenario nowhere.txt ¦ the scenario nowhere.txt does not exist
+""")
+  void reportsUsageError(String command, String message) {
+    CommandResult run = CommandResult.of(command.split(" "));
+
+    assertThat(run.err().lines().findFirst()).contains("quorate: " + message);
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.out()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "kv ",
+        "serve ",
+        "status ",
+        "admin ",
+        "admin transfer ",
+        "sim ",
+        "admin check ",
+        "admin bundle ",
+        "s3 ",
+        "s3 serve ",
+        "s3 probe ",
+        "kv load "
+      })
+  void everyCommandHasHelp(String command) {
+    CommandResult run = CommandResult.of((command + "--help").split(" "));
+
+    assertThat(run.code()).isZero();
+    assertThat(run.out()).startsWith("Usage: quorate");
+  }
+
+  @Test
+  void suggestsCommandForTypo() {
+    assertThat(CommandResult.of("statsu").err()).contains("status");
+  }
+
+  @Test
+  void printsEffectiveConfiguration() throws IOException {
+    CommandResult run =
+        CommandResult.of(
+            "serve",
+            "--config",
+            config(7101).toString(),
+            "--node",
+            "n1",
+            "--print-config",
+            "--set",
+            "raft.election-timeout=1 s .. 2 s",
+            "--set",
+            "snapshot.keep=7");
+
+    assertThat(run.code()).isZero();
+    assertThat(run.out()).contains("raft.election-timeout = 1 s .. 2 s", "snapshot.keep = 7");
+  }
+
+  @Test
+  void listsAllConfigurationErrors() throws IOException {
+    CommandResult run =
+        CommandResult.of(
+            "serve",
+            "--config",
+            config(7101).toString(),
+            "--node",
+            "n9",
+            "--set",
+            "snapshot.kep=7");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err())
+        .contains("2 problems")
+        .contains("node n9 is not one of the members in quorate.members: n1")
+        .contains("quorate.snapshot.kep is not a known key; did you mean quorate.snapshot.keep?");
+  }
+
+  @Test
+  void reportsPortInUse() throws IOException {
+    try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      CommandResult run = serve(config(taken.getLocalPort()));
+
+      assertThat(run.code()).isEqualTo(2);
+      assertThat(run.err()).contains("127.0.0.1:" + taken.getLocalPort()).hasLineCount(1);
+    }
+  }
+
+  @Test
+  void rejectsFileAsDataDirectory() throws IOException {
+    Files.writeString(tempDir.resolve("data"), "in the way");
+
+    CommandResult run = serve(config(FreePorts.one()));
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains(tempDir.resolve("data").toString()).hasLineCount(1);
+  }
+
+  @Test
+  void inspectRejectsMissingDirectory() {
+    CommandResult run = CommandResult.of("admin", "inspect", tempDir.resolve("nothing").toString());
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains(tempDir.resolve("nothing").toString()).hasLineCount(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          {"key":"a","value":"b"}\\n{"key":"a" | line 2 is not JSON
+          {"key":5,"value":"b"} | line 1 must be an object like {"key":"a","value":"b"}
+          {"key":"a","value":"b"}\\n\\n{"key":"a"} | line 3 must be an object like
+          [5] | line 1 must be an object like
+          {"key":"a","value":"1"}, | line 1 is not JSON
+          {"key":"a","value":"1"} and more | line 1 is not JSON
+          {"key":"a","value":"1"\\n{"key":"b","value":"2"} | line 2 is not JSON: Unexpected character ('{' (code 123)): was expecting comma to separate Object entries (in the object that starts on line 1)
+          {"key":"a","value":"1","key":"b"} | line 1 is ambiguous: Duplicate field 'key'
+          {"key":"a","value":{"b":1,"b":2}} | line 1 is ambiguous: Duplicate field 'b'
+          {"key":"a","value":"1","ttl":5} | line 1 has the unknown field "ttl"
+          {"key":"a","value":"\\ud83d"} | line 1 has an unpaired surrogate
+          key,value\\na,1,2 | line 2 has more cells than the header: "2" belongs to no column
+          key,value\\na,1\\nb | line 3 has 1 of the 2 expected cells
+          key,value\\n,1 | line 2 has a value without a key
+          key,value\\na,"1\\n | line 2 opens a quote that is never closed
+          key,value\\na,"1"2 | line 2 has text after a closing quote
+          key,value\\na,1\\nkey,value\\nb,2 | line 3 repeats the header
+          key,value,note\\na,1,x | line 1 has the unknown column "note"
+          key,value,Value\\na,1,2 | line 1 contains the column value twice
+          a,1\\nkey,value\\nb,2 | line 1 precedes the header on line 2 and would not be loaded
+          greeting=hello | line 1 is neither an object like {"key":"a","value":"b"} nor the header of a table
+          """)
+  void validatesFileBeforeLoading(String content, String message) throws IOException {
+    Path file = Files.writeString(tempDir.resolve("x.json"), content.replace("\\n", "\n"));
+
+    CommandResult run = CommandResult.of("kv", "load", "--connect", "h:1", file.toString());
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains(file + ", " + message);
+  }
+
+  @Test
+  void reportsUnreachableGroup() throws IOException {
+    CommandResult run =
+        CommandResult.of(
+            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.one(), "--timeout", "1s", "a");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).startsWith("quorate: no replica can be reached: ");
+  }
+
+  private static CommandResult serve(Path config) {
+    return CommandResult.of("serve", "--config", config.toString(), "--node", "n1");
+  }
+
+  private Path config(int port) throws IOException {
+    return Files.writeString(
+        tempDir.resolve("quorate.conf"),
+        """
+        quorate {
+          group = orders
+          backend = raft
+          members { n1 = "127.0.0.1:%d" }
+          data-dir = "%s"
+        }
+        """
+            .formatted(port, tempDir.resolve("data")));
+  }
+}

@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.api.NodeId;
+import io.quorate.cli.CommandResult;
+import io.quorate.cli.RunningGroup;
+import io.quorate.cli.support.Json;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests the metrics, health and readiness endpoints. */
+class MonitoringServerTest {
+  @TempDir private Path tempDir;
+
+  private static HttpResponse<String> get(Endpoint at, String path)
+      throws IOException, InterruptedException {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + at + path)).build();
+      return client.send(request, HttpResponse.BodyHandlers.ofString());
+    }
+  }
+
+  @Test
+  void readinessRequiresLeaderButHealthDoesNot() throws Exception {
+    Endpoint at = Endpoint.parse(FreePorts.address());
+    AtomicBoolean ending = new AtomicBoolean();
+    try (MonitoringServer pages = MonitoringServer.open(at);
+        RunningGroup group = new RunningGroup(tempDir)) {
+      assertThat(get(at, "/ready").statusCode()).isEqualTo(503);
+      assertThat(get(at, "/health").statusCode()).isEqualTo(200);
+      group.leader();
+      QuorateNode node = group.nodes().get(NodeId.of("n1"));
+      pages.attach(node, ending::get);
+      Await.until("n1 knows the leader", () -> node.status().isServed());
+
+      assertThat(get(at, "/ready").statusCode()).isEqualTo(200);
+      assertThat(get(at, "/metrics").body())
+          .contains("quorate_role{backend=\"raft\",group=\"orders\",node=\"n1\",role=\"leader\"}")
+          .contains("quorate_command_time_within_total{")
+          .contains("jvm_memory_used_bytes{");
+      assertThat(get(at, "/other").statusCode()).isEqualTo(404);
+      ending.set(true);
+      assertThat(get(at, "/ready").body()).contains("\"why\":\"is ending\"");
+      ending.set(false);
+
+      group.kill(NodeId.of("n2"));
+      group.kill(NodeId.of("n3"));
+      Await.until("n1 has lost the leader", () -> !node.status().isServed());
+      HttpResponse<String> ready = get(at, "/ready");
+      assertThat(ready.statusCode()).isEqualTo(503);
+      JsonNode json = Json.parse(ready.body());
+      assertThat(json.get("ok").booleanValue()).isFalse();
+      assertThat(json.get("why").textValue()).startsWith("no leader known: ");
+      assertThat(get(at, "/health").statusCode()).isEqualTo(200);
+
+      CommandResult status = CommandResult.of("status", "--config", group.config(), "--json");
+      List<String> roles =
+          Json.parse(status.out()).get("replicas").get(0).findValuesAsText("since");
+      assertThat(roles.stream().map(Instant::parse).toList()).hasSizeGreaterThan(1).isSorted();
+      assertThat(CommandResult.of("status", "--config", group.config()).out())
+          .contains(" in epoch ", " at " + roles.get(roles.size() - 1));
+    }
+  }
+
+  @Test
+  void reportsAddressInUse() throws IOException {
+    Endpoint at = Endpoint.parse(FreePorts.address());
+    try (MonitoringServer first = MonitoringServer.open(at)) {
+      assertThat(first).isNotNull();
+      assertThatThrownBy(() -> MonitoringServer.open(at))
+          .isInstanceOf(StartException.class)
+          .hasMessageStartingWith("cannot serve HTTP on " + at + ": ")
+          .hasMessageContaining("set quorate.http to a free port");
+    }
+  }
+}

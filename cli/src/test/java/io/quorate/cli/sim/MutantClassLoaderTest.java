@@ -1,0 +1,67 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.cli.CommandResult;
+import io.quorate.sim.rule.Rule;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests that each rule's scenario passes with the rule and fails without it. */
+@Tag("full")
+class MutantClassLoaderTest {
+  @ParameterizedTest
+  @EnumSource
+  void scenarioFailsOnlyWithoutRule(Rule rule) {
+    rule.protocols().forEach(protocol -> assertRuleIsNeeded(rule, protocol));
+  }
+
+  private static void assertRuleIsNeeded(Rule rule, String protocol) {
+    String scenario =
+        Path.of(System.getProperty("quorate.root"), "samples/rules", rule.word() + ".txt")
+            .toString();
+
+    CommandResult with = CommandResult.of("sim", "--backend", protocol, "--scenario", scenario);
+    CommandResult without =
+        CommandResult.of(
+            "sim", "--backend", protocol, "--without", rule.word(), "--scenario", scenario);
+
+    assertThat(with.code()).as(with.out()).isZero();
+    assertThat(without.code()).as(without.out() + without.err()).isEqualTo(1);
+    assertThat(without.out())
+        .contains(" --without " + rule.word())
+        .contains("Without the rule \"" + rule.heading() + "\"")
+        .doesNotContain("the simulator failed");
+  }
+
+  @Test
+  void theListHasAllRules() {
+    CommandResult run = CommandResult.of("sim", "--without", "list");
+
+    assertThat(run.code()).isZero();
+    for (Rule rule : Rule.values()) {
+      assertThat(run.out()).contains(rule.word() + " (").contains(rule.heading());
+    }
+  }
+
+  @Test
+  void unknownRuleListsAvailableRules() {
+    CommandResult run = CommandResult.of("sim", "--without", "luck");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("unknown rule \"luck\"").contains("own-term").contains("seal");
+  }
+
+  @Test
+  void aRuleOfAnotherProtocolIsRefused() {
+    CommandResult run = CommandResult.of("sim", "--without", "seal", "--backend", "raft");
+
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(run.err()).contains("seal is a rule of s3, and --backend is raft");
+  }
+}

@@ -1,0 +1,59 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.core.session.GroupIdRows;
+import io.quorate.core.session.SessionTable;
+import io.quorate.core.snapshot.CorruptSnapshot;
+import io.quorate.core.snapshot.SnapshotHeader;
+import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.core.snapshot.SnapshotOutput;
+import io.quorate.core.snapshot.SnapshotSection;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+
+/** Converts the snapshot in a backup into the first snapshot of a new group. */
+public final class BackupSnapshotConverter {
+  private BackupSnapshotConverter() {}
+
+  /**
+   * Copies a snapshot with a new header. The group id in it becomes an earlier id: the new group
+   * gets its own, and still accepts the sessions in the snapshot.
+   *
+   * @throws CorruptSnapshot if the snapshot is damaged
+   */
+  public static void copy(SnapshotInput from, SnapshotHeader header, OutputStream out)
+      throws IOException {
+    SnapshotOutput to = new SnapshotOutput(out, header, from.hasOutbox());
+    copySessions(from, to);
+    copySection(SnapshotSection.STATE, from, to);
+    if (from.hasOutbox()) {
+      copySection(SnapshotSection.OUTBOX, from, to);
+    }
+    from.finish();
+    to.finish();
+  }
+
+  private static void copySessions(SnapshotInput from, SnapshotOutput to) throws IOException {
+    try (InputStream in = from.section(SnapshotSection.SESSIONS);
+        OutputStream out = to.section(SnapshotSection.SESSIONS)) {
+      byte[] table = SnapshotLoader.readRecord(in);
+      SessionTable unused = SessionTable.ofHeader(table);
+      CapturedSnapshot.writeRecord(out, table);
+      for (int left = SessionTable.countOf(table); left > 0; left--) {
+        CapturedSnapshot.writeRecord(out, GroupIdRows.afterRestore(SnapshotLoader.readRecord(in)));
+      }
+    } catch (IllegalArgumentException e) {
+      throw new CorruptSnapshot(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static void copySection(SnapshotSection section, SnapshotInput from, SnapshotOutput to)
+      throws IOException {
+    try (InputStream in = from.section(section);
+        OutputStream out = to.section(section)) {
+      long unused = in.transferTo(out);
+    }
+  }
+}

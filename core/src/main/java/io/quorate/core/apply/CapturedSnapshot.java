@@ -1,0 +1,114 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.outbox.FrozenOutbox;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.session.FrozenSessions;
+import io.quorate.core.snapshot.SnapshotHeader;
+import io.quorate.core.snapshot.SnapshotOutput;
+import io.quorate.core.snapshot.SnapshotSection;
+import java.io.IOException;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A point-in-time view created by {@link Applier#capture}. Another thread writes it while further
+ * entries are applied. It must be closed even if it is not written.
+ */
+public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Content {
+  private final SnapshotHeader header;
+  private final FrozenSessions sessions;
+  private final SnapshotSource state;
+  private final @Nullable FrozenOutbox outbox;
+  private boolean closed;
+
+  CapturedSnapshot(
+      SnapshotHeader header,
+      FrozenSessions sessions,
+      SnapshotSource state,
+      @Nullable FrozenOutbox outbox) {
+    this.header = header;
+    this.sessions = sessions;
+    this.state = state;
+    this.outbox = outbox;
+  }
+
+  /** Returns the last slot that the state includes. */
+  public long slot() {
+    return header.slot();
+  }
+
+  /** Returns the index of the last command that the state includes. */
+  public long lastIndex() {
+    return header.lastIndex();
+  }
+
+  /** Returns the draft for {@link SnapshotStore#save}, which lacks the size and checksum. */
+  public SnapshotRef draft(String id) {
+    return header.draft(id);
+  }
+
+  /**
+   * Writes the whole snapshot. May be called only once.
+   *
+   * @throws SnapshotFailedException if the user's snapshot source fails, which is not fatal to the
+   *     replica
+   */
+  @Override
+  public void writeTo(OutputStream out) throws IOException {
+    SnapshotOutput snapshot = new SnapshotOutput(out, header, outbox != null);
+    try (OutputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
+      writeRecord(section, sessions.header());
+      for (int i = 0; i < sessions.count(); i++) {
+        writeRecord(section, sessions.session(i));
+      }
+    }
+    writeState(snapshot);
+    if (outbox != null) {
+      try (OutputStream section = snapshot.section(SnapshotSection.OUTBOX)) {
+        for (int i = 0; i < outbox.count(); i++) {
+          writeRecord(section, outbox.record(i));
+        }
+      }
+    }
+    snapshot.finish();
+  }
+
+  private void writeState(SnapshotOutput snapshot) throws IOException {
+    FailureTrackingOutputStream section =
+        new FailureTrackingOutputStream(snapshot.section(SnapshotSection.STATE));
+    try (section) {
+      state.writeTo(section);
+    } catch (Throwable e) { // User code failed, or wrapped one of our I/O failures.
+      IOException ours = section.failure();
+      if (ours != null) {
+        throw ours;
+      }
+      throw new SnapshotFailedException(header.stateMachine(), e);
+    }
+  }
+
+  /** Closes the user's snapshot source. */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      try {
+        state.close();
+      } catch (RuntimeException ignored) {
+        return; // The snapshot is already complete or abandoned.
+      }
+    }
+  }
+
+  static void writeRecord(OutputStream out, byte[] record) throws IOException {
+    byte[] length = new byte[4];
+    Bytes.putInt(length, 0, record.length);
+    out.write(length);
+    out.write(record);
+  }
+}

@@ -1,0 +1,148 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.api.statemachine.StateMachineNames;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.outbox.FrozenOutbox;
+import io.quorate.core.outbox.Outbox;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.session.SessionTable;
+import io.quorate.core.session.VersionRows;
+import io.quorate.core.snapshot.CorruptSnapshot;
+import io.quorate.core.snapshot.SnapshotHeader;
+import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.core.snapshot.SnapshotMismatchException;
+import io.quorate.core.snapshot.SnapshotSection;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** Checks the compatibility of snapshots, and reads their sessions, timers and effects. */
+final class SnapshotLoader {
+  private SnapshotLoader() {}
+
+  /** Rejects a snapshot from another group, another state machine or a newer version. */
+  static void verifyOwner(SnapshotHeader header, GroupId group, StateMachine stateMachine)
+      throws SnapshotMismatchException {
+    if (!header.group().equals(group)) {
+      throw new SnapshotMismatchException(
+          "snapshot belongs to group "
+              + header.group()
+              + ", but this replica belongs to group "
+              + group);
+    }
+    String written =
+        "snapshot was written by state machine "
+            + header.stateMachine()
+            + " version "
+            + header.version();
+    if (!StateMachineNames.matches(header.stateMachine(), stateMachine.name())) {
+      throw new SnapshotMismatchException(
+          written
+              + ", but this replica runs "
+              + stateMachine.name()
+              + ". Start it with the state machine that wrote the snapshot");
+    }
+    if (header.version() > stateMachine.version()) {
+      throw new SnapshotMismatchException(
+          written
+              + ", but this replica runs "
+              + stateMachine.name()
+              + " version "
+              + stateMachine.version()
+              + ". Start a release that reads version "
+              + header.version());
+    }
+  }
+
+  /** Refuses a snapshot that was taken after the group activated a version that is too high. */
+  static void verifyVersion(SessionTable restored, StateMachine stateMachine)
+      throws SnapshotMismatchException {
+    if (restored.version() > Math.max(VersionRows.INITIAL, stateMachine.version())) {
+      throw new SnapshotMismatchException(
+          StateMachineInvoker.tooOld(stateMachine, restored.version(), "this snapshot"));
+    }
+  }
+
+  /** Returns the version in which a snapshot is written, or throws if none may be written. */
+  static int snapshotVersion(StateMachine stateMachine, int active, boolean autoUpgrade) {
+    int format;
+    try {
+      format = stateMachine.snapshotVersion();
+    } catch (RuntimeException e) {
+      throw new SnapshotFailedException(stateMachine.name(), e);
+    }
+    if (format > stateMachine.version()) {
+      throw new SnapshotFailedException(
+          "snapshotVersion() is "
+              + format
+              + ", above version(): no replica could read the snapshot");
+    }
+    if (!autoUpgrade && format > active) {
+      throw SnapshotFailedException.postponed(
+          "snapshots are postponed, because one of version "
+              + format
+              + " would prevent a rollback to the active version "
+              + active
+              + ". Run quorate admin upgrade, or override snapshotVersion()");
+    }
+    return format;
+  }
+
+  /** Reads the timers and side effects, or returns an empty outbox if the snapshot has none. */
+  static Outbox outbox(SnapshotInput snapshot) throws IOException {
+    if (!snapshot.hasOutbox()) {
+      return new Outbox();
+    }
+    try (InputStream section = snapshot.section(SnapshotSection.OUTBOX)) {
+      FrozenOutbox.Loader loader = new FrozenOutbox.Loader(readRecord(section));
+      while (loader.wantsMore()) {
+        loader.load(readRecord(section));
+      }
+      if (section.read() != -1) {
+        throw new CorruptSnapshot("trailing bytes after the timers and effects");
+      }
+      return loader.outbox();
+    } catch (IllegalArgumentException e) {
+      throw new CorruptSnapshot(String.valueOf(e.getMessage()));
+    }
+  }
+
+  static SessionTable sessions(SnapshotInput snapshot, SessionLimits limits) throws IOException {
+    try (InputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
+      byte[] header = readRecord(section);
+      SessionTable restored = SessionTable.ofHeader(header);
+      if (!restored.limits().equals(limits)) {
+        throw new SnapshotMismatchException(
+            "session limits differ: the snapshot has "
+                + restored.limits()
+                + ", but this replica has "
+                + limits);
+      }
+      for (int left = SessionTable.countOf(header); left > 0; left--) {
+        restored.load(readRecord(section));
+      }
+      if (section.read() != -1) {
+        throw new CorruptSnapshot("trailing bytes after the sessions");
+      }
+      return restored;
+    } catch (IllegalArgumentException e) {
+      throw new CorruptSnapshot(String.valueOf(e.getMessage()));
+    }
+  }
+
+  static byte[] readRecord(InputStream section) throws IOException {
+    byte[] lengthBytes = section.readNBytes(4);
+    int length = lengthBytes.length < 4 ? -1 : Bytes.getInt(lengthBytes, 0);
+    if (length < 0) {
+      throw new CorruptSnapshot("a snapshot section is truncated");
+    }
+    byte[] record = section.readNBytes(length);
+    if (record.length < length) {
+      throw new CorruptSnapshot("a snapshot section is truncated");
+    }
+    return record;
+  }
+}

@@ -1,0 +1,203 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.log.Slab;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Calls the user's state machine, and decides what its exceptions mean: a failure for the caller,
+ * or the end of this replica. Confined to the apply loop, except for {@link #running}.
+ */
+final class StateMachineInvoker {
+  private static final int TEXT_CHARS_MAX = 256;
+  private static final byte[] NOTHING = {};
+
+  private final StateMachine machine;
+  private final int resultBytesMax;
+  private final List<CommandId> skipped;
+  private final AtomicLong running = new AtomicLong();
+  private long queries;
+  private @Nullable String failure;
+  private long failed;
+
+  StateMachineInvoker(StateMachine machine, int resultBytesMax, List<CommandId> skipped) {
+    this.machine = machine;
+    this.resultBytesMax = resultBytesMax;
+    this.skipped = skipped;
+  }
+
+  /** See {@link Applier#running}. */
+  long running() {
+    return running.get();
+  }
+
+  /** Returns why the last command has no result; null if it has one. */
+  @Nullable String failure() {
+    return failure;
+  }
+
+  long failed() {
+    return failed;
+  }
+
+  /**
+   * Applies a command. Afterwards {@link #failure} shows whether the returned bytes are its result.
+   *
+   * @param record the log record that holds the command, or the timer or effect that triggers it
+   * @throws FatalApplyException if the command cannot be decoded here, or ends in an {@link Error}
+   */
+  byte[] apply(byte[] command, CommandContext context, Slab.Cursor record) {
+    running.lazySet(context.index());
+    try {
+      failure = null;
+      if (isSkipped(record, context.index())) {
+        return fail("an operator skipped this command with state-machine.skip");
+      }
+      byte[] result = machine.apply(command, context);
+      if (result == null) {
+        return fail("the state machine returned null");
+      }
+      return result.length > resultBytesMax
+          ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
+          : result;
+    } catch (Exception e) { // other JVM languages can throw checked exceptions here
+      // Earlier releases logged commands unchecked. If those are garbage, all replicas fail them.
+      if (record.wasValidated()) {
+        requireDecodable(LoggedCommand.at(record, context.index()));
+      }
+      return fail(textOf(e));
+    } catch (Error e) {
+      throw crashed(LoggedCommand.at(record, context.index()), e);
+    } finally {
+      running.lazySet(0);
+    }
+  }
+
+  /**
+   * Migrates the state to the version of the context.
+   *
+   * @throws FatalApplyException if the code is too old, or the migration throws
+   */
+  void upgrade(int fromVersion, CommandContext context) {
+    if (context.version() > machine.version()) {
+      throw new FatalApplyException(
+          tooOld(machine, context.version(), "command " + context.index()), null);
+    }
+    running.lazySet(context.index());
+    try {
+      machine.upgrade(fromVersion, context);
+    } catch (Exception | Error e) {
+      throw new FatalApplyException(
+          "the upgrade from version "
+              + fromVersion
+              + " to "
+              + context.version()
+              + " at command "
+              + context.index()
+              + " failed with "
+              + textOf(e)
+              + ". Fix upgrade() and restart",
+          e);
+    } finally {
+      running.lazySet(0);
+    }
+  }
+
+  /** See {@link Applier#query}. */
+  byte[] query(byte[] query, QueryContext context) {
+    running.lazySet(--queries);
+    try {
+      byte[] answer = machine.query(query, context);
+      if (answer == null) {
+        throw new NullPointerException("the state machine returned null for a query");
+      }
+      return answer;
+    } catch (Throwable e) { // even an error is harmless, since a query changes nothing
+      throw new QueryFailedException(Refusal.of(RefusalCode.COMMAND_FAILED, textOf(e)), e);
+    } finally {
+      running.lazySet(0);
+    }
+  }
+
+  /** See {@link Applier#runWatched}. */
+  void runWatched(Runnable call) {
+    running.lazySet(--queries);
+    try {
+      call.run();
+    } finally {
+      running.lazySet(0);
+    }
+  }
+
+  static String tooOld(StateMachine machine, int active, String where) {
+    return "version "
+        + active
+        + " of "
+        + machine.name()
+        + " is active from "
+        + where
+        + " on, but this code supports only version "
+        + machine.version()
+        + ". Start this replica with version "
+        + active
+        + " or later";
+  }
+
+  /** Returns only class and message, truncated, because the text becomes replicated state. */
+  static String textOf(Throwable e) {
+    String text = e.getClass().getName();
+    try {
+      text += ": " + e.getMessage();
+    } catch (RuntimeException ignored) { // getMessage() is the user's code too
+      text += " without a message";
+    }
+    return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX);
+  }
+
+  private boolean isSkipped(Slab.Cursor record, long index) {
+    for (int i = 0; i < skipped.size(); i++) {
+      CommandId id = skipped.get(i);
+      if (id.index() == index && id.equals(CommandId.of(index, record.payload()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private byte[] fail(String why) {
+    failure = why;
+    failed++;
+    return NOTHING;
+  }
+
+  private void requireDecodable(LoggedCommand command) {
+    try {
+      int unused = machine.requiredVersion(command.payload().clone());
+    } catch (Exception | Error e) {
+      throw new FatalApplyException(
+          "this code cannot decode "
+              + command.describe(command.type())
+              + ", which the leader accepted: "
+              + textOf(e)
+              + ". Start this replica with the code that knows the command",
+          null);
+    }
+  }
+
+  private FatalApplyException crashed(LoggedCommand command, Error error) {
+    return new FatalApplyException(
+        command.describe(command.type(machine))
+            + " crashed the state machine with "
+            + (error.getMessage() == null ? error.getClass().getName() : error.toString())
+            + ". Fix the code and restart. "
+            + command.howToSkip(),
+        error);
+  }
+}

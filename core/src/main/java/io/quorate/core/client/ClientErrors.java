@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.CommandFailed;
+import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.Halted;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.Overloaded;
+import io.quorate.api.error.ReadRefused;
+import io.quorate.api.error.ResultDropped;
+import io.quorate.api.error.SessionExpired;
+import io.quorate.api.error.TooManySessions;
+import io.quorate.core.protocol.Refusal;
+import java.time.Duration;
+
+/** Converts refusals to API exceptions. */
+final class ClientErrors {
+  private static final Duration RETRY_AFTER = Duration.ofMillis(10);
+
+  private ClientErrors() {}
+
+  /** Returns the error for a read. Reads change nothing, so an unanswered one is safe to retry. */
+  static ConsensusException ofRead(Refusal refusal) {
+    return switch (refusal.code()) {
+      case INDETERMINATE, NOT_READY -> new ReadRefused(refusal.text());
+      default -> ofCommand(refusal);
+    };
+  }
+
+  /**
+   * Returns the error for a resubmitted ticket, whose command may have been applied regardless of
+   * this attempt.
+   */
+  static ConsensusException ofTicketRetry(Refusal refusal) {
+    return switch (refusal.code()) {
+      case COMMAND_FAILED, RESULT_DROPPED, STALE_SEQUENCE -> ofCommand(refusal);
+      default -> unknown(refusal.text());
+    };
+  }
+
+  /** Returns the error for a refused retry of a command that an earlier attempt may apply. */
+  static ConsensusException afterOpenAttempt(Refusal refusal) {
+    return new Indeterminate(
+        "one attempt got no response and may be applied; another was rejected: " + refusal.text());
+  }
+
+  /** Returns the error for a refused command that its ticket can still apply. */
+  static ConsensusException withTicket(Refusal refusal) {
+    return new Indeterminate(
+        "the command may still be applied through its ticket: " + refusal.text());
+  }
+
+  /** Returns the error for a command whose outcome can no longer be determined. */
+  static ConsensusException unknown(String why) {
+    return new Indeterminate("the outcome of the command is unknown: " + why);
+  }
+
+  static ConsensusException ofCommand(Refusal refusal) {
+    String text = refusal.text();
+    return switch (refusal.code()) {
+      case COMMAND_FAILED -> new CommandFailed(text);
+      case RESULT_DROPPED -> new ResultDropped(text);
+      // The replica's text is not used: earlier releases claim that the command was answered.
+      case STALE_SEQUENCE ->
+          unknown(
+              "the session has advanced past this command, which was either applied or "
+                  + "skipped");
+      case NOT_LEADER, NOT_COMMITTED, NOT_READY, EPOCH_OVER ->
+          new NotLeader(text, refusal.leader());
+      case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL -> new Overloaded(text, RETRY_AFTER);
+      case SESSION_LIMIT -> new TooManySessions(text);
+      case TOO_LARGE -> new CommandTooLarge(text);
+      case SESSION_EXPIRED -> new SessionExpired(text);
+      case UNSUPPORTED -> new ReadRefused(text);
+      case HALTED -> new Halted(text);
+      case CLOSED -> new Closed(text);
+      case INDETERMINATE -> new Indeterminate(text);
+    };
+  }
+}

@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.session.KeepAlive;
+import java.util.function.Consumer;
+
+/**
+ * Asks the other replicas for the leader when the presumed leader stops responding. Its machine may
+ * have failed without closing the connection. The probe is a session keep-alive: a follower rejects
+ * it with a leader hint, and on a leader it is harmless.
+ */
+final class LeaderProbe {
+  private final LeaderTracker route;
+  private final Consumer<NodeId> onLeaderChanged;
+
+  /**
+   * Creates an idle instance.
+   *
+   * @param onLeaderChanged called with the unresponsive replica when another leader is found, on
+   *     the thread that delivers the response
+   */
+  LeaderProbe(LeaderTracker route, Consumer<NodeId> onLeaderChanged) {
+    this.route = route;
+    this.onLeaderChanged = onLeaderChanged;
+  }
+
+  /** Probes all replicas except the unresponsive one, without blocking. */
+  void begin(NodeId silent, long session) {
+    byte[] payload = KeepAlive.encode(new long[] {session}, 1);
+    for (NodeId node : route.nodes()) {
+      if (!node.equals(silent)) {
+        probe(node, payload, new ProbeCallback(silent, node));
+      }
+    }
+  }
+
+  private void probe(NodeId node, byte[] payload, ProbeCallback answer) {
+    try {
+      Gateway gateway = route.gateway(node);
+      gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, answer, 0);
+      gateway.flush();
+    } catch (RuntimeException e) { // The next replica may still be reachable.
+      answer.refused(0, Refusal.notLeader(null));
+    }
+  }
+
+  private final class ProbeCallback implements ReplySink {
+    private final NodeId silent;
+    private final NodeId target;
+
+    ProbeCallback(NodeId silent, NodeId target) {
+      this.silent = silent;
+      this.target = target;
+    }
+
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      found(target);
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      NodeId leader = refusal.leader();
+      if (leader != null && !leader.equals(silent)) {
+        found(leader);
+      }
+    }
+
+    private void found(NodeId leader) {
+      if (route.switchLeader(silent, leader)) {
+        onLeaderChanged.accept(silent);
+      }
+    }
+
+    @Override
+    public void flush() {}
+  }
+}

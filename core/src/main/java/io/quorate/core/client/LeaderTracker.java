@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks the replica that the client believes to be the leader. Thread-safe. */
+final class LeaderTracker {
+  private final GatewayDirectory directory;
+  private NodeId current;
+  private @Nullable NodeId lastFailed;
+
+  LeaderTracker(GatewayDirectory directory) {
+    this.directory = directory;
+    this.current = directory.nodes().get(0);
+  }
+
+  synchronized NodeId current() {
+    return current;
+  }
+
+  /** Returns all known replicas. */
+  List<NodeId> nodes() {
+    return directory.nodes();
+  }
+
+  /**
+   * Switches from an unresponsive replica to the reported leader. Returns true if the route
+   * changed.
+   */
+  synchronized boolean switchLeader(NodeId silent, NodeId leader) {
+    if (!current.equals(silent) || !directory.nodes().contains(leader)) {
+      return false;
+    }
+    current = leader;
+    return true;
+  }
+
+  Gateway gateway(NodeId node) {
+    return directory.gateway(node);
+  }
+
+  /** Like {@link #failOver(NodeId, NodeId)}, given a refusal from the replica or its connection. */
+  boolean failOver(NodeId contacted, Refusal refusal) {
+    if (refusal.code() == RefusalCode.NOT_READY) {
+      directory.unreachable(contacted);
+    }
+    return failOver(contacted, refusal.leader());
+  }
+
+  /**
+   * Switches from {@code contacted} to the hinted leader, or else to the next replica. A hint is
+   * ignored if it points to the last replica that failed without giving one, because a partitioned
+   * replica keeps reporting a dead leader.
+   *
+   * @return true if the caller can retry without a backoff
+   */
+  synchronized boolean failOver(NodeId contacted, @Nullable NodeId hint) {
+    if (!contacted.equals(current)) {
+      return true; // Another call has already switched.
+    }
+    List<NodeId> nodes = directory.nodes();
+    if (hint == null) {
+      lastFailed = contacted;
+    } else if (!hint.equals(contacted) && !hint.equals(lastFailed)) {
+      if (nodes.contains(hint)) {
+        current = hint;
+        return true;
+      }
+      directory.unreachable(hint); // The hinted replica joined after this client started.
+    }
+    current = nodes.get((nodes.indexOf(contacted) + 1) % nodes.size());
+    return false;
+  }
+}

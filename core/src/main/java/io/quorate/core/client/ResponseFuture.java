@@ -1,0 +1,204 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.core.runtime.CallbackExecutor;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The future returned to a caller. Replica, connection and timer threads only store the result. The
+ * caller's callbacks run on an executor, so they may block or wait for other results.
+ *
+ * <p>A thread blocked in {@link #join} or {@link #get} completes the future itself, which avoids
+ * the handoff to the executor. The producer stores the result and then reads {@code waiting}. A
+ * waiter increments {@code waiting} first, and checks for a result after decrementing it. At least
+ * one of them sees the other's write.
+ *
+ * @param <T> the result type
+ */
+public final class ResponseFuture<T> extends CompletableFuture<T> {
+  private static final VarHandle WAITING;
+
+  static {
+    try {
+      WAITING = MethodHandles.lookup().findVarHandle(ResponseFuture.class, "waiting", int.class);
+    } catch (ReflectiveOperationException e) {
+      throw new ExceptionInInitializerError(e);
+    }
+  }
+
+  private final Executor callbacks;
+  private final @Nullable Consumer<T> unclaimed;
+
+  /**
+   * Holds the result until it is delivered. It is cancelled if the caller completes this future,
+   * and is null if callbacks run on the producer's thread.
+   */
+  private final @Nullable CompletableFuture<T> outcome;
+
+  @SuppressWarnings("UnusedVariable") // Accessed through WAITING.
+  private volatile int waiting;
+
+  private volatile boolean linked;
+
+  /**
+   * Creates an incomplete future.
+   *
+   * @param callbacks runs dependent actions, unless it is {@link ClientOptions#DIRECT}
+   */
+  public ResponseFuture(Executor callbacks) {
+    this(callbacks, null);
+  }
+
+  /**
+   * Creates an incomplete future with a handler for late results.
+   *
+   * @param unclaimed receives a result that arrives after the future was cancelled or otherwise
+   *     completed; it may be called twice
+   */
+  ResponseFuture(Executor callbacks, @Nullable Consumer<T> unclaimed) {
+    this.callbacks = callbacks;
+    this.unclaimed = unclaimed;
+    this.outcome = callbacks.equals(ClientOptions.DIRECT) ? null : new CompletableFuture<>();
+  }
+
+  /** Completes the call with a result, unless it is already complete. */
+  public void done(T result) {
+    if (outcome == null) {
+      claim(result);
+    } else if (outcome.complete(result)) {
+      dispatch();
+    } else if (unclaimed != null && outcome.state() != State.SUCCESS) {
+      unclaimed.accept(result); // the call timed out, or was cancelled
+    }
+  }
+
+  /** Fails the call, unless it is already complete. */
+  public void failed(Throwable cause) {
+    if (outcome == null) {
+      completeExceptionally(cause);
+    } else if (outcome.completeExceptionally(cause)) {
+      dispatch();
+    }
+  }
+
+  /**
+   * Registers an internal listener that runs on the producer's thread, bypassing the callback
+   * executor.
+   */
+  void onOutcome(BiConsumer<? super T, ? super Throwable> listener) {
+    CompletableFuture<T> unused = (outcome == null ? this : outcome).whenComplete(listener);
+  }
+
+  /** Returns true if the call has an outcome or the caller has abandoned it. */
+  boolean isOver() {
+    return isDone() || (outcome != null && outcome.isDone());
+  }
+
+  private void dispatch() {
+    if (waiting != 0 || (isDone() && unclaimed == null)) {
+      return;
+    }
+    try {
+      callbacks.execute(this::deliver);
+    } catch (RuntimeException | OutOfMemoryError refused) { // the caller's executor is shut down
+      CallbackExecutor.INSTANCE.execute(this::deliver);
+    }
+  }
+
+  /** Completes this future with the stored outcome. Idempotent. */
+  private void deliver() {
+    if (outcome != null) {
+      switch (outcome.state()) {
+        case SUCCESS -> claim(outcome.resultNow());
+        case FAILED -> completeExceptionally(outcome.exceptionNow());
+        case CANCELLED, RUNNING -> {}
+      }
+    }
+  }
+
+  private void claim(T result) {
+    if (!complete(result)
+        && unclaimed != null
+        && !(state() == State.SUCCESS && result.equals(resultNow()))) {
+      unclaimed.accept(result);
+    }
+  }
+
+  private CompletableFuture<T> beginWait(CompletableFuture<T> answer) {
+    WAITING.getAndAdd(this, 1);
+    if (!linked) {
+      linked = true;
+      CompletableFuture<T> unused = whenComplete((result, failure) -> answer.cancel(false));
+    }
+    return answer;
+  }
+
+  private void endWait(CompletableFuture<T> answer) {
+    deliver(); // Before the decrement, to avoid a needless executor task.
+    WAITING.getAndAdd(this, -1);
+    if (answer.isDone() && !isDone()) {
+      deliver();
+    }
+  }
+
+  @Override
+  public T join() {
+    CompletableFuture<T> answer = outcome;
+    if (answer != null && !isDone()) {
+      try {
+        T unused = beginWait(answer).join();
+      } catch (CompletionException | CancellationException e) {
+        // The superclass call below throws the same exception.
+      } finally {
+        endWait(answer);
+      }
+    }
+    return super.join();
+  }
+
+  @Override
+  public T get() throws InterruptedException, ExecutionException {
+    CompletableFuture<T> answer = outcome;
+    if (answer != null && !isDone()) {
+      try {
+        T unused = beginWait(answer).get();
+      } catch (ExecutionException | CancellationException e) {
+        // The superclass call below throws the same exception.
+      } finally {
+        endWait(answer);
+      }
+    }
+    return super.get();
+  }
+
+  @Override
+  public T get(long timeout, TimeUnit unit)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    CompletableFuture<T> answer = outcome;
+    if (answer == null) {
+      return super.get(timeout, unit);
+    }
+    if (!isDone()) {
+      try {
+        T unused = beginWait(answer).get(timeout, unit);
+      } catch (ExecutionException | CancellationException e) {
+        // The superclass call below throws the same exception.
+      } finally {
+        endWait(answer);
+      }
+    }
+    return super.get(0, unit);
+  }
+}

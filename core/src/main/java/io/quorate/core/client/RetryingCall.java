@@ -1,0 +1,274 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.time.Backoff;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call without a session, such as a read, an idempotent command, or a request to open a session,
+ * which its nonce makes idempotent. It is retried until it is answered or times out.
+ *
+ * <p>Each attempt uses its number as the tag. A result from an abandoned attempt is accepted, but a
+ * refusal from one causes no retry.
+ *
+ * @param <T> the result type
+ */
+final class RetryingCall<T> implements ReplySink {
+  private static final int BACKOFF_DOUBLINGS_MAX = 4;
+
+  /** The type of call, which determines routing and retries. */
+  enum Kind {
+    /** An idempotent command. */
+    COMMAND,
+    /** A command that must not be resent once it may have been logged. */
+    COMMAND_ONCE,
+    /** A command of a session that an earlier process may have sent. */
+    TICKET_RETRY,
+    /** A read that is routed to the leader. */
+    READ,
+    /** A read that any replica can serve. */
+    READ_ANYWHERE
+  }
+
+  /** Sends the call to a replica. */
+  interface Request {
+    void send(Gateway gateway, ReplySink sink, long tag);
+  }
+
+  private final LogClient client;
+  private final Request request;
+  private final Kind kind;
+  private final Function<Receipt, T> result;
+  private final ResponseFuture<T> answer;
+  private final long deadlineNanos;
+  private final Backoff backoff;
+
+  private long attempt;
+  private @Nullable NodeId target;
+  private boolean ended;
+
+  /** Set together with the verdict of {@link #abort}, so that no attempt starts after it. */
+  private boolean aborted;
+
+  private boolean inFlight;
+  private int timeouts;
+  private boolean maybeApplied;
+  private @Nullable Refusal last;
+
+  /**
+   * Creates a call without sending it.
+   *
+   * @param result converts the receipt to the caller's result; called once
+   * @param answer the future to complete
+   */
+  RetryingCall(
+      LogClient client,
+      Request request,
+      Kind kind,
+      Function<Receipt, T> result,
+      ResponseFuture<T> answer,
+      long deadlineNanos,
+      Backoff backoff) {
+    this.client = client;
+    this.request = request;
+    this.kind = kind;
+    this.result = result;
+    this.answer = answer;
+    this.deadlineNanos = deadlineNanos;
+    this.backoff = backoff;
+  }
+
+  long deadlineNanos() {
+    return deadlineNanos;
+  }
+
+  /** Returns true if the call is complete or cancelled. */
+  boolean isDone() {
+    return answer.isOver();
+  }
+
+  void send(long nowNanos) {
+    NodeId node = kind == Kind.READ_ANYWHERE ? client.nearest() : client.route().current();
+    long number;
+    synchronized (this) {
+      if (aborted || isDone()) {
+        return;
+      }
+      number = ++attempt;
+      target = node;
+      inFlight = true;
+    }
+    client.expectAnswer(this, number, nowNanos);
+    try {
+      Gateway gateway = client.route().gateway(node);
+      request.send(gateway, this, number);
+      gateway.flush();
+    } catch (RuntimeException | Error e) { // For example, out of memory.
+      refused(number, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
+    }
+  }
+
+  /** Returns true if the current attempt is waiting for this replica. */
+  synchronized boolean waitsFor(NodeId node) {
+    return inFlight && node.equals(target);
+  }
+
+  /** Handles the timeout of an attempt. */
+  void onAttemptTimeout(long number) {
+    long pause;
+    synchronized (this) {
+      if (number != attempt || isDone() || kind == Kind.COMMAND_ONCE) {
+        return; // COMMAND_ONCE keeps waiting for its only attempt.
+      }
+      // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
+      // group even slower.
+      pause = client.attemptTimeoutNanos() * ((1L << timeouts) - 1);
+      timeouts = Math.min(timeouts + 1, BACKOFF_DOUBLINGS_MAX);
+    }
+    retry(
+        number,
+        Refusal.of(RefusalCode.INDETERMINATE, "timed out waiting for a response from " + target),
+        pause);
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    synchronized (this) {
+      if (ended) {
+        return; // Another attempt has already succeeded.
+      }
+      ended = true;
+    }
+    T value;
+    try {
+      value = this.result.apply(new Receipt(index, epoch, result));
+    } catch (RuntimeException e) {
+      answer.failed(new Indeterminate("cannot decode the response: " + e));
+      return;
+    }
+    answer.done(value);
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    synchronized (this) {
+      if (!isDone()) {
+        last = refusal; // Even an earlier attempt's refusal may explain the failure.
+      }
+    }
+    retry(tag, refusal, 0);
+  }
+
+  private void retry(long tag, Refusal refusal, long leastPause) {
+    boolean elsewhere = true;
+    boolean otherAttemptOpen;
+    long pause;
+    synchronized (this) {
+      if (tag != attempt || isDone()) {
+        return;
+      }
+      attempt++; // Stop waiting for this attempt.
+      inFlight = false;
+      otherAttemptOpen = maybeApplied;
+      maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
+      pause =
+          leastPause
+              + (requiresFailover(refusal.code()) ? backoff.nextDuringElection() : backoff.next());
+      NodeId node = target;
+      if (node != null && requiresFailover(refusal.code())) {
+        elsewhere =
+            kind == Kind.READ_ANYWHERE
+                ? client.rotateNearest(node)
+                : client.route().failOver(node, refusal);
+      }
+    }
+    boolean once = kind == Kind.COMMAND_ONCE && refusal.code() == RefusalCode.INDETERMINATE;
+    if (once || !retryable(refusal.code())) {
+      boolean unknown =
+          otherAttemptOpen
+              && kind == Kind.COMMAND
+              && refusal.code().outcome() == Outcome.NOT_APPLIED;
+      answer.failed(unknown ? ClientErrors.afterOpenAttempt(refusal) : errorOf(refusal));
+      return;
+    }
+    boolean immediately = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;
+    client.retryLater(this, immediately ? 0 : pause);
+  }
+
+  @Override
+  public void flush() {}
+
+  /** Fails the call if its deadline has passed. Returns true if the call is complete. */
+  boolean expire(long nowNanos) {
+    if (isDone()) {
+      return true;
+    }
+    if (nowNanos < deadlineNanos) {
+      return false;
+    }
+    abort("timed out waiting for a response");
+    return true;
+  }
+
+  /** Fails the call immediately. */
+  void abort(String why) {
+    Refusal verdict;
+    synchronized (this) {
+      aborted = true;
+      Refusal refusal = last;
+      verdict =
+          inFlight || maybeApplied || refusal == null
+              ? Refusal.of(RefusalCode.INDETERMINATE, why + withLast(refusal))
+              : refusal;
+    }
+    answer.failed(errorOf(verdict));
+  }
+
+  private ConsensusException errorOf(Refusal refusal) {
+    return switch (kind) {
+      case COMMAND, COMMAND_ONCE -> ClientErrors.ofCommand(refusal);
+      case TICKET_RETRY -> ClientErrors.ofTicketRetry(refusal);
+      case READ, READ_ANYWHERE -> ClientErrors.ofRead(refusal);
+    };
+  }
+
+  private static String withLast(@Nullable Refusal refusal) {
+    return refusal == null ? "" : "; last error: " + refusal.text();
+  }
+
+  private static boolean requiresFailover(RefusalCode code) {
+    return switch (code) {
+      case NOT_LEADER, NOT_READY, HALTED, CLOSED, INDETERMINATE, NOT_COMMITTED -> true;
+      case COMMAND_FAILED,
+          RESULT_DROPPED,
+          STALE_SEQUENCE,
+          OVERLOADED,
+          TOO_LARGE,
+          OUT_OF_ORDER,
+          WINDOW_FULL,
+          SESSION_EXPIRED,
+          SESSION_LIMIT,
+          UNSUPPORTED,
+          EPOCH_OVER ->
+          false;
+    };
+  }
+
+  private static boolean retryable(RefusalCode code) {
+    return requiresFailover(code)
+        || code == RefusalCode.OVERLOADED
+        || code == RefusalCode.OUT_OF_ORDER // Its predecessors may also be resubmitted.
+        || code == RefusalCode.WINDOW_FULL;
+  }
+}

@@ -1,0 +1,231 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group;
+
+import io.quorate.api.NodeId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rules for membership changes, shared by all protocols that keep the membership in the log. An
+ * operator's request is logged as one entry. The current leader then completes the change one entry
+ * at a time: it promotes a joining replica that has caught up, and removes a leaving voter.
+ */
+public final class MembershipChangeRules {
+  private static final String SEE = "; see quorate admin members";
+
+  private MembershipChangeRules() {}
+
+  /**
+   * Returns the reason for rejecting a change, or null if it is allowed.
+   *
+   * @param current the current, committed configuration
+   * @param forced whether the operator accepts the risk of losing the quorum
+   * @param alive tests whether a member is the leader or has responded recently
+   */
+  public static @Nullable String rejectionReason(
+      Configuration current, MemberChange change, boolean forced, Predicate<NodeId> alive) {
+    String wrong = validationError(current, change);
+    if (wrong != null || forced || change instanceof MemberChange.Move) {
+      return wrong;
+    }
+    Member memberInTransition = memberInTransition(current);
+    if (memberInTransition != null && !memberInTransition.node().equals(change.node())) {
+      return memberInTransition.node()
+          + " is still "
+          + memberInTransition.part().word()
+          + ". Wait until that change completes, or cancel it with quorate admin remove "
+          + memberInTransition.node()
+          + SEE;
+    }
+    Configuration then = steps(firstStep(current, change)).getLast();
+    long votersBefore = current.voters().size();
+    long votersNew = then.voters().stream().filter(node -> !current.isVoter(node)).count();
+    if (votersBefore == 1 && change instanceof MemberChange.Replace) {
+      return "replacing the only voter temporarily creates a group of two, which "
+          + "tolerates no failure. Pass --force to proceed";
+    }
+    if (votersNew >= votersBefore) {
+      return "a group of "
+          + votersBefore
+          + " would get "
+          + votersNew
+          + " new voter, and lose its quorum if either replica fails. Pass --force if "
+          + "you will add another voter next";
+    }
+    if (!then.quorumHolds(node -> alive.test(node) || !current.has(node))) {
+      List<String> silent = new ArrayList<>();
+      for (NodeId node : then.voters()) {
+        if (current.has(node) && !alive.test(node)) {
+          silent.add(node.value());
+        }
+      }
+      return "the group would lose its quorum: its members would be "
+          + then
+          + ", and "
+          + String.join(", ", silent)
+          + (silent.size() == 1 ? " does" : " do")
+          + " not respond. Start or replace them first";
+    }
+    return null;
+  }
+
+  /** Returns why a change is invalid even if forced, or null if it is valid. */
+  private static @Nullable String validationError(Configuration current, MemberChange change) {
+    String addressConflict = addressConflict(current.members(), change);
+    if (addressConflict != null) {
+      return addressConflict;
+    }
+    Member known = current.member(change.node());
+    return switch (change) {
+      case MemberChange.Add add when known != null ->
+          known.part() == Part.LEARNER && !add.learner() && add.address().equals(known.address())
+              ? null
+              : add.node() + " is already a member" + SEE;
+      case MemberChange.Add add -> null;
+      case MemberChange.Replace replace when known != null ->
+          replace.node() + " is already a member" + SEE;
+      case MemberChange.Replace replace -> {
+        Member gone = current.member(replace.gone());
+        yield gone == null || gone.part() != Part.VOTER ? notVoter(current, replace.gone()) : null;
+      }
+      case MemberChange.Remove remove when known == null -> notMember(current, remove.node());
+      case MemberChange.Remove remove ->
+          current.voters().equals(List.of(remove.node()))
+              ? remove.node() + " is the last voter and cannot be removed"
+              : null;
+      case MemberChange.Move move when known == null -> notMember(current, move.node());
+      case MemberChange.Move move -> null;
+    };
+  }
+
+  /**
+   * Returns an error message if another member has the requested address, otherwise null.
+   *
+   * @param members the members, with their addresses where known
+   */
+  public static @Nullable String addressConflict(List<Member> members, MemberChange change) {
+    String wanted =
+        switch (change) {
+          case MemberChange.Add add -> add.address();
+          case MemberChange.Replace replace -> replace.address();
+          case MemberChange.Move move -> move.address();
+          case MemberChange.Remove remove -> "";
+        };
+    for (Member member : members) {
+      if (!wanted.isEmpty()
+          && wanted.equals(member.address())
+          && !member.node().equals(change.node())) {
+        return member.node()
+            + " already has the address "
+            + wanted
+            + ". Choose a different address";
+      }
+    }
+    return null;
+  }
+
+  private static String notMember(Configuration current, NodeId node) {
+    return node + " is not a member (members: " + current + ")";
+  }
+
+  private static String notVoter(Configuration current, NodeId node) {
+    return node + " is not a voter (members: " + current + ")";
+  }
+
+  private static @Nullable Member memberInTransition(Configuration current) {
+    for (Member member : current.members()) {
+      if (member.part() != Part.VOTER && member.part() != Part.LEARNER) {
+        return member;
+      }
+    }
+    return null;
+  }
+
+  /** Returns the first configuration of a change. */
+  public static Configuration firstStep(Configuration current, MemberChange change) {
+    return switch (change) {
+      case MemberChange.Add add ->
+          current.with(
+              new Member(add.node(), add.learner() ? Part.LEARNER : Part.JOINING, add.address()));
+      case MemberChange.Replace replace ->
+          current.with(new Member(replace.node(), Part.JOINING, replace.address(), replace.gone()));
+      case MemberChange.Remove remove ->
+          current.isVoter(remove.node())
+              ? current.map(
+                  member -> member.node().equals(remove.node()) ? member.as(Part.LEAVING) : member)
+              : current.map(member -> member.node().equals(remove.node()) ? null : member);
+      case MemberChange.Move move ->
+          current.map(member ->
+              member.node().equals(move.node())
+                  ? new Member(member.node(), member.part(), move.address(), member.inPlaceOf())
+                  : member);
+    };
+  }
+
+  /**
+   * Returns the current and all subsequent non-joint configurations, assuming that all joining
+   * replicas catch up.
+   */
+  public static List<Configuration> steps(Configuration current) {
+    List<Configuration> steps = new ArrayList<>();
+    for (Configuration step = current; step != null; step = next(steps.getLast(), node -> true)) {
+      steps.add(leaveJoint(step));
+    }
+    return steps;
+  }
+
+  /**
+   * Returns the next joint configuration, or null if no step is due.
+   *
+   * @param caughtUp tests whether a learner has nearly the whole log
+   */
+  public static @Nullable Configuration next(Configuration current, Predicate<NodeId> caughtUp) {
+    List<NodeId> entering = new ArrayList<>();
+    List<NodeId> outgoing = new ArrayList<>();
+    for (Member member : current.members()) {
+      NodeId gone = member.inPlaceOf();
+      if (member.part() == Part.JOINING && caughtUp.test(member.node())) {
+        if (gone != null && isLastToStay(current, gone, outgoing)) {
+          continue; // Deferred, because one current voter must stay to lead this step.
+        }
+        entering.add(member.node());
+        if (gone != null && current.isVoter(gone)) {
+          outgoing.add(gone);
+        }
+      } else if (member.part() == Part.LEAVING) {
+        outgoing.add(member.node());
+      }
+    }
+    boolean allGo = outgoing.containsAll(current.voters());
+    if (entering.isEmpty() && (allGo || outgoing.isEmpty())) {
+      return null;
+    }
+    // A step needs a leader that remains a voter. If all voters are leaving, they are removed after
+    // the new members are promoted.
+    Part going = allGo ? Part.LEAVING : Part.OUTGOING;
+    return current.map(member ->
+        entering.contains(member.node())
+            ? member.as(Part.ENTERING)
+            : outgoing.contains(member.node()) ? member.as(going) : member);
+  }
+
+  private static boolean isLastToStay(Configuration current, NodeId voter, List<NodeId> outgoing) {
+    return current.isVoter(voter)
+        && current.voters().size() > 1
+        && current.voters().stream()
+            .allMatch(each -> each.equals(voter) || outgoing.contains(each));
+  }
+
+  /** Returns the configuration that ends joint consensus, with only the new voters. */
+  public static Configuration leaveJoint(Configuration joint) {
+    return joint.map(member ->
+        switch (member.part()) {
+          case ENTERING -> member.as(Part.VOTER);
+          case OUTGOING -> null;
+          default -> member;
+        });
+  }
+}

@@ -1,0 +1,221 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.greeting.Start;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides on one handshake, without side effects. The peer is checked first. Only a peer that
+ * passes is believed when it claims that this replica was removed or has lost its data.
+ *
+ * @param stored what this replica has stored
+ * @param inForce the latest configuration in the log, committed or not
+ * @param ours the greeting that this replica sends to the peer
+ * @param dialed whether this replica reached the peer at the address that it has for that member
+ */
+record HandshakeValidator(
+    NodeId self,
+    MembersRecord stored,
+    @Nullable Configuration inForce,
+    Greeting ours,
+    NodeId peer,
+    Greeting theirs,
+    boolean dialed) {
+
+  /** The result of the check. */
+  sealed interface Verdict {}
+
+  /** The connection is refused, and nothing is stored. */
+  record Rejected(String reason) implements Verdict {}
+
+  /** This replica must leave the quorum; the record to store has the reason. */
+  record Excluded(MembersRecord record) implements Verdict {}
+
+  /** The connection is accepted once the record is stored. */
+  record Accepted(MembersRecord record) implements Verdict {}
+
+  Verdict verdict() {
+    String lostHere = DataLossDetector.detectLoss(ours, theirs.receiver());
+    if (stored.memberState().isOtherLineage(theirs.admission())) {
+      // An empty directory does not know of the forced recovery either, and must be stopped.
+      return lostHere != null && stored.memberState().lineage() == 0 && mayHaveBootstrappedAgain()
+          ? lostData(lostHere)
+          : new Rejected(otherLineageMessage());
+    }
+    if (isOfOtherGroup()) {
+      return lostHere != null && mayHaveBootstrappedAgain()
+          ? lostData(lostHere)
+          : new Rejected(otherGroup(self, ours.identity(), peer, theirs));
+    }
+    String lostThere = DataLossDetector.detectLoss(theirs, ours.receiver());
+    if (lostThere != null) {
+      return new Rejected(
+          peer
+              + " has an empty or outdated data directory: "
+              + self
+              + " has recorded "
+              + lostThere
+              + ". Restore its latest files, or run quorate recover --lost-disk"
+              + Membership.SEE_DOCS);
+    }
+    Verdict verdict = checkMembers();
+    if (verdict == null) {
+      verdict = lostHere == null ? new Accepted(updatedRecord()) : lostData(lostHere);
+    }
+    if (verdict instanceof Excluded && mayBeOfOtherGroup()) {
+      return lostHere != null && mayHaveBootstrappedAgain()
+          ? lostData(lostHere)
+          : new Rejected(unverifiedClaimMessage());
+    }
+    return verdict;
+  }
+
+  /**
+   * Returns true if the peer belongs to another group. A peer whose data directory this replica has
+   * seen before belongs to this group, regardless of its id. The ids then differ because old copies
+   * were restored, which later checks report.
+   */
+  private boolean isOfOtherGroup() {
+    return ours.identity().conflictsWith(theirs.identity()) && !knowsPeerDirectory();
+  }
+
+  /**
+   * A peer without an id runs an earlier release or has just joined. It may connect, but it cannot
+   * exclude a replica that has an id and has never met its directory.
+   */
+  private boolean mayBeOfOtherGroup() {
+    return ours.identity().isKnown() && !theirs.identity().isKnown() && !knowsPeerDirectory();
+  }
+
+  private boolean knowsPeerDirectory() {
+    Met known = ours.receiver();
+    return known != null && theirs.starts().contain(known.last());
+  }
+
+  /** Advises to move a directory away only if it is certain which of the two is outdated. */
+  private String otherLineageMessage() {
+    if (isOfOtherGroup()) {
+      return otherGroup(self, ours.identity(), peer, theirs);
+    }
+    long line = stored.memberState().lineage();
+    if (line != 0 && theirs.admission().line() != 0) {
+      return self
+          + " and "
+          + peer
+          + " continue from different runs of quorate recover --force-members. Stop the one that"
+          + " is from the earlier run, and have it join with an empty data directory";
+    }
+    return (line == 0 ? self : peer)
+        + " has data from before quorate recover --force-members. Move its data "
+        + "directory away, and rejoin with quorate serve --join";
+  }
+
+  private String unverifiedClaimMessage() {
+    return peer
+        + " claims that "
+        + self
+        + " was removed or has lost its data, but reports no group id and may belong to another"
+        + " group of the same name. Correct the addresses in quorate.members, or upgrade "
+        + peer;
+  }
+
+  /**
+   * A majority that lost its disks bootstraps a new group with a new id, and a survivor must stop
+   * it. Such a group has never met the survivor, although it is one of its initial members and
+   * answers at that member's address.
+   */
+  private boolean mayHaveBootstrappedAgain() {
+    return dialed
+        && ours.receiver() == null
+        && stored.starts().generation() == 0
+        && stored.memberState().since() == 0
+        && stored.memberState().committed().has(peer);
+  }
+
+  static String otherGroup(NodeId self, GroupIdentity ours, NodeId peer, Greeting theirs) {
+    return peer
+        + " belongs to another group of the same name (group id "
+        + theirs.identity()
+        + "; "
+        + self
+        + " has "
+        + ours
+        + "). Correct the addresses in quorate.members or the data directory; see 'Group id' in"
+        + " docs/operating/recovery.md";
+  }
+
+  /** Checks that both are members. The replica that knows the later change is right. */
+  private @Nullable Verdict checkMembers() {
+    MembershipState place = stored.memberState();
+    Admission claim = theirs.admission();
+    if (claim.word() == Admission.Word.UNTOLD) {
+      return null;
+    }
+    if (claim.admits()) {
+      Admission own = place.admissionFor(peer, inForce);
+      return own.admits() || claim.slot() > own.slot()
+          ? null
+          : new Rejected(
+              peer + " is not a member of the group (members: " + place.committed() + ")");
+    }
+    return switch (place.resolveNonMemberClaim(claim)) {
+      case AHEAD -> null;
+      case WAITS ->
+          new Rejected(
+              self
+                  + " is not a member yet. Add it with quorate admin add or replace, using this"
+                  + " address");
+      case REMOVED ->
+          new Excluded(
+              stored
+                  .with(place.removed())
+                  .exclusionReason(
+                      "this replica was removed from the group at slot "
+                          + claim.slot()
+                          + ", according to "
+                          + peer
+                          + ". Its data directory is no longer needed"));
+    };
+  }
+
+  private Excluded lostData(String what) {
+    return new Excluded(
+        stored.exclusionReason(
+            "the data directory is empty or outdated: "
+                + peer
+                + " has recorded "
+                + what
+                + ". Mount the right disk or restore the latest files, then restart. If they "
+                + "are lost, move the directory away and run quorate recover --lost-disk"
+                + Membership.SEE_DOCS));
+  }
+
+  /** Returns the record with everything that an accepted peer has reported. */
+  private MembersRecord updatedRecord() {
+    MembersRecord changed = stored.with(stored.memberState().admitted(theirs.admission()));
+    Met ofThis = theirs.receiver();
+    if (ofThis != null && DataLossDetector.needsNewGeneration(ours, ofThis.last())) {
+      changed = changed.with(stored.starts().inGeneration(ofThis.last().generation() + 1));
+    }
+    if (theirs.starts().isEmpty()) {
+      return changed;
+    }
+    Start last = theirs.starts().last();
+    Met known = ours.receiver();
+    if (known == null) {
+      return changed.with(peer, new Met(last, 0));
+    }
+    if (DataLossDetector.needsNewGeneration(theirs, known.last()) || last.equals(known.last())) {
+      return changed;
+    }
+    boolean sameDirectory = last.generation() == known.last().generation();
+    return changed.with(peer, new Met(last, sameDirectory ? known.acknowledgedSlot() : 0));
+  }
+}

@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.group.Configuration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's knowledge of the group's members and of its own membership status.
+ *
+ * @param slot the slot of the last committed change, or 0 for the initial members
+ * @param committed the members as of that slot, or {@link Configuration#UNKNOWN} before joining
+ * @param since the slot since which this replica is known to be a member; 0 for an initial member,
+ *     -1 if not yet added, -2 if removed, or {@link #JOIN_SLOT_UNKNOWN} if its disk was lost
+ * @param expectedAfter the slot of the last change at the time this replica learned that it is
+ *     being added, or -1
+ * @param lineage the group's lineage; see {@link Admission#line}
+ */
+record MembershipState(
+    long slot, Configuration committed, long since, long expectedAfter, long lineage) {
+  private static final long NOT_YET = -1;
+  private static final long REMOVED_MARKER = -2;
+
+  /**
+   * Marks a member that does not know when it joined. Its removal cannot be detected until it
+   * learns that.
+   */
+  private static final long JOIN_SLOT_UNKNOWN = Long.MAX_VALUE;
+
+  /** Returns the state of an initial member, or of a joining replica if there are no members. */
+  static MembershipState initial(Configuration members) {
+    return new MembershipState(
+        0, members, members.equals(Configuration.UNKNOWN) ? NOT_YET : 0, NOT_YET, 0);
+  }
+
+  /** Returns the state of a member whose disk was lost, given the members in its settings. */
+  static MembershipState recovered(Configuration members) {
+    return new MembershipState(0, members, JOIN_SLOT_UNKNOWN, NOT_YET, 0);
+  }
+
+  boolean isMember() {
+    return since >= 0;
+  }
+
+  /**
+   * Returns true if this replica lost its disk and has not yet learned since when it is a member.
+   */
+  boolean isJoinSlotUnknown() {
+    return since == JOIN_SLOT_UNKNOWN;
+  }
+
+  boolean isRemoved() {
+    return since == REMOVED_MARKER;
+  }
+
+  /** Returns the state after this replica's removal. */
+  MembershipState removed() {
+    return new MembershipState(slot, committed, REMOVED_MARKER, expectedAfter, lineage);
+  }
+
+  /**
+   * Returns the state after a forced recovery, which starts a new lineage with this replica alone.
+   */
+  MembershipState afterForcedRecovery(long at, Configuration only, long newLine) {
+    return new MembershipState(
+        at, only, since == JOIN_SLOT_UNKNOWN ? 0 : since, expectedAfter, newLine);
+  }
+
+  /** Returns true if the peer belongs to another lineage of this group. */
+  boolean isOtherLineage(Admission admission) {
+    return isMember()
+        && since != JOIN_SLOT_UNKNOWN
+        && admission.word() != Admission.Word.UNDECIDED
+        && admission.line() != lineage;
+  }
+
+  /** Returns the state after a new configuration is committed. */
+  MembershipState changed(NodeId self, long at, Configuration members) {
+    boolean expected = !isMember() && expectedAfter >= 0 && at > expectedAfter;
+    boolean joined = (expected || since == JOIN_SLOT_UNKNOWN) && members.has(self);
+    return new MembershipState(at, members, joined ? at : since, expectedAfter, lineage);
+  }
+
+  /** Returns the state after a peer reports that this replica is a member or is being added. */
+  MembershipState admitted(Admission admission) {
+    if (isMember() && (since != JOIN_SLOT_UNKNOWN || admission.word() != Admission.Word.MEMBER)) {
+      return this;
+    }
+    return switch (admission.word()) {
+      case EXPECTED ->
+          new MembershipState(
+              slot, committed, since, Math.max(expectedAfter, admission.slot()), admission.line());
+      case MEMBER ->
+          new MembershipState(slot, committed, admission.slot(), expectedAfter, admission.line());
+      case UNTOLD, UNDECIDED, STRANGER -> this;
+    };
+  }
+
+  /** The conclusion when a peer reports that this replica is not a member. */
+  enum NonMemberOutcome {
+    /** The peer has not yet learned that this replica was added. */
+    AHEAD,
+    /** This replica must wait until it is added. */
+    WAITS,
+    /** This replica was removed. */
+    REMOVED
+  }
+
+  /** Resolves the disagreement in favor of the replica that knows the later change. */
+  NonMemberOutcome resolveNonMemberClaim(Admission admission) {
+    if (!isMember()) {
+      return NonMemberOutcome.WAITS;
+    }
+    return admission.slot() > since
+        ? NonMemberOutcome.REMOVED
+        : NonMemberOutcome.AHEAD; // FORGOTTEN always yields AHEAD.
+  }
+
+  /**
+   * Returns the membership status to report to a peer.
+   *
+   * @param inForce the latest configuration in the log, committed or not, or null if unknown
+   */
+  Admission admissionFor(NodeId other, @Nullable Configuration inForce) {
+    if (!isMember() || since == JOIN_SLOT_UNKNOWN || committed.members().isEmpty()) {
+      return new Admission(slot, Admission.Word.UNDECIDED, lineage);
+    }
+    if (committed.has(other)) {
+      return new Admission(Math.max(slot, since), Admission.Word.MEMBER, lineage);
+    }
+    // A claim about a non-member is only as recent as the last configuration seen here.
+    boolean expected = inForce != null && inForce.has(other);
+    return new Admission(
+        slot, expected ? Admission.Word.EXPECTED : Admission.Word.STRANGER, lineage);
+  }
+}

@@ -1,0 +1,59 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.log;
+
+/**
+ * Chooses where indexes and epochs continue after a restore or a forced change of members.
+ *
+ * <p>Indexes, epochs and session ids (which are indexes) are fencing tokens. The group that was
+ * lost has issued tokens that the surviving data does not contain, and so may other groups that
+ * were recovered from the same or from other data. All they have in common is time. So both kinds
+ * of numbers continue above a <em>floor</em>: the time of the recovery in microseconds since 1970,
+ * in whole seconds. A jump relative to the data would not do: after two recoveries, the restore of
+ * an older backup would go back.
+ *
+ * <p>The floor is above all earlier tokens unless a group has, since its last recovery, averaged
+ * more than a million commands or, with VSR, one change of voters per second. It stays below 2^53,
+ * and thus exact in JSON and Prometheus, until the year 2255.
+ */
+public final class RecoveryNumbering {
+  /** How many indexes, and how many epochs, belong to one second. */
+  public static final long PER_SECOND = 1_000_000;
+
+  /** The last second whose numbers are below 2^53. */
+  public static final long SECOND_MAX = (1L << 53) / PER_SECOND - 1;
+
+  private static final long MARGIN_SECONDS_MAX = 86_400;
+
+  private RecoveryNumbering() {}
+
+  /**
+   * Returns the number above which the indexes and epochs of a recovered group continue.
+   *
+   * @param nowSecond time of the recovery, rounded up. The group must not start before then, so
+   *     that the next recovery gets a later second
+   * @param writtenSecond when the surviving data was written
+   * @param epoch the epoch of the group at that time
+   * @param index the last index in the data
+   */
+  public static long floor(long nowSecond, long writtenSecond, long epoch, long index) {
+    // An earlier recovery with a wrong clock has put the group ahead of the time. Only the lead
+    // that was left when the data was written is known, so later data gives a lower floor.
+    long lead = Math.max(0, epoch / PER_SECOND - writtenSecond);
+    long clock = nowSecond + lead;
+    long reached = Math.max(writtenSecond + lead, index / PER_SECOND);
+    if (clock > reached) {
+      return clock * PER_SECOND;
+    }
+    // The clock is behind the data, so the age of the data is unknown. The margin grows with the
+    // error: a small skew must not put the group far ahead of the next recovery.
+    long margin = Math.max(1, Math.min(reached - clock, MARGIN_SECONDS_MAX));
+    return (reached + margin) * PER_SECOND;
+  }
+
+  /** Returns true if going from one index to the next is the jump that a recovery makes. */
+  public static boolean isJump(long lastIndex, long nextIndex) {
+    long floor = nextIndex - 1;
+    return floor > lastIndex && floor % PER_SECOND == 0;
+  }
+}

@@ -1,0 +1,49 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.outbox;
+
+import io.quorate.api.statemachine.QueryContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A query for the side effects that are due. The caller may read the fields after the response,
+ * whose delivery establishes a happens-before relation.
+ */
+final class DueEffectsQuery implements OutboxQuery {
+  private static final byte[] NOTHING = {};
+
+  private final Map<String, Integer> wanted;
+
+  /** The effects that are due, ordered by due time within each type. */
+  final List<WaitingEffect> due = new ArrayList<>();
+
+  /**
+   * The time until another effect of the requested types is due, or {@code Long.MAX_VALUE} if there
+   * is none.
+   */
+  long moreInNanos = Long.MAX_VALUE;
+
+  /** The value of {@link Outbox#effectChanges} when the query ran. */
+  long changes;
+
+  /** Creates a query with a limit for each effect type. */
+  DueEffectsQuery(Map<String, Integer> wanted) {
+    this.wanted = wanted;
+  }
+
+  @Override
+  public byte[] answer(Outbox outbox, QueryContext now) {
+    long timeNanos = now.timeNanos();
+    wanted.forEach((type, most) -> {
+      due.addAll(outbox.effects().due(type, timeNanos, most));
+      long nextNanos = outbox.effects().nextNanos(type, timeNanos);
+      if (nextNanos != Long.MAX_VALUE) {
+        moreInNanos = Math.min(moreInNanos, nextNanos - timeNanos);
+      }
+    });
+    changes = outbox.effectChanges();
+    return NOTHING;
+  }
+}

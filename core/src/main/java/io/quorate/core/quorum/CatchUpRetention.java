@@ -1,0 +1,45 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+/**
+ * Retains the entries that a follower needs to catch up after receiving a snapshot. They are
+ * released if the follower's lag doubles, so that a slow or dead follower cannot fill the leader's
+ * disk.
+ *
+ * <p>Rule: Keep the log behind a snapshot that was sent.
+ */
+final class CatchUpRetention {
+  private static final long NONE = Long.MAX_VALUE;
+
+  private long sent = NONE;
+  private long lastCheckedSlot;
+  private long lagMax = NONE;
+
+  /** Records that a snapshot at this slot is being sent to the follower. */
+  void begin(long slot) {
+    sent = slot;
+    lastCheckedSlot = slot;
+    lagMax = NONE;
+  }
+
+  /**
+   * Returns the last slot that may be compacted. Call this before each compaction, unless the
+   * snapshot is still in flight.
+   *
+   * @param match the last slot that the follower has acknowledged
+   * @param newest the slot of the leader's newest snapshot
+   */
+  long pinned(long match, long newest) {
+    // Only a new snapshot is close enough to the end of the log to measure the lag.
+    if (sent != NONE && newest > lastCheckedSlot) {
+      lastCheckedSlot = newest;
+      lagMax = Math.min(lagMax, 2 * (newest - sent));
+      long lag = newest - Math.max(sent, match);
+      if (lag <= 0 || lag > lagMax) {
+        sent = NONE;
+      }
+    }
+    return Math.max(sent, match);
+  }
+}

@@ -1,0 +1,88 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks which members have a full disk, including the leader. Each leadership has its own
+ * instance.
+ *
+ * <p>While a quorum has free space, a follower with a full disk gets no new entries. This saves its
+ * reserve for votes and for when the quorum needs it. A leader with a full disk transfers
+ * leadership. If no quorum has space, new commands are rejected.
+ */
+final class FullDiskTracker {
+
+  /** The protocol's definition of a commit quorum. */
+  interface Quorum {
+    /** Returns true if the matching members form a commit quorum. */
+    boolean holds(Predicate<NodeId> members);
+  }
+
+  private final NodeId self;
+  private final TreeSet<NodeId> full = new TreeSet<>();
+  private boolean enough = true;
+  private String diskFullReason = "";
+
+  FullDiskTracker(NodeId self) {
+    this.self = self;
+  }
+
+  /**
+   * Records whether a member's disk is full. The member may be the leader.
+   *
+   * @return true if the state changed, in which case the caller must call {@link #count}
+   */
+  boolean update(NodeId member, boolean isFull) {
+    return isFull ? full.add(member) : full.remove(member);
+  }
+
+  /**
+   * Recomputes whether the live members with free space form a quorum.
+   *
+   * @param alive tests whether a follower has responded recently
+   */
+  void count(Predicate<NodeId> alive, Quorum quorum) {
+    if (full.isEmpty()) {
+      enough = true;
+      diskFullReason = "";
+      return;
+    }
+    enough =
+        quorum.holds(
+            member -> !full.contains(member) && (member.equals(self) || alive.test(member)));
+    String others =
+        full.stream()
+            .filter(member -> !member.equals(self))
+            .map(NodeId::value)
+            .collect(Collectors.joining(", "));
+    diskFullReason =
+        enough || others.isEmpty()
+            ? ""
+            : "no quorum has free disk space. Free some space on " + others;
+  }
+
+  /** Returns true if the member's disk is full. */
+  boolean has(NodeId member) {
+    return full.contains(member);
+  }
+
+  /** Returns true if the member's disk is full and the others can commit without it. */
+  boolean shouldPause(NodeId member) {
+    return enough && full.contains(member);
+  }
+
+  /** Returns true if the leader's disk is full and the others can commit without it. */
+  boolean shouldTransferLeadership() {
+    return enough && full.contains(self);
+  }
+
+  /** Returns a message that lists the full disks that block commits, or an empty string. */
+  String diskFullReason() {
+    return diskFullReason;
+  }
+}

@@ -1,0 +1,16 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+/** Numbers the reads from the log on disk, so that each result can be matched to its request. */
+public final class LoadIdGenerator {
+  private long last;
+
+  /** Starts at 1, so that 0 can mean "no load". */
+  public LoadIdGenerator() {}
+
+  /** Returns an unused id. */
+  public long next() {
+    return ++last;
+  }
+}

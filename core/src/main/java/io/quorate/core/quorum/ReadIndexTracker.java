@@ -1,0 +1,189 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.check.Check;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Refusal;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms reads with the heartbeat rounds of one leader in one epoch (Raft dissertation §6.4). A
+ * round that a majority echoes proves that this replica was still the leader when the round
+ * started. All reads that had arrived by then are served at the commit slot of that time. Only one
+ * round carries reads at a time. Rule: Serve a read by a later round.
+ *
+ * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round started.
+ */
+final class ReadIndexTracker {
+  /** The number of rounds whose send time is kept. The age of older rounds is unknown. */
+  private static final int HISTORY_SIZE = 128;
+
+  /** Sends the protocol's reply to a forwarded read. */
+  interface ReplySender {
+    /**
+     * Notifies a follower that its read may be served from any state that has applied {@code slot}.
+     */
+    void answer(NodeId requester, long requestId, long slot, Effects out);
+  }
+
+  /** A forwarded read, or a local one if {@code requester} is null. */
+  private record PendingRead(@Nullable NodeId requester, long id) {}
+
+  private final long[] sentNanos = new long[HISTORY_SIZE];
+  private List<PendingRead> queued = new ArrayList<>();
+  private List<PendingRead> inFlight = new ArrayList<>();
+  private long inFlightRound;
+  private long inFlightSlot;
+  private long round;
+  private long confirmed;
+  private boolean servable;
+  private final ReplySender answers;
+  private long leaseNanos;
+
+  /**
+   * Creates an instance with no rounds.
+   *
+   * @param leaseNanos how long no other replica can lead after the start of a confirmed round, or 0
+   *     to disable leases
+   */
+  ReadIndexTracker(ReplySender answers, long leaseNanos) {
+    this.answers = answers;
+    this.leaseNanos = leaseNanos;
+  }
+
+  /** Returns the number of the last round that was started. */
+  long round() {
+    return round;
+  }
+
+  /** Answers or queues a local read. The caller must then check whether a round is needed. */
+  void onRead(long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
+    if (servable && canServeImmediately(consistency, nowNanos)) {
+      answerNow(readId, consistency, commit, nowNanos, out);
+    } else {
+      queued.add(new PendingRead(null, readId));
+    }
+  }
+
+  private boolean canServeImmediately(ReadConsistency consistency, long nowNanos) {
+    return switch (consistency) {
+      case ReadConsistency.Linearizable linearizable -> false;
+      case ReadConsistency.Lease lease -> confirmedAgeNanos(nowNanos) < leaseNanos;
+      case ReadConsistency.Bounded bounded ->
+          confirmedAgeNanos(nowNanos) <= bounded.maxStaleness().toNanos();
+      case ReadConsistency.Local local -> true;
+    };
+  }
+
+  /**
+   * Disables the lease for the rest of this epoch. Call this when telling another replica to take
+   * over, because that message may arrive arbitrarily late.
+   */
+  void forfeitLease() {
+    leaseNanos = 0;
+  }
+
+  /** Queues a read that a follower has forwarded. */
+  void addForwarded(NodeId requester, long requestId) {
+    queued.add(new PendingRead(requester, requestId));
+  }
+
+  /** Returns true if reads are enabled, some are queued, and none are in flight. */
+  boolean wantsRound() {
+    return servable && inFlight.isEmpty() && !queued.isEmpty();
+  }
+
+  /** Returns true if {@link #becomeServable} has been called. */
+  boolean isServable() {
+    return servable;
+  }
+
+  /**
+   * Enables reads. Call this once the commit slot covers everything that earlier leaders may have
+   * acknowledged.
+   */
+  void becomeServable() {
+    servable = true;
+  }
+
+  /** Begins a round; the caller sends heartbeats with its number. */
+  void begin(long commit, long nowNanos) {
+    round++;
+    sentNanos[(int) (round % HISTORY_SIZE)] = nowNanos;
+    if (wantsRound()) {
+      List<PendingRead> empty = inFlight;
+      inFlight = queued;
+      queued = empty;
+      inFlightRound = round;
+      inFlightSlot = commit;
+    }
+  }
+
+  /**
+   * Records that a majority has echoed round {@code reached}, and answers the reads waiting for it.
+   */
+  void confirm(long reached, Effects out) {
+    Check.that(
+        reached <= round,
+        "heartbeat round %s was acknowledged, but the last round sent is %s",
+        reached,
+        round);
+    confirmed = Math.max(confirmed, reached);
+    if (inFlight.isEmpty() || confirmed < inFlightRound) {
+      return;
+    }
+    for (PendingRead read : inFlight) {
+      NodeId requester = read.requester;
+      if (requester == null) {
+        out.answer(read.id, inFlightSlot);
+      } else {
+        answers.answer(requester, read.id, inFlightSlot, out);
+      }
+    }
+    inFlight.clear();
+  }
+
+  /**
+   * Returns an upper bound for the time since a majority confirmed this leader, or {@link
+   * Long#MAX_VALUE} if it is unknown.
+   */
+  long confirmedAgeNanos(long nowNanos) {
+    return !servable || confirmed == 0 || round - confirmed >= HISTORY_SIZE
+        ? Long.MAX_VALUE
+        : nowNanos - sentNanos[(int) (confirmed % HISTORY_SIZE)];
+  }
+
+  /**
+   * Answers a read without a new round. For bounded staleness, the answer expires when the last
+   * confirmed round becomes too old.
+   */
+  private void answerNow(
+      long readId, ReadConsistency consistency, long slot, long nowNanos, Effects out) {
+    if (consistency instanceof ReadConsistency.Bounded bounded) {
+      long left = bounded.maxStaleness().toNanos() - confirmedAgeNanos(nowNanos);
+      out.answer(readId, slot, nowNanos + left);
+    } else {
+      out.answer(readId, slot);
+    }
+  }
+
+  /**
+   * Rejects local reads when the leader steps down. Forwarded reads are dropped, since followers
+   * retry them.
+   */
+  void refuseAll(Refusal why, Effects out) {
+    for (List<PendingRead> reads : List.of(inFlight, queued)) {
+      for (PendingRead read : reads) {
+        if (read.requester == null) {
+          out.rejectRead(read.id, why);
+        }
+      }
+      reads.clear();
+    }
+  }
+}

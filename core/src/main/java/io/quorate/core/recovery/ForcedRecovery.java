@@ -1,0 +1,235 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.recovery;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.LogHead;
+import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.Slab;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.SnapshotStore;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the log of a last survivor into that of a group of one. The whole log is committed, and
+ * indexes and epochs continue above the {@linkplain RecoveryNumbering floor}.
+ *
+ * <p>The entries after the last known commit are kept, because they may have been acknowledged. But
+ * the lost majority may also have replaced them, and given their indexes to other commands. So the
+ * sessions that these entries open or use are closed. Otherwise two clients could have the same
+ * session id, or a retry could be answered with an index that another client has.
+ */
+public final class ForcedRecovery {
+  private static final int READ_BYTES_MAX = 4 << 20;
+  private static final long NANOS_PER_SECOND = 1_000_000_000;
+
+  private final LogStore log;
+  private final Membership membership;
+  private final @Nullable LogBase newBase;
+  private final long truncateFrom;
+  private final LogHead head;
+  private final long floor;
+  private final List<Entry> entries = new ArrayList<>();
+  private final Backend.Alone alone;
+
+  private ForcedRecovery(
+      Backend backend,
+      NodeId self,
+      Membership membership,
+      LogStore log,
+      DurableState found,
+      long nowSecond)
+      throws Backend.CannotRecover {
+    this.log = log;
+    this.membership = membership;
+    SnapshotRef replacement = replacement(found);
+    newBase = replacement == null ? null : replacement.base();
+    truncateFrom =
+        replacement != null && found.head().slot() > found.base().slot()
+            ? found.base().slot() + 1
+            : 0;
+    head = replacement == null ? found.head() : LogHead.behind(replacement.base(), replacement);
+    floor =
+        RecoveryNumbering.floor(
+            nowSecond,
+            head.timeFloorNanos() / NANOS_PER_SECOND,
+            head.epoch(),
+            head.nextIndex() - 1);
+    LogHead end =
+        new LogHead(head.slot(), head.epoch(), head.hash(), floor + 1, head.timeFloorNanos());
+    SortedSet<Long> sessions = uncertainSessions(log, found, head.slot());
+    if (!sessions.isEmpty()) {
+      entries.add(closing(sessions, end));
+      end = LogHead.of(entries.getLast());
+    }
+    alone = backend.alone(self, endingAt(found, end), floor);
+    entries.add(alone.configuration());
+  }
+
+  /**
+   * Reads the survivor's files without changing them.
+   *
+   * @param log not recovered yet
+   * @param nowSecond see {@link RecoveryNumbering#floor}
+   * @throws Backend.CannotRecover if this replica cannot continue alone, or does not need to
+   */
+  public static ForcedRecovery plan(
+      Backend backend,
+      NodeId self,
+      Membership membership,
+      LogStore log,
+      SnapshotStore snapshots,
+      long nowSecond)
+      throws Backend.CannotRecover {
+    String exclusionReason = membership.exclusionReason();
+    if (exclusionReason != null || !membership.isMember()) {
+      throw new Backend.CannotRecover(
+          self
+              + " is excluded from its group"
+              + (exclusionReason == null ? "" : ": " + exclusionReason)
+              + ". Choose another survivor, or restore a backup");
+    }
+    List<SnapshotRef> saved = snapshots.list();
+    DurableState found = log.recover(saved.isEmpty() ? null : saved.getLast(), 1);
+    if (isAlone(self, membership, found)) {
+      throw new Backend.CannotRecover(
+          self + " is already the only member. Start it with quorate serve");
+    }
+    if (!found.faulty().isEmpty()
+        || !found.headCertain()
+        || found.committed() > found.head().slot()) {
+      throw new Backend.CannotRecover(
+          "the log of "
+              + self
+              + " is damaged, and no peer is left to repair it. Choose another survivor, or"
+              + " restore a backup");
+    }
+    return new ForcedRecovery(backend, self, membership, log, found, nowSecond);
+  }
+
+  /**
+   * Returns true if this replica is already the only voter. The members file alone cannot show
+   * that: it is ahead of the log after an interrupted recovery, and behind it while a second voter
+   * is being added.
+   */
+  private static boolean isAlone(NodeId self, Membership membership, DurableState found) {
+    List<NodeId> only = List.of(self);
+    return membership.configuration().voters().equals(only)
+        && membership.configuredAt() <= found.head().slot()
+        && (found.configurations().isEmpty()
+            || Configuration.decode(found.configurations().getLast().body()).voters().equals(only));
+  }
+
+  /**
+   * Returns the snapshot that replaces the whole log; null if there is none. That happens when a
+   * replica dies after it has received a snapshot, and before it has dropped its log.
+   */
+  private static @Nullable SnapshotRef replacement(DurableState found) {
+    SnapshotRef snapshot = found.snapshot();
+    boolean continued =
+        snapshot == null
+            || (found.epochs().has(snapshot.slot())
+                && found.epochs().epochAt(snapshot.slot()) == snapshot.epoch());
+    return continued ? null : snapshot;
+  }
+
+  private static SortedSet<Long> uncertainSessions(
+      LogStore log, DurableState found, long lastSlot) {
+    SortedSet<Long> sessions = new TreeSet<>();
+    Slab.Cursor cursor = new Slab.Cursor();
+    SnapshotRef snapshot = found.snapshot();
+    long slot = Math.max(found.committed(), snapshot == null ? 0 : snapshot.slot());
+    while (slot < lastSlot) {
+      List<Entry> read = log.read(slot + 1, lastSlot, READ_BYTES_MAX);
+      for (Entry entry : read) {
+        if (entry.kind() == EntryKind.COMMANDS) {
+          cursor.reset(entry);
+          for (long index = entry.firstIndex(); cursor.advance(); index++) {
+            if (cursor.kind() == CommandKind.OPEN_SESSION) {
+              sessions.add(index);
+            } else if (cursor.kind() == CommandKind.SESSION) {
+              sessions.add(cursor.session());
+            }
+          }
+        }
+      }
+      slot = read.getLast().slot();
+    }
+    return sessions;
+  }
+
+  private static Entry closing(SortedSet<Long> sessions, LogHead after) {
+    Slab.Writer slab = new Slab.Writer(sessions.size() * Slab.RECORD_HEADER_BYTES);
+    for (long session : sessions) {
+      slab.append(CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0);
+    }
+    return Entry.seal(
+        slab.frame(),
+        EntryKind.COMMANDS,
+        after.slot() + 1,
+        after.epoch(),
+        after.nextIndex(),
+        slab.count(),
+        after.timeFloorNanos(),
+        after.hash());
+  }
+
+  private static DurableState endingAt(DurableState found, LogHead end) {
+    return new DurableState(
+        found.hardState(),
+        found.base(),
+        end,
+        found.epochs(),
+        List.of(),
+        found.faulty(),
+        found.configurations(),
+        found.snapshot(),
+        found.memory(),
+        found.committed());
+  }
+
+  /** Returns the end of the survivor's log before the recovery. */
+  public LogHead head() {
+    return head;
+  }
+
+  /** Returns the number above which indexes and epochs continue. */
+  public long floor() {
+    return floor;
+  }
+
+  /**
+   * Makes the survivor the only member. If this is interrupted, it can be planned and run again.
+   *
+   * @param lineage random and not 0; the former members are rejected because they do not have it
+   */
+  public void execute(long lineage) {
+    Entry configuration = alone.configuration();
+    // This comes first: without the entries the replica finds no majority, which is safe.
+    membership.forceSingleMember(configuration, lineage);
+    log.write(
+        List.of(
+            new DurableWrite(
+                head.slot() + 1,
+                alone.hardState(),
+                List.of(),
+                truncateFrom,
+                newBase,
+                List.copyOf(entries),
+                configuration.slot())));
+  }
+}

@@ -1,0 +1,139 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.apply;
+
+import io.quorate.api.Role;
+import io.quorate.core.apply.Applier;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
+import io.quorate.core.runtime.shared.LogTimeEstimator;
+import java.util.ArrayDeque;
+import java.util.Iterator;
+import java.util.function.Supplier;
+
+/**
+ * Deduplicates retried commands on the leader. A retry gets the cached result if the original was
+ * applied, waits if the original is in flight, and is otherwise admitted normally. This only saves
+ * log space: the applier still decides whether a command is executed. Confined to the apply loop.
+ *
+ * <p>A retry waits only while all commands admitted before it are known to be in flight. After any
+ * rejection or role change that is no longer known, so all waiting retries are admitted again.
+ */
+public final class RetryDeduplicator {
+  /** Above this limit, retries are logged again instead of being checked after every turn. */
+  private static final int WAITING_MAX = 1024;
+
+  private static final long CHECK_INTERVAL_NANOS = 20_000_000;
+
+  private final Applier applier;
+  private final Batcher batcher;
+  private final ConsensusMetrics metrics;
+  private final Supplier<RoleChange> role;
+  private final Runnable wakeLoop;
+  private final ReplyBuffer replies;
+  private final LogTimeEstimator time = new LogTimeEstimator();
+  private final ArrayDeque<Retry> waiting = new ArrayDeque<>();
+
+  public RetryDeduplicator(
+      Applier applier,
+      Batcher batcher,
+      ConsensusMetrics metrics,
+      Supplier<RoleChange> role,
+      Runnable wakeLoop,
+      ReplyBuffer replies) {
+    this.applier = applier;
+    this.batcher = batcher;
+    this.metrics = metrics;
+    this.role = role;
+    this.wakeLoop = wakeLoop;
+    this.replies = replies;
+  }
+
+  /** Handles a newly arrived retry. */
+  void add(Retry retry, Now now) {
+    boolean stopWaiting = waiting.size() >= WAITING_MAX;
+    if (!tryResolve(retry, batcher.admittedGeneration(), stopWaiting, now)) {
+      waiting.add(retry);
+    }
+  }
+
+  /** Checks the waiting retries, and returns the time of the next check. */
+  long turn(Now now) {
+    long unused = logNanos(now); // Records when the last entry was applied.
+    if (waiting.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    long generation = batcher.admittedGeneration();
+    for (Iterator<Retry> each = waiting.iterator(); each.hasNext(); ) {
+      Retry retry = each.next();
+      if (tryResolve(retry, generation, retry.deadlineNanos() <= now.monotonicNanos(), now)) {
+        each.remove();
+      }
+    }
+    return waiting.isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + CHECK_INTERVAL_NANOS;
+  }
+
+  /** Answers or readmits a retry. Returns false if it must keep waiting. */
+  private boolean tryResolve(Retry retry, long generation, boolean stopWaiting, Now now) {
+    ReplySink sink = retry.sink();
+    switch (applier.answerRetry(
+        retry.session(), retry.sequence(), logNanos(now), sink, retry.tag())) {
+      case ANSWERED -> {
+        batcher.admission().release(retry.admittedBytes());
+        metrics.retriesAnswered().increment();
+        replies.touch(sink);
+      }
+      case TO_BE_LOGGED -> readmit(retry);
+      case UNKNOWN -> {
+        if (!stopWaiting && retry.generation() == generation) {
+          return false;
+        }
+        readmit(retry);
+      }
+    }
+    return true;
+  }
+
+  private long logNanos(Now now) {
+    return time.at(applier.timeFloorNanos(), now.monotonicNanos());
+  }
+
+  private void readmit(Retry retry) {
+    RoleChange current = role.get();
+    if (current.role() != Role.LEADER) {
+      refuse(retry, Refusal.notLeader(current.leader()));
+      return;
+    }
+    batcher.append(
+        CommandKind.SESSION,
+        retry.session(),
+        retry.sequence(),
+        retry.acknowledgedBelow(),
+        retry.payload(),
+        0,
+        retry.payload().length,
+        retry.sink(),
+        retry.tag());
+    wakeLoop.run();
+  }
+
+  /** Rejects a retry. This attempt was definitely not logged. */
+  void refuse(Retry retry, Refusal why) {
+    batcher.admission().release(retry.admittedBytes());
+    metrics.commandsRefused().increment();
+    replies.refuse(retry.sink(), retry.tag(), why);
+  }
+
+  /** Rejects all waiting retries. */
+  void refuseAll(Refusal why) {
+    for (Retry retry = waiting.poll(); retry != null; retry = waiting.poll()) {
+      refuse(retry, why);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.callback;
+
+import io.quorate.api.Lead;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Role;
+import io.quorate.api.RoleChange;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.runtime.shared.Replies;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs one duty while its replica is the leader. Each leadership starts with a linearizable read on
+ * the local replica. Its success confirms the leadership and shows that all entries up to the
+ * takeover are applied.
+ */
+final class LeaderTaskRunner implements Consumer<RoleChange> {
+  private static final long RETRY_MILLIS = 100;
+  private static final byte[] NOTHING = {};
+
+  private final Lead.Duty duty;
+  private final Replica replica;
+  private final ReplicatedLog log;
+  private @Nullable LeaderTerm current;
+  private boolean closed;
+
+  LeaderTaskRunner(Lead.Duty duty, Replica replica, ReplicatedLog log) {
+    this.duty = duty;
+    this.replica = replica;
+    this.log = log;
+  }
+
+  @Override
+  public synchronized void accept(RoleChange change) {
+    boolean leads = change.role() == Role.LEADER;
+    if (current != null && !(leads && change.epoch() == current.epoch())) {
+      current.end();
+      current = null;
+    }
+    if (leads && current == null && !closed) {
+      LeaderTerm next = new LeaderTerm(change.epoch(), log);
+      current = next;
+      next.run(() -> begin(next));
+    }
+  }
+
+  private void begin(LeaderTerm term) throws Exception {
+    while (leads(term)) {
+      // The read confirms leadership only if the epoch is the same before and after it.
+      if (confirmLeadership() && leads(term)) {
+        duty.begin(term);
+        return;
+      }
+      Thread.sleep(RETRY_MILLIS);
+    }
+  }
+
+  private boolean leads(LeaderTerm term) {
+    io.quorate.core.protocol.RoleChange role = replica.role();
+    return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
+  }
+
+  private boolean confirmLeadership() throws Exception {
+    CompletableFuture<Boolean> answered = new CompletableFuture<>();
+    replica.ask((outbox, now) -> NOTHING, Replies.onReply(answered::complete));
+    return answered.get();
+  }
+
+  /** Stops the duty, and returns the threads that may still be running. */
+  synchronized List<Thread> close() {
+    closed = true;
+    return current == null ? List.of() : current.end();
+  }
+}

@@ -1,0 +1,236 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.batch.Batch;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogView;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.protocol.Proposal;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Trace;
+import io.quorate.core.runtime.ReplicaObserver;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.PeerSender;
+import io.quorate.core.runtime.shared.ReadCall;
+import io.quorate.core.runtime.storage.LogReader;
+import io.quorate.core.runtime.storage.LogWriter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Routes the protocol's output to the parts that carry it out. Confined to the replica loop. */
+public final class OutputDispatcher implements Effects {
+  private final LoopQueue loop;
+  private final PendingRequests calls;
+  private final CommitPipeline commits;
+  private final LogWriter writer;
+  private final LogReader reader;
+  private final ObjectStore objects;
+  private final PeerSender sender;
+  private final MembershipTracker group;
+  private final HaltSwitch halt;
+  private final ReplicaObserver observer;
+  private final Runnable onRole;
+
+  private boolean written;
+  private boolean read;
+  private boolean roleChanged;
+  private @Nullable NodeId expected;
+  private volatile RoleChange role = new RoleChange(Role.FOLLOWER, 0, null, "starting");
+
+  public OutputDispatcher(
+      LoopQueue loop,
+      PendingRequests calls,
+      CommitPipeline commits,
+      LogWriter writer,
+      LogReader reader,
+      ObjectStore objects,
+      PeerSender sender,
+      MembershipTracker group,
+      HaltSwitch halt,
+      ReplicaObserver observer,
+      Runnable onRole) {
+    this.loop = loop;
+    this.calls = calls;
+    this.commits = commits;
+    this.writer = writer;
+    this.reader = reader;
+    this.objects = objects;
+    this.sender = sender;
+    this.group = group;
+    this.halt = halt;
+    this.observer = observer;
+    this.onRole = onRole;
+  }
+
+  /** Returns the last role change. Thread-safe. */
+  public RoleChange role() {
+    return role;
+  }
+
+  /**
+   * Returns the likely next leader, or null if the core has reported none since the last role
+   * change.
+   */
+  @Nullable NodeId expectedLeader() {
+    return expected;
+  }
+
+  boolean takeRoleChanged() {
+    boolean changed = roleChanged;
+    roleChanged = false;
+    return changed;
+  }
+
+  /** Sends, writes and applies what the turn has gathered. */
+  public void flush(LogView log) {
+    if (halt.halted()) {
+      return;
+    }
+    sender.flush();
+    if (written) {
+      written = false;
+      writer.waker.wake();
+    }
+    if (read) {
+      read = false;
+      reader.waker.wake();
+    }
+    commits.feed(log);
+  }
+
+  @Override
+  public void send(Outgoing message) {
+    sender.gather(message);
+  }
+
+  @Override
+  public void persist(DurableWrite write, List<Outgoing> releases) {
+    writer.offer(write, releases);
+    written = true;
+  }
+
+  @Override
+  public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {
+    reader.load(loadId, fromSlot, throughSlot, bytesMax);
+    read = true;
+  }
+
+  @Override
+  public void commit(long slot) {
+    commits.commit(slot);
+    observer.onCommit(slot);
+  }
+
+  @Override
+  public void proposed(Proposal proposal, Entry entry) {
+    commits.proposed(entry.slot(), (Batch) proposal);
+  }
+
+  @Override
+  public void notCommitted(long fromSlot, Refusal why) {
+    commits.notCommitted(fromSlot, why);
+  }
+
+  @Override
+  public void object(long requestId, ObjectRequest request, long timeoutNanos) {
+    objects.submit(
+        request, timeoutNanos, result -> loop.report(new Event.ObjectDone(requestId, result)));
+  }
+
+  @Override
+  public void reject(Proposal proposal, Refusal why) {
+    commits.reject((Batch) proposal, why);
+  }
+
+  @Override
+  public void answer(long readId, long slot) {
+    calls.answerReads(readId, slot, ReadCall.NO_EXPIRY);
+  }
+
+  @Override
+  public void answer(long readId, long slot, long freshUntilNanos) {
+    calls.answerReads(readId, slot, freshUntilNanos);
+  }
+
+  @Override
+  public void rejectRead(long readId, Refusal why) {
+    calls.refuseReads(readId, why);
+  }
+
+  @Override
+  public void role(RoleChange change) {
+    boolean deposed =
+        role.role() == Role.LEADER
+            && (change.role() != Role.LEADER || change.epoch() != role.epoch());
+    commits.forgetAdmitted();
+    role = change;
+    expected = null;
+    roleChanged = true;
+    observer.onRole(change);
+    onRole.run();
+    if (deposed) {
+      commits.abandonProposed(
+          change.leader(), "leadership was lost before the command was known to be committed");
+    }
+  }
+
+  @Override
+  public void expectLeader(NodeId candidate) {
+    expected = candidate;
+  }
+
+  @Override
+  public void readSnapshot(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {
+    reader.readChunk(to, snapshot, offset, bytesMax);
+    read = true;
+  }
+
+  @Override
+  public void writeSnapshot(SnapshotRef snapshot, long offset, byte[] bytes) {
+    reader.writeChunk(snapshot, offset, bytes);
+    read = true;
+  }
+
+  @Override
+  public void install(SnapshotRef snapshot) {
+    commits.install(snapshot);
+  }
+
+  @Override
+  public void adminDone(long requestId, @Nullable Refusal why) {
+    calls.completeAdmin(requestId, role.epoch(), why);
+  }
+
+  @Override
+  public void members(Configuration inForce) {
+    group.inForce(inForce);
+  }
+
+  @Override
+  public void halt(String reason) {
+    halt.halt(reason);
+  }
+
+  @Override
+  public void standAside(String reason) {
+    halt.exclude(reason);
+  }
+
+  @Override
+  public void trace(Trace trace) {
+    observer.onTrace(trace);
+  }
+}

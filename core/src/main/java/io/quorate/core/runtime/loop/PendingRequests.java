@@ -1,0 +1,179 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import static java.util.Objects.requireNonNull;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.ApplyQueue.Task;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
+import io.quorate.core.runtime.shared.ReadCall;
+import io.quorate.core.runtime.shared.Replies;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Submits reads and admin requests to the protocol, and keeps them until it has decided. Confined
+ * to the replica loop.
+ */
+public final class PendingRequests {
+  private static final int READS_PER_TURN_MAX = 4096;
+
+  private final LoopQueue queue;
+  private final ApplyQueue apply;
+  private final Duration readTimeout;
+  private final ConsensusMetrics metrics;
+  private final Map<Long, List<ReadCall>> reads = new LinkedHashMap<>();
+  private final Map<Long, AdminCall> admins = new HashMap<>();
+
+  /** Reads that need a leader, while there is none. */
+  private final List<ReadCall> heldReads = new ArrayList<>();
+
+  private long nextId = 1;
+  private int adminsGathered;
+  private int readsGathered;
+
+  public PendingRequests(
+      LoopQueue queue, ApplyQueue apply, Duration readTimeout, ConsensusMetrics metrics) {
+    this.queue = queue;
+    this.apply = apply;
+    this.readTimeout = readTimeout;
+    this.metrics = metrics;
+  }
+
+  /** See {@link ReplicaLoop#gather}. */
+  void gather() {
+    adminsGathered = queue.admins.size();
+    readsGathered = queue.reads.size();
+  }
+
+  /** Registers a request, and returns the protocol input for it. */
+  Event add(AdminCall call) {
+    long id = nextId++;
+    admins.put(id, call);
+    return new Event.Admin(id, call.command());
+  }
+
+  void stepAdmin(ReplicaCore core, Now now, Effects out) {
+    for (int left = adminsGathered; left > 0; left--) {
+      AdminCall call = requireNonNull(queue.admins.poll());
+      core.step(add(call), now, out);
+    }
+  }
+
+  /** Submits reads, one round per consistency level. Returns true if more are queued. */
+  boolean stepReads(boolean held, ReplicaCore core, Now now, Effects out) {
+    if (readsGathered == 0 && heldReads.isEmpty()) {
+      return false;
+    }
+    Map<ReadConsistency, List<ReadCall>> groups = new LinkedHashMap<>();
+    if (!held && !heldReads.isEmpty()) {
+      heldReads.forEach(call -> addToGroup(call, groups));
+      heldReads.clear();
+    }
+    for (int left = Math.min(readsGathered, READS_PER_TURN_MAX); left > 0; left--) {
+      ReadCall call = requireNonNull(queue.reads.poll());
+      if (held && !(call.consistency() instanceof ReadConsistency.Bounded)) {
+        heldReads.add(call);
+      } else {
+        addToGroup(call, groups);
+      }
+    }
+    groups.forEach((consistency, group) -> {
+      metrics.readRounds().increment();
+      long id = nextId++;
+      reads.put(id, group);
+      core.step(new Event.ReadRequested(id, consistency), now, out);
+    });
+    return readsGathered > READS_PER_TURN_MAX;
+  }
+
+  private static void addToGroup(ReadCall call, Map<ReadConsistency, List<ReadCall>> groups) {
+    groups.computeIfAbsent(call.consistency(), mode -> new ArrayList<>()).add(call);
+  }
+
+  /** Lets the reads be served from the state at {@code slot}, until the given time. */
+  void answerReads(long readId, long slot, long freshUntilNanos) {
+    List<ReadCall> group = reads.remove(readId);
+    if (group != null) { // Otherwise the reads have already timed out.
+      apply.offer(new Task.Reads(group, new ReadCall.Preconditions(slot, 0, freshUntilNanos)));
+    }
+  }
+
+  void refuseReads(long readId, Refusal why) {
+    List<ReadCall> group = reads.remove(readId);
+    if (group != null) {
+      refuse(group, why);
+    }
+  }
+
+  void completeAdmin(long requestId, long epoch, @Nullable Refusal why) {
+    AdminCall call = admins.remove(requestId);
+    if (call != null && why != null) {
+      Replies.refuse(call.sink(), call.tag(), why);
+    } else if (call != null) {
+      Replies.done(call.sink(), call.tag(), 0, epoch, new byte[0]);
+    }
+  }
+
+  /** Refuses the reads that waited too long; returns when the next one is due. */
+  long expireReads(Now now) {
+    while (!reads.isEmpty()) {
+      Map.Entry<Long, List<ReadCall>> oldest = reads.entrySet().iterator().next();
+      long deadlineNanos = oldest.getValue().get(0).deadlineNanos();
+      if (deadlineNanos > now.monotonicNanos()) {
+        return deadlineNanos;
+      }
+      refuseReads(
+          oldest.getKey(),
+          Refusal.of(
+              RefusalCode.NOT_READY,
+              "leadership was not confirmed within " + readTimeout.toMillis() + " ms"));
+    }
+    return Long.MAX_VALUE;
+  }
+
+  /**
+   * Ends all calls because the replica stops. The protocol has already started on the submitted
+   * admin requests, so the group may still complete them.
+   */
+  void refuseAll(Refusal why) {
+    refuse(heldReads, why);
+    heldReads.clear();
+    for (ReadCall call = queue.reads.poll(); call != null; call = queue.reads.poll()) {
+      refuse(List.of(call), why);
+    }
+    for (AdminCall call = queue.admins.poll(); call != null; call = queue.admins.poll()) {
+      Replies.refuse(call.sink(), call.tag(), why);
+    }
+    for (long readId : List.copyOf(reads.keySet())) {
+      refuseReads(readId, why);
+    }
+    for (long requestId : List.copyOf(admins.keySet())) {
+      completeAdmin(requestId, 0, Refusal.of(RefusalCode.INDETERMINATE, why.text()));
+    }
+  }
+
+  private static void refuse(List<ReadCall> calls, Refusal why) {
+    for (ReadCall call : calls) {
+      call.sink().refused(call.tag(), why);
+    }
+    for (ReadCall call : calls) {
+      call.sink().flush();
+    }
+  }
+}

@@ -1,0 +1,25 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+/**
+ * Estimates consensus time as the time of the last applied entry plus the time elapsed since that
+ * entry was observed. Confined to one loop, which must call it in every turn.
+ */
+public final class LogTimeEstimator {
+  private long lastNanos = Long.MIN_VALUE;
+  private long noticedNanos;
+
+  /**
+   * Returns the estimated consensus time.
+   *
+   * @param appliedNanos the consensus time of the applied state
+   */
+  public long at(long appliedNanos, long monotonicNanos) {
+    if (appliedNanos != lastNanos) {
+      lastNanos = appliedNanos;
+      noticedNanos = monotonicNanos;
+    }
+    return appliedNanos + (monotonicNanos - noticedNanos);
+  }
+}

@@ -1,0 +1,33 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.time;
+
+import io.quorate.core.protocol.Now;
+
+/**
+ * A replica's estimate of consensus time. All its threads share one instance, so the time never
+ * decreases between them.
+ *
+ * <p>It starts from the wall clock, and then advances with the monotonic clock. Later wall clock
+ * changes affect it only gradually. It is never behind the time of the applied log.
+ */
+public final class ConsensusClock {
+  private final SlewingClock time;
+
+  /** Starts at the given clock reading. */
+  public ConsensusClock(Now now) {
+    time = new SlewingClock(now.wallNanos(), now.monotonicNanos());
+  }
+
+  /**
+   * Returns the clock reading with its wall time replaced by the group's time.
+   *
+   * @param read the local clock reading
+   * @param leastNanos the consensus time of the applied state
+   */
+  public synchronized Now at(Now read, long leastNanos) {
+    time.slewTowards(read.wallNanos(), read.monotonicNanos());
+    long wallNanos = time.advanceTo(leastNanos);
+    return wallNanos == read.wallNanos() ? read : new Now(read.monotonicNanos(), wallNanos);
+  }
+}

@@ -1,0 +1,44 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.time;
+
+/**
+ * A clock that advances with the monotonic clock and slews towards a reference clock by at most 1%
+ * of the elapsed time. It converges on a correct reference, and measures intervals to within 1%
+ * even if the reference jumps by years.
+ *
+ * <p>The time never decreases. Not thread-safe.
+ */
+public final class SlewingClock {
+  private static final long SLEW_DIVISOR = 100;
+
+  private long timeNanos;
+  private long readNanos;
+
+  /**
+   * Creates a clock.
+   *
+   * @param timeNanos the initial time
+   * @param monotonicNanos the current monotonic time
+   */
+  public SlewingClock(long timeNanos, long monotonicNanos) {
+    this.timeNanos = timeNanos;
+    this.readNanos = monotonicNanos;
+  }
+
+  /** Advances the clock, slews it towards {@code otherNanos}, and returns the new time. */
+  public long slewTowards(long otherNanos, long monotonicNanos) {
+    long passed = Math.max(0, monotonicNanos - readNanos);
+    readNanos += passed;
+    timeNanos += passed;
+    long limit = passed / SLEW_DIVISOR;
+    timeNanos += Math.max(-limit, Math.min(otherNanos - timeNanos, limit));
+    return timeNanos;
+  }
+
+  /** Advances the clock to at least {@code leastNanos}, and returns the new time. */
+  public long advanceTo(long leastNanos) {
+    timeNanos = Math.max(timeNanos, leastNanos);
+    return timeNanos;
+  }
+}

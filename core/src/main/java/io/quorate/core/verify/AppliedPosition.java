@@ -1,0 +1,18 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.ChainHash;
+
+/**
+ * The end of an applied log entry.
+ *
+ * @param hash the entry's chain hash, which identifies the whole log up to it
+ * @param index of the last command
+ * @param digest the latest digest at or before this slot
+ */
+public record AppliedPosition(long slot, long epoch, ChainHash hash, long index, Digest digest) {
+  AppliedPosition withDigest(Digest other) {
+    return new AppliedPosition(slot, epoch, hash, index, other);
+  }
+}

@@ -1,0 +1,46 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.api.NodeId;
+import java.util.stream.Collectors;
+
+/** The messages for an operator whose replica has diverged. */
+public final class DivergenceMessages {
+  private DivergenceMessages() {}
+
+  /** Explains why a replica stops that a majority disagrees with. */
+  public static String of(MajorityCheck.Outvoted verdict) {
+    return "this replica has diverged: "
+        + verdict.difference().describe()
+        + " differs from that on "
+        + verdict.majority().stream().map(NodeId::value).collect(Collectors.joining(" and "))
+        + ". If its code is new, start the previous code again, and make the change depend on"
+        + " context.version(). Otherwise remove the cause and restart it, or run quorate admin"
+        + " repair. See docs/upgrading.md";
+  }
+
+  /**
+   * Explains why a replica refuses clients while no majority has decided.
+   *
+   * @param answered whether this replica answered the command as the leader
+   */
+  public static String of(MajorityCheck.Disputed verdict, boolean answered) {
+    return verdict.difference().describe()
+        + " differs from that on "
+        + verdict.peer()
+        + ", and no majority agrees with either replica. "
+        + (answered ? "This replica answered the command. " : "")
+        + "Start the missing voters, or see 'No majority agrees' in docs/upgrading.md";
+  }
+
+  /** Explains why a replica stops whose replay differs from the first run. */
+  public static String ofReplay(Divergence difference) {
+    return "this code changes commands that were already answered: "
+        + difference.describe()
+        + " differs from the first run. No data was changed, so you can start the previous code"
+        + " again. To change a rule or a result, raise StateMachine.version() and keep the old"
+        + " behavior while context.version() is lower. If the code is unchanged, see"
+        + " 'A replica has diverged' in docs/upgrading.md";
+  }
+}

@@ -1,0 +1,38 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The rolling hash after one command. It is a sum whose start differs between processes, so only
+ * the difference between two samples of one process can be compared.
+ */
+public record HashSample(long index, int sum) {
+  private static final int BYTES = Long.BYTES + Integer.BYTES;
+
+  static int sizeBytes(List<HashSample> samples) {
+    return Integer.BYTES + samples.size() * BYTES;
+  }
+
+  static void write(List<HashSample> samples, ByteBuffer out) {
+    out.putInt(samples.size());
+    for (HashSample sample : samples) {
+      out.putLong(sample.index).putInt(sample.sum);
+    }
+  }
+
+  static List<HashSample> read(ByteBuffer in) {
+    int count = in.getInt();
+    if (count < 0 || count > in.remaining() / BYTES) {
+      throw new IllegalArgumentException("invalid number of samples: " + count);
+    }
+    List<HashSample> samples = new ArrayList<>(count);
+    for (int i = 0; i < count; i++) {
+      samples.add(new HashSample(in.getLong(), in.getInt()));
+    }
+    return samples;
+  }
+}

@@ -1,0 +1,153 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.verify.ResultHistory.Comparison;
+import io.quorate.core.verify.VerifyMessage.Request;
+import io.quorate.core.verify.VerifyMessage.Response;
+import org.jspecify.annotations.Nullable;
+
+/** Tracks one peer's response in the current round of a {@link MajorityCheck}. */
+final class PeerVerification {
+  private static final long RETRY_NANOS = 250_000_000;
+
+  /** After this time without an answer, leadership and snapshots no longer wait for the peer. */
+  static final long TIMEOUT_NANOS = 2_000_000_000;
+
+  enum State {
+    /** The peer has not answered yet. */
+    PENDING,
+    /** The peer has the same results and digest. */
+    AGREES,
+    /** No difference was found, but the peer does not remember the whole range. */
+    ABSTAINS,
+    /** The peer differs, and is being asked for the exact index. */
+    NARROWING,
+    /** The peer differs, and the range is as small as it gets. */
+    DIFFERS
+  }
+
+  private State state = State.PENDING;
+  private boolean reachable = true;
+  private @Nullable Request request;
+  private @Nullable Divergence difference;
+
+  /** The difference found over an earlier connection. It stands until the peer answers again. */
+  private @Nullable Divergence inherited;
+
+  // The parts of the round on which an abstaining peer agrees.
+  private long equalFrom;
+  private long equalTo;
+  private boolean equalDigest;
+
+  private long sendNanos;
+  private long timeoutNanos;
+
+  /**
+   * Creates the state for a new connection.
+   *
+   * @param previous the state of the peer's previous connection, or null if there is none
+   */
+  PeerVerification(@Nullable PeerVerification previous) {
+    inherited = previous == null ? null : previous.difference();
+  }
+
+  State state() {
+    return state;
+  }
+
+  @Nullable Divergence difference() {
+    return state == State.PENDING ? inherited : difference;
+  }
+
+  boolean isReachable() {
+    return reachable;
+  }
+
+  void setReachable(boolean reachable) {
+    this.reachable = reachable;
+  }
+
+  /** Returns true if an answer is expected soon. */
+  boolean isAwaited() {
+    return reachable && isOpen();
+  }
+
+  /** Forgets the answer, for a new round. */
+  void reset() {
+    state = State.PENDING;
+    request = null;
+    difference = null;
+    inherited = null;
+  }
+
+  /** Returns the request that is due now, or null. */
+  @Nullable Request poll(Request ofRound, long nowNanos) {
+    if (!isOpen()) {
+      return null;
+    }
+    if (request == null) {
+      ask(ofRound, nowNanos);
+    }
+    if (nowNanos < sendNanos) {
+      return null;
+    }
+    boolean timedOut = nowNanos >= timeoutNanos;
+    reachable &= !timedOut;
+    sendNanos = nowNanos + (timedOut ? TIMEOUT_NANOS : RETRY_NANOS);
+    return request;
+  }
+
+  long deadlineNanos() {
+    return isOpen() && request != null ? sendNanos : Long.MAX_VALUE;
+  }
+
+  /** Returns true if this is the answer to the open request. */
+  boolean expects(Response response) {
+    return isOpen() && response.request().equals(request);
+  }
+
+  /**
+   * Takes the result of comparing an expected response.
+   *
+   * @param own the digest that the request asked for
+   * @param theirs the peer's digest at that slot, if it is comparable
+   */
+  void answered(Request asked, Comparison results, Digest own, Digest theirs, long nowNanos) {
+    Divergence found = results.difference();
+    Divergence before = difference;
+    if (found != null && (before == null || found.width() < before.width())) {
+      difference = found;
+      state = found.width() == 1 ? State.DIFFERS : State.NARROWING;
+      ask(new Request(asked.slot(), found.after(), found.through(), 0), nowNanos);
+    } else if (before != null) {
+      state = State.DIFFERS;
+    } else if (theirs.exists() && theirs.value() != own.value()) {
+      difference = Divergence.ofDigest(own, theirs.value());
+      state = State.DIFFERS;
+    } else {
+      boolean complete = results.from() <= asked.from() && theirs.exists() == own.exists();
+      state = complete ? State.AGREES : State.ABSTAINS;
+      equalFrom = results.from();
+      equalTo = results.to();
+      equalDigest = theirs.exists();
+    }
+  }
+
+  /** Returns true if this abstaining peer agrees with this replica where another peer does not. */
+  boolean refutes(Divergence other) {
+    return other.inDigest()
+        ? equalDigest
+        : equalFrom <= other.after() && other.through() <= equalTo;
+  }
+
+  private void ask(Request next, long nowNanos) {
+    request = next;
+    sendNanos = nowNanos;
+    timeoutNanos = nowNanos + TIMEOUT_NANOS;
+  }
+
+  private boolean isOpen() {
+    return state == State.PENDING || state == State.NARROWING;
+  }
+}

@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import java.util.Arrays;
+
+/** The most recent sums at indexes that are multiples of a power of two. Grows as it fills. */
+final class RollingHashBuffer {
+  private final int shift;
+  private final int capacity;
+  private int[] sums = new int[16];
+  private long added;
+  private long newest;
+
+  /**
+   * Creates a ring that keeps every 2^shift-th sum.
+   *
+   * @param capacity a power of two, at least 16
+   */
+  RollingHashBuffer(int shift, int capacity) {
+    this.shift = shift;
+    this.capacity = capacity;
+  }
+
+  void clear() {
+    added = 0;
+  }
+
+  /** Offers the sums of the next indexes, which start at {@code first}. */
+  void offer(long first, int[] offered) {
+    int stride = 1 << shift;
+    for (int i = (int) (align(first + stride - 1) - first); i < offered.length; i += stride) {
+      add(first + i, offered[i]);
+    }
+  }
+
+  private void add(long index, int sum) {
+    if (added == sums.length && sums.length < capacity) {
+      sums = Arrays.copyOf(sums, 2 * sums.length);
+    }
+    sums[(int) (added++ & (sums.length - 1))] = sum;
+    newest = index;
+  }
+
+  /** Rounds down to an index that this ring would keep. */
+  long align(long index) {
+    return index >> shift << shift;
+  }
+
+  boolean has(long index) {
+    return align(index) == index && index <= newest && age(index) < Math.min(added, sums.length);
+  }
+
+  /** Returns the sum at an index that this ring {@linkplain #has has}. */
+  int get(long index) {
+    return sums[(int) ((added - 1 - age(index)) & (sums.length - 1))];
+  }
+
+  private long age(long index) {
+    return (newest - index) >> shift;
+  }
+}

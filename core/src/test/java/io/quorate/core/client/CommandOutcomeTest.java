@@ -1,0 +1,191 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
+import io.quorate.api.Session;
+import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.SessionExpired;
+import io.quorate.core.client.FakeReplicas.ReceivedRequest;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** {@code APPLIED} and {@code NOT_APPLIED} are reported only if they are certain. */
+class CommandOutcomeTest {
+  private static final byte[] COMMAND = "a".getBytes(UTF_8);
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+  private static final long HOUR_NANOS = Duration.ofHours(1).toNanos();
+
+  private final ManualActorHost host = new ManualActorHost();
+  private final FakeReplicas replicas = new FakeReplicas("n1", "n2", "n3");
+  private final LogClient client =
+      LogClient.start(
+          replicas,
+          host,
+          host,
+          new ClientOptions(
+                  TIMEOUT, Duration.ofSeconds(1), Duration.ofMillis(2), Duration.ofMillis(50), 16)
+              .withCallbacks(Runnable::run),
+          new SplittableRandom(1));
+
+  @AfterEach
+  void close() {
+    client.close();
+  }
+
+  static Stream<RefusalCode> refusals() {
+    return Arrays.stream(RefusalCode.values())
+        .filter(code -> code.outcome() == Outcome.NOT_APPLIED);
+  }
+
+  @ParameterizedTest
+  @MethodSource("refusals")
+  void rejectedRetryIsIndeterminateWhileEarlierAttemptIsPending(RefusalCode code) {
+    Session session = open();
+    List<CompletableFuture<?>> calls =
+        List.of(session.submit(COMMAND), client.submitIdempotent(COMMAND), client.openSession());
+    assertThat(replicas.at("n1").take()).hasSize(3);
+
+    refuseEverywhere(code);
+    host.advance(TIMEOUT.toMillis() + 1);
+
+    assertThat(calls)
+        .allSatisfy(call -> assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class));
+  }
+
+  @ParameterizedTest
+  @MethodSource("refusals")
+  void aCommandWithATicketCanAlwaysBeAppliedByAnotherClient(RefusalCode code) {
+    Session session = open();
+    refuseEverywhere(code);
+    CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
+    host.advance(TIMEOUT.toMillis() + 1);
+    assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
+  @Test
+  void aTicketOutlivesTheClient() {
+    Session session = open();
+    refuseEverywhere(RefusalCode.NOT_LEADER);
+    CompletableFuture<Receipt> call = session.submitRepeatable(COMMAND, ticket -> {});
+    client.close();
+    assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
+  @Test
+  void aTimeoutWhileTheTicketIsSavedIsIndeterminate() {
+    CompletableFuture<Receipt> call =
+        open().submitRepeatable(COMMAND, ticket -> host.advance(TIMEOUT.toMillis() + 1));
+    assertThat(call.exceptionNow())
+        .isInstanceOf(Indeterminate.class)
+        .hasMessageContaining("ticket");
+    assertThat(replicas.takeAll()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"TOO_LARGE", "UNSUPPORTED"})
+  void theResultComesFromTheReplicaThatAcceptsTheCommand(RefusalCode code) {
+    CompletableFuture<Receipt> call = open().submit(COMMAND);
+    replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
+    replicas.at("n2").refusal = Refusal.of(code, "rejected by this replica");
+    replicas.at("n3").refusal = Refusal.of(code, "rejected by this replica");
+    host.advance(200);
+
+    replicas.at("n1").takeOne().done("A");
+
+    assertThat(call.resultNow().result()).asString(UTF_8).isEqualTo("A");
+  }
+
+  @Test
+  void aCommandThatEveryReplicaRejectsDoesNotBlockItsSession() {
+    Session session = open();
+    CompletableFuture<Receipt> call = session.submit(COMMAND);
+    replicas.at("n1").takeOne().refuse(RefusalCode.INDETERMINATE, null);
+    for (String node : List.of("n2", "n3", "n1")) {
+      host.advance(100);
+      replicas.at(node).takeOne().refuse(RefusalCode.TOO_LARGE, null);
+    }
+    assertThat(call.exceptionNow())
+        .isInstanceOf(Indeterminate.class)
+        .hasMessageContaining("TOO_LARGE");
+
+    session.submit(COMMAND);
+    host.advance(100);
+    assertThat(replicas.at("n1").takeOne().acknowledgedBelow()).isEqualTo(2);
+  }
+
+  @Test
+  void theLastRefusalDecidesOnceAllAttemptsAreRefused() {
+    CompletableFuture<Receipt> call = open().submit(COMMAND);
+    ReceivedRequest slow = replicas.at("n1").takeOne();
+    host.advance(1_100);
+    replicas.at("n2").takeOne().refuse(RefusalCode.TOO_LARGE, null);
+    assertThat(call).isNotDone();
+
+    slow.refuse(RefusalCode.TOO_LARGE, null);
+
+    assertThat(call.exceptionNow()).isInstanceOf(CommandTooLarge.class);
+  }
+
+  /** A repeated ticket makes the group skip the earlier commands of its session. */
+  @Test
+  void aStaleSequenceNumberDoesNotProveThatTheCommandWasApplied() {
+    CompletableFuture<Receipt> call = open().submit(COMMAND);
+    replicas.at("n1").takeOne().refuse(RefusalCode.STALE_SEQUENCE, null);
+    assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+  }
+
+  @Test
+  void anUnsentCommandOfAnExpiredSessionIsNotApplied() {
+    Session session = open();
+    session.submit(new byte[(int) SendWindow.SENT_BYTES_MAX]);
+    CompletableFuture<Receipt> unsent = session.submit(COMMAND);
+    replicas.at("n1").takeOne().refuse(RefusalCode.SESSION_EXPIRED, null);
+    assertThat(unsent.exceptionNow()).isInstanceOf(SessionExpired.class);
+  }
+
+  @Test
+  void aSessionThatOpensAfterTheTimeoutIsClosed() {
+    CompletableFuture<Session> call = client.openSession();
+    ReceivedRequest opening = replicas.at("n1").takeOne();
+    host.advance(TIMEOUT.toMillis() + 1);
+    assertThat(call.exceptionNow()).isInstanceOf(Indeterminate.class);
+    replicas.takeAll();
+
+    opening.opened(7, HOUR_NANOS);
+
+    assertThat(replicas.takeAll())
+        .extracting(ReceivedRequest::kind)
+        .containsExactly(CommandKind.CLOSE_SESSION);
+  }
+
+  private Session open() {
+    CompletableFuture<Session> session = client.openSession();
+    replicas.at("n1").takeOne().opened(7, HOUR_NANOS);
+    return session.join();
+  }
+
+  private void refuseEverywhere(RefusalCode code) {
+    for (NodeId node : replicas.nodes()) {
+      replicas.at(node.value()).refusal = Refusal.of(code, code.name());
+    }
+  }
+}

@@ -1,0 +1,143 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.error.Closed;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Checks that a caller's callbacks never block the thread that delivers a response. */
+@Timeout(60)
+class ResponseFutureTest {
+  private static final Executor DEFAULT_EXECUTOR = ClientOptions.DEFAULT.callbacks();
+
+  private final List<Runnable> executorTasks = new ArrayList<>();
+  private final ResponseFuture<String> answer = new ResponseFuture<>(executorTasks::add);
+
+  @Test
+  void callbacksMayWaitForLaterAnswers() {
+    ResponseFuture<String> first = new ResponseFuture<>(DEFAULT_EXECUTOR);
+    ResponseFuture<String> second = new ResponseFuture<>(DEFAULT_EXECUTOR);
+    CompletableFuture<String> both =
+        first.thenApply(one -> one + second.thenApply(two -> two + "!").join());
+
+    first.done("a"); // returns even though the callback blocks
+    second.done("b");
+
+    assertThat(both.join()).isEqualTo("ab!");
+  }
+
+  @Test
+  void allOfCallbackRunsOnExecutor() {
+    CompletableFuture<Thread> ranOn =
+        CompletableFuture.allOf(answer).thenApply(nothing -> Thread.currentThread());
+
+    answer.done("a");
+    assertThat(ranOn).isNotDone();
+    executorTasks.forEach(Runnable::run);
+    assertThat(ranOn).isCompleted();
+  }
+
+  @Test // No task is submitted to the executor.
+  void blockedThreadCompletesFutureItself() throws Exception {
+    FutureTask<String> joined = waiting(answer::join);
+    FutureTask<String> got = waiting(() -> answer.get());
+    FutureTask<String> gotInTime = waiting(() -> answer.get(1, TimeUnit.HOURS));
+    answer.done("a");
+
+    assertThat(joined.get()).isEqualTo("a");
+    assertThat(got.get()).isEqualTo("a");
+    assertThat(gotInTime.get()).isEqualTo("a");
+    assertThat(executorTasks).isEmpty();
+  }
+
+  @Test // With the direct executor, the delivering thread completes the future.
+  void timedGetBlocksWithDirectExecutor() throws Exception {
+    ResponseFuture<String> direct = new ResponseFuture<>(ClientOptions.DIRECT);
+    FutureTask<String> got = waiting(() -> direct.get(1, TimeUnit.HOURS));
+    direct.done("a");
+    assertThat(got.get()).isEqualTo("a");
+  }
+
+  @Test
+  void lateJoinDoesNotWaitForExecutor() {
+    answer.failed(new Closed("the client is closed"));
+    assertThat(answer).isNotDone();
+    assertThatThrownBy(answer::join).hasCauseInstanceOf(Closed.class);
+    assertThat(answer).isCompletedExceptionally();
+  }
+
+  @Test
+  void executorCompletesFutureAfterGetTimesOut() {
+    assertThatThrownBy(() -> answer.get(1, TimeUnit.MILLISECONDS))
+        .isInstanceOf(TimeoutException.class);
+    answer.done("a");
+    assertThat(executorTasks).hasSize(1);
+    executorTasks.getFirst().run();
+    assertThat(answer).isCompletedWithValue("a");
+  }
+
+  @Test
+  void cancellationWakesBlockedThread() throws Exception {
+    FutureTask<String> joined = waiting(answer::join);
+    answer.cancel(false);
+    assertThatThrownBy(joined::get).hasMessageContaining("CancellationException");
+    answer.done("late");
+    assertThat(answer).isCancelled();
+  }
+
+  @Test
+  void completesEvenIfExecutorIsShutDown() {
+    ResponseFuture<String> refused =
+        new ResponseFuture<>(task -> {
+          throw new RejectedExecutionException("shut down");
+        });
+    CompletableFuture<String> more = refused.thenApply(one -> one + "!");
+    refused.done("a");
+    assertThat(more.join()).isEqualTo("a!");
+  }
+
+  @Test
+  void resultAfterCancellationGoesToUnclaimedHandler() {
+    List<String> unclaimed = new ArrayList<>();
+    for (Executor executor : List.<Executor>of(ClientOptions.DIRECT, Runnable::run)) {
+      ResponseFuture<String> wanted = new ResponseFuture<>(executor, unclaimed::add);
+      wanted.done("wanted");
+      ResponseFuture<String> cancelled = new ResponseFuture<>(executor, unclaimed::add);
+      cancelled.cancel(false);
+      cancelled.done("unwanted");
+    }
+    assertThat(unclaimed).containsExactly("unwanted", "unwanted");
+  }
+
+  /** Runs the call on a new thread, and returns once that thread is blocked. */
+  private static FutureTask<String> waiting(java.util.concurrent.Callable<String> wait)
+      throws InterruptedException {
+    CountDownLatch begun = new CountDownLatch(1);
+    FutureTask<String> task =
+        new FutureTask<>(() -> {
+          begun.countDown();
+          return wait.call();
+        });
+    Thread thread = new Thread(task, "waits");
+    thread.start();
+    begun.await();
+    while (thread.getState() != Thread.State.WAITING
+        && thread.getState() != Thread.State.TIMED_WAITING) {
+      Thread.onSpinWait();
+    }
+    return task;
+  }
+}

@@ -1,0 +1,131 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.watch.Event;
+import io.quorate.core.events.WatchRequestQueue.WatchRequest;
+import io.quorate.core.outbox.Origin;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WatchRequestQueueTest {
+  private final EventRing ring = new EventRing();
+  private final List<String> answers = new ArrayList<>();
+  private long applied = 10;
+  private boolean hasLeader = true;
+  private final WatchRequestQueue requests =
+      new WatchRequestQueue(ring, () -> applied, () -> hasLeader, sink -> {});
+
+  /** Records responses as {@code tag: events, next}. */
+  private final ReplySink sink =
+      new ReplySink() {
+        @Override
+        public void done(long tag, long index, long epoch, byte[] result) {
+          EventPage page = EventPage.decode(result);
+          List<Integer> events =
+              page.events().stream().map(Event::payload).map(each -> (int) each[0]).toList();
+          answers.add(tag + (page.gone() ? ": gone, " : ": " + events + ", ") + page.next());
+        }
+
+        @Override
+        public void refused(long tag, Refusal refusal) {
+          answers.add(tag + ": " + refusal.code() + " " + refusal.text());
+        }
+
+        @Override
+        public void flush() {}
+      };
+
+  private void ask(long tag, long index, long deadline) {
+    requests.add(new WatchRequest(new Origin(index, 0), sink, tag, deadline));
+  }
+
+  private void publish(int index) {
+    applied = index;
+    ring.publish(index, new byte[] {(byte) index});
+  }
+
+  private long turn(long nanos) {
+    return requests.turn(new Now(nanos, nanos));
+  }
+
+  @Test
+  void returnsAvailableEventsImmediately() {
+    publish(11);
+    publish(12);
+    ask(1, 5, 100);
+    ask(2, 12, 100);
+    assertThat(answers).containsExactly("1: [11, 12], 12.1", "2: [12], 12.1");
+    assertThat(turn(0)).isEqualTo(Long.MAX_VALUE);
+  }
+
+  @Test
+  void requestWaitsForEvent() {
+    ask(1, 11, 100);
+    ask(2, 12, 50);
+    assertThat(turn(0)).isEqualTo(50);
+    publish(11);
+    assertThat(turn(1)).isEqualTo(50);
+    assertThat(answers).containsExactly("1: [11], 11.1");
+    publish(12);
+    assertThat(turn(2)).isEqualTo(Long.MAX_VALUE);
+    assertThat(answers).endsWith("2: [12], 12.1");
+  }
+
+  @Test // Otherwise an idle watch could get EventsGone without having missed an event.
+  void emptyResponseAdvancesPastAppliedIndex() {
+    ask(1, 5, 100);
+    applied = 30;
+    turn(99);
+    assertThat(answers).isEmpty();
+    turn(100);
+    assertThat(answers).containsExactly("1: [], 31.0");
+  }
+
+  @Test
+  void laggingReplicaRespondsNotReady() {
+    publish(8);
+    ask(1, 15, 100);
+    publish(9);
+    turn(100);
+    assertThat(answers)
+        .containsExactly("1: NOT_READY timed out waiting for this replica to apply index 15");
+  }
+
+  @Test
+  void leaderlessReplicaRespondsNotReady() {
+    hasLeader = false;
+    ask(1, 11, 100);
+    turn(100);
+    assertThat(answers).containsExactly("1: NOT_READY this replica has no known leader");
+  }
+
+  @Test
+  void snapshotReportsCoveredEventsAsGone() {
+    ask(1, 11, 100);
+    ask(2, 21, 100);
+    applied = 20;
+    ring.restart(20);
+    turn(0);
+    assertThat(answers).containsExactly("1: gone, 21.0");
+  }
+
+  @Test
+  void rejectsRequestsAboveLimit() {
+    for (int i = 0; i < WatchRequestQueue.WAITING_MAX; i++) {
+      ask(i, 11, 100);
+    }
+    ask(9999, 11, 100);
+    assertThat(answers).containsExactly("9999: OVERLOADED too many watch requests on this replica");
+    requests.refuseAll(Refusal.of(RefusalCode.HALTED, "over"));
+    assertThat(answers).hasSize(WatchRequestQueue.WAITING_MAX + 1);
+    assertThat(turn(0)).isEqualTo(Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.LoopQueue;
+import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class PendingRequestsTest {
+  private record Refusals(List<Refusal> all) implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      throw new AssertionError("expected a refusal, got a result");
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      all.add(refusal);
+    }
+
+    @Override
+    public void flush() {}
+  }
+
+  @Test
+  void anAdminRequestInProgressIsIndeterminateWhenTheReplicaHalts() {
+    ConsensusMetrics metrics = new ConsensusMetrics();
+    LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, metrics);
+    PendingRequests calls =
+        new PendingRequests(queue, new ApplyQueue(), Duration.ofSeconds(1), metrics);
+    Refusals sink = new Refusals(new ArrayList<>());
+    calls.add(new AdminCall(new AdminCommand.TransferLeadership(null), sink, 1));
+
+    calls.refuseAll(Refusal.of(RefusalCode.HALTED, "the disk failed"));
+
+    assertThat(sink.all())
+        .containsExactly(Refusal.of(RefusalCode.INDETERMINATE, "the disk failed"));
+  }
+}

@@ -1,0 +1,16 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.port.CommandTracer;
+import io.quorate.core.port.EffectHost;
+import io.quorate.core.runtime.callback.RoleNotifier;
+import org.jspecify.annotations.Nullable;
+
+/** The user's code that a replica runs, as collected by {@link NodeBuilder}. */
+record ApplicationComponents(
+    StateMachine stateMachine,
+    EffectHost effects,
+    RoleNotifier.Callbacks roles,
+    @Nullable CommandTracer tracer) {}

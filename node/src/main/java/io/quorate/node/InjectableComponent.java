@@ -1,0 +1,44 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.Binder;
+import com.google.inject.Key;
+import com.google.inject.Provider;
+import com.google.inject.Scopes;
+import com.google.inject.name.Names;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An object that a group needs from the application, such as its state machine or a handler.
+ *
+ * @param instance null if the injector creates the object
+ */
+record InjectableComponent<T>(Key<? extends T> key, @Nullable T instance) {
+  static <T> InjectableComponent<T> of(Key<? extends T> key) {
+    return new InjectableComponent<>(Objects.requireNonNull(key, "key"), null);
+  }
+
+  @SuppressWarnings("unchecked") // the class of a T is a subtype of T
+  static <T> InjectableComponent<T> ofInstance(T instance) {
+    return new InjectableComponent<>(Key.get((Class<? extends T>) instance.getClass()), instance);
+  }
+
+  /**
+   * Binds the object once per group, in the group's private binder.
+   *
+   * @param role unique within the group; appears in Guice's error messages
+   */
+  @SuppressWarnings("unchecked") // the key is linked to a subtype of T
+  Provider<T> bind(Binder binder, String role) {
+    T ready = instance;
+    if (ready != null) {
+      return () -> ready; // toInstance() would inject its members
+    }
+    // Unlike a lookup, a link also counts as explicit under requireExplicitBindings().
+    Key<Object> link = Key.get(Object.class, Names.named("Quorate " + role));
+    binder.bind(link).to(key).in(Scopes.SINGLETON);
+    return (Provider<T>) binder.getProvider(link);
+  }
+}

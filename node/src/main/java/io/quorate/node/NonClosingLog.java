@@ -1,0 +1,102 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Session;
+import io.quorate.api.SessionOptions;
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.watch.Watch;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A shared log that forwards every call to the log of a node or client. Its users do not own it, so
+ * {@link #close} does nothing.
+ *
+ * @param target asked at every call; throws {@link Closed} while there is no log
+ */
+record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
+  static NonClosingLog of(ReplicatedLog owned) {
+    return new NonClosingLog(() -> owned);
+  }
+
+  private <T> CompletableFuture<T> forward(Function<ReplicatedLog, CompletableFuture<T>> call) {
+    ReplicatedLog log;
+    try {
+      log = target.get();
+    } catch (Closed e) {
+      return CompletableFuture.failedFuture(e);
+    }
+    return call.apply(log);
+  }
+
+  @Override
+  public CompletableFuture<Session> openSession() {
+    return forward(ReplicatedLog::openSession);
+  }
+
+  @Override
+  public CompletableFuture<Session> openSession(SessionOptions options) {
+    return forward(log -> log.openSession(options));
+  }
+
+  @Override
+  public CompletableFuture<Session> openSession(SessionOptions options, Duration timeout) {
+    return forward(log -> log.openSession(options, timeout));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submitIdempotent(byte[] command) {
+    return forward(log -> log.submitIdempotent(command));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submitIdempotent(byte[] command, Duration timeout) {
+    return forward(log -> log.submitIdempotent(command, timeout));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> submitAs(long epoch, byte[] command) {
+    return forward(log -> log.submitAs(epoch, command));
+  }
+
+  @Override
+  public CompletableFuture<Receipt> repeat(byte[] ticket) {
+    try {
+      return target.get().repeat(ticket);
+    } catch (Closed e) { // NOT_APPLIED would be wrong: the first submission may have been applied
+      return CompletableFuture.failedFuture(
+          new Indeterminate("the command may or may not have been applied: " + e.getMessage()));
+    }
+  }
+
+  @Override
+  public CompletableFuture<byte[]> read(byte[] query, ReadConsistency consistency) {
+    return forward(log -> log.read(query, consistency));
+  }
+
+  @Override
+  public CompletableFuture<byte[]> read(
+      byte[] query, ReadConsistency consistency, Duration timeout) {
+    return forward(log -> log.read(query, consistency, timeout));
+  }
+
+  @Override
+  public Watch watch(long fromIndex) {
+    return target.get().watch(fromIndex);
+  }
+
+  @Override
+  public Watch watch(long fromIndex, int fromOrdinal) {
+    return target.get().watch(fromIndex, fromOrdinal);
+  }
+
+  @Override
+  public void close() {}
+}

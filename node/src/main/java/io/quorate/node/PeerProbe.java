@@ -1,0 +1,143 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.node.backup.Waits;
+import io.quorate.node.plugin.Network;
+import io.quorate.node.plugin.Network.Introduction;
+import io.quorate.node.plugin.Network.RemoteReplica;
+import io.quorate.node.plugin.StartException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Probes the configured nodes before a start or recovery, to avoid creating two groups with the
+ * same name. Nodes that do not respond are ignored. All methods block.
+ */
+final class PeerProbe {
+  /** The probe timeout at bootstrap. A machine that is down delays the first start by this long. */
+  private static final Duration BOOTSTRAP_TIMEOUT = Duration.ofSeconds(10);
+
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+
+  /** Longer than both probe timeouts, which the connections enforce themselves. */
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
+
+  private PeerProbe() {}
+
+  /**
+   * Checks that a new replica can safely bootstrap a group with the configured nodes.
+   *
+   * @throws StartException if one of them already belongs to this group with different members
+   */
+  static void checkBootstrap(QuorateConfig config, Network network) {
+    List<NodeId> configured = List.copyOf(config.members().keySet());
+    List<NodeId> others = configured.stream().filter(node -> !node.equals(config.node())).toList();
+    NavigableMap<NodeId, Introduction> responses =
+        ask(config, network, others, replica -> replica.introduction(BOOTSTRAP_TIMEOUT.toNanos()));
+    responses.forEach((node, answer) -> {
+      List<NodeId> group = List.copyOf(answer.members().keySet());
+      if (!group.isEmpty() && !group.equals(configured)) {
+        throw new StartException(
+            config.node()
+                + " is new, and "
+                + Membership.mismatchMessage(node.value(), group, configured));
+      }
+    });
+  }
+
+  /**
+   * Checks the configured nodes that have never been members of this replica's group.
+   *
+   * @throws StartException if they have bootstrapped a separate group with the same name
+   */
+  static void checkNoConflictingGroup(
+      QuorateConfig config, Network network, Configuration initialMembers) {
+    List<NodeId> unknownPeers =
+        config.members().keySet().stream().filter(node -> !initialMembers.has(node)).toList();
+    SortedMap<NodeId, GroupView> responses =
+        ask(
+            config,
+            network,
+            unknownPeers,
+            replica ->
+                replica
+                    .introduction(PROBE_TIMEOUT.toNanos())
+                    .thenCompose(unused -> new AdminCalls(replica.gateway()).members()));
+    responses.forEach((node, view) -> {
+      if (view.slot() == 0
+          && view.configuration().has(config.node())
+          && !view.configuration().equals(initialMembers)) {
+        throw new StartException(
+            ("%s belongs to group %s with members %s, but %s belongs to another group of that name,"
+                 + " created separately by %s. If the addresses are wrong, correct quorate.members."
+                 + " To keep the data of %s, stop the other replicas and move their data"
+                 + " directories away. To keep their data instead, move %s away")
+                .formatted(
+                    config.node(),
+                    config.group(),
+                    initialMembers,
+                    node,
+                    view.configuration(),
+                    config.node(),
+                    config.dataDirectory()));
+      }
+    });
+  }
+
+  /** Returns a running member, or null if none responds. */
+  static @Nullable NodeId findRunningMember(QuorateConfig config) {
+    Network network = QuorateClient.network(config.groupConfig().transport());
+    NavigableMap<NodeId, Introduction> responses =
+        ask(
+            config,
+            network,
+            List.copyOf(config.members().keySet()),
+            replica -> replica.introduction(PROBE_TIMEOUT.toNanos()));
+    return responses.isEmpty() ? null : responses.firstEntry().getValue().node();
+  }
+
+  private static <T> NavigableMap<NodeId, T> ask(
+      QuorateConfig config,
+      Network network,
+      List<NodeId> nodes,
+      Function<RemoteReplica, CompletableFuture<T>> question) {
+    List<RemoteReplica> asked = new ArrayList<>();
+    SortedMap<NodeId, CompletableFuture<T>> responses = new TreeMap<>();
+    NavigableMap<NodeId, T> known = new TreeMap<>();
+    try {
+      config
+          .members()
+          .forEach((node, address) -> {
+            if (nodes.contains(node)) {
+              RemoteReplica other = network.connect(config.group(), address);
+              asked.add(other);
+              responses.put(node, question.apply(other));
+            }
+          });
+      responses.forEach((node, answer) -> {
+        try {
+          known.put(node, Waits.on(answer, RESPONSE_TIMEOUT));
+        } catch (IOException | ExecutionException e) {
+          return; // down, or in another group, which the handshake will detect
+        }
+      });
+      return known;
+    } finally {
+      asked.forEach(RemoteReplica::close);
+    }
+  }
+}

@@ -1,0 +1,78 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.Checksums;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Identifies the replica that owns a data directory.
+ *
+ * @param incarnation 32 random hex digits generated when the directory was created. A replica that
+ *     has lost its directory is a different replica, even if it has the same name.
+ * @param backend the backend that created the directory, or null if unknown
+ */
+public record DirectoryIdentity(
+    GroupId group, NodeId node, String incarnation, @Nullable String backend) {
+  /** Version of the directory's layout. */
+  static final int FORMAT = 1;
+
+  /** Returns the human-readable content of the identity file. The last line is a checksum. */
+  String toText() {
+    String lines =
+        "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n".formatted(FORMAT, group, node, incarnation)
+            + (backend == null ? "" : "backend=" + backend + "\n");
+    return lines + "checksum=" + Checksums.crc32cHex(lines) + "\n";
+  }
+
+  /**
+   * Parses the identity file.
+   *
+   * @throws IllegalArgumentException if the text is corrupt or has an unsupported format
+   */
+  static DirectoryIdentity parse(String text) {
+    Map<String, String> fields = new LinkedHashMap<>();
+    for (String line : text.lines().toList()) {
+      int equals = line.indexOf('=');
+      if (equals > 0) {
+        fields.put(line.substring(0, equals), line.substring(equals + 1));
+      }
+    }
+    String format = fields.get("format");
+    if (format != null && !isFormat(format)) {
+      throw new IllegalArgumentException(
+          "unsupported format version " + format + " (this release reads version " + FORMAT + ")");
+    }
+    int end = text.indexOf("checksum=");
+    if (end < 0 || !Checksums.crc32cHex(text.substring(0, end)).equals(fields.get("checksum"))) {
+      throw new IllegalArgumentException("the file is damaged (checksum mismatch)");
+    }
+    return new DirectoryIdentity(
+        GroupId.of(field(fields, "group")),
+        NodeId.of(field(fields, "node")),
+        field(fields, "incarnation"),
+        fields.get("backend"));
+  }
+
+  /**
+   * Checks the format version. Earlier releases wrote it in locale-specific digits, which {@code
+   * parseInt} accepts.
+   */
+  private static boolean isFormat(String format) {
+    return format.chars().allMatch(Character::isDigit)
+        && format.length() < 10
+        && Integer.parseInt(format) == FORMAT;
+  }
+
+  private static String field(Map<String, String> fields, String name) {
+    @Nullable String value = fields.get(name);
+    if (value == null) {
+      throw new IllegalArgumentException("the line \"" + name + "=\" is missing");
+    }
+    return value;
+  }
+}

@@ -1,0 +1,85 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import io.quorate.core.log.CorruptEntry;
+import io.quorate.core.log.EntryHeader;
+import io.quorate.disk.files.LogFiles;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads header copies sequentially while the entries are scanned. Corruption does not stop the
+ * scan: an unreadable copy is treated as missing.
+ */
+final class HeaderCopyReader {
+  private static final int WINDOW = 1024;
+
+  private final LogFiles db;
+  private final @Nullable EntryHeader[] window = new @Nullable EntryHeader[WINDOW];
+  private final boolean[] damaged = new boolean[WINDOW];
+  private long first = Long.MAX_VALUE;
+
+  HeaderCopyReader(LogFiles db) {
+    this.db = db;
+  }
+
+  /** Returns the header copy of a slot, or null if there is no valid one. */
+  @Nullable EntryHeader at(long slot) {
+    if (slot < first || slot >= first + WINDOW) {
+      fill(slot);
+    }
+    @Nullable EntryHeader copy = window[(int) (slot - first)];
+    return copy == null ? decoded(slot, db.repairedHeader(slot)) : copy;
+  }
+
+  /**
+   * Returns true if the original header copy is corrupt. Valid only for the slot last looked up.
+   */
+  boolean isDamaged(long slot) {
+    return damaged[(int) (slot - first)];
+  }
+
+  /** Reads one header copy by random access. Returns null if there is no valid one. */
+  static @Nullable EntryHeader one(LogFiles db, long slot) {
+    @Nullable EntryHeader copy = decoded(slot, db.header(slot));
+    return copy == null ? decoded(slot, db.repairedHeader(slot)) : copy;
+  }
+
+  private void fill(long from) {
+    Arrays.fill(window, null);
+    Arrays.fill(damaged, false);
+    first = from;
+    long next = from;
+    LogFiles.@Nullable DamagedRange damage;
+    do {
+      damage =
+          db.visitHeaders(
+              next,
+              from + WINDOW - 1,
+              (slot, copy) -> {
+                int at = (int) (slot - from);
+                window[at] = decoded(slot, copy);
+                damaged[at] = window[at] == null;
+                return true;
+              });
+      if (damage != null) {
+        for (next = damage.firstSlot(); next <= damage.lastSlot(); next++) {
+          damaged[(int) (next - from)] = true;
+        }
+      }
+    } while (damage != null && next < from + WINDOW);
+  }
+
+  private static @Nullable EntryHeader decoded(long slot, byte @Nullable [] copy) {
+    if (copy == null) {
+      return null;
+    }
+    try {
+      EntryHeader header = EntryHeader.decode(copy);
+      return header.slot() == slot ? header : null;
+    } catch (CorruptEntry e) {
+      return null;
+    }
+  }
+}

@@ -1,0 +1,75 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.LogFiles;
+import io.quorate.disk.segments.SegmentFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.ServiceLoader;
+import org.jspecify.annotations.Nullable;
+
+/** Detects the format of a log directory from its contents and opens it. */
+final class LogDirectory {
+  private LogDirectory() {}
+
+  /** Returns the log's format, or null if there is no log yet. */
+  static @Nullable LogKind kindOf(Path path) {
+    if (Files.exists(path.resolve("CURRENT"))) {
+      return LogKind.ROCKSDB;
+    }
+    return SegmentFiles.exists(path) ? LogKind.SEGMENTS : null;
+  }
+
+  /**
+   * Opens or creates a log.
+   *
+   * @param markerState the last state known to be synced, or null if unknown
+   */
+  static LogFiles open(
+      Path path, LogOptions options, SyncMarker.@Nullable SyncedState markerState) {
+    @Nullable LogKind found = kindOf(path);
+    @Nullable LogKind kind = options.kind();
+    if (kind == null) {
+      kind = found == null ? LogKind.SEGMENTS : found;
+    }
+    if (found != null && found != kind) {
+      throw new StorageFault(
+          ("the log in %s was created with disk.log = %s, but the configuration has "
+                  + "disk.log = %s; set disk.log = %s, or use a new data-dir or group")
+              .formatted(path, named(found), named(kind), named(found)));
+    }
+    return kind == LogKind.SEGMENTS
+        ? SegmentFiles.open(path, options.segments(), sequenceOf(markerState))
+        : engine(path, kind).open(path, options);
+  }
+
+  /** Opens an existing log without modifying it. */
+  static LogFiles openReadOnly(Path path, SyncMarker.@Nullable SyncedState markerState) {
+    return kindOf(path) == LogKind.SEGMENTS
+        ? SegmentFiles.openReadOnly(path, sequenceOf(markerState))
+        : engine(path, LogKind.ROCKSDB).openReadOnly(path);
+  }
+
+  private static LogEngine engine(Path path, LogKind kind) {
+    return ServiceLoader.load(LogEngine.class, LogDirectory.class.getClassLoader()).stream()
+        .map(ServiceLoader.Provider::get)
+        .filter(engine -> engine.kind() == kind)
+        .findFirst()
+        .orElseThrow(() ->
+            new StorageFault(
+                ("the log in %s requires RocksDB, which is not on the class path; add the "
+                        + "artifact io.quorate:quorate-storage-rocksdb")
+                    .formatted(path)));
+  }
+
+  private static long sequenceOf(SyncMarker.@Nullable SyncedState markerState) {
+    return markerState == null ? 0 : markerState.sequence();
+  }
+
+  private static String named(LogKind kind) {
+    return kind.name().toLowerCase(Locale.ROOT);
+  }
+}

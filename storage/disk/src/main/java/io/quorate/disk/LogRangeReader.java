@@ -1,0 +1,112 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import io.quorate.core.log.CorruptEntry;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryHeader;
+import io.quorate.core.log.FaultySlot;
+import io.quorate.core.port.LogStore.DamagedEntries;
+import io.quorate.disk.files.LogFiles;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A single read of the log. The writer may concurrently truncate or compact the range being read.
+ */
+final class LogRangeReader implements LogFiles.SlotVisitor {
+  private static final int FAULTY_MAX = 4096;
+
+  private final LogFiles db;
+  private final SortedSet<Long> knownFaulty;
+  private final int bytesMax;
+  private final List<Entry> found = new ArrayList<>();
+  private final List<FaultySlot> faulty = new ArrayList<>();
+  private long bytes;
+  private String reason = "";
+
+  /**
+   * Starts a read.
+   *
+   * @param knownFaulty slots previously found faulty, even if their current content looks valid
+   */
+  LogRangeReader(LogFiles db, SortedSet<Long> knownFaulty, int bytesMax) {
+    this.db = db;
+    this.knownFaulty = knownFaulty;
+    this.bytesMax = bytesMax;
+  }
+
+  /** Returns the entries read, or throws if the read ran into corrupt entries. */
+  List<Entry> result() {
+    if (!faulty.isEmpty()) {
+      String message = LogVerifier.damageMessage(db, faulty.getFirst().slot(), reason);
+      throw new DamagedEntries(message, found, faulty);
+    }
+    return found;
+  }
+
+  @Override
+  public boolean visit(long slot, byte @Nullable [] frame, @Nullable String damage) {
+    bytes += frame == null ? 0 : frame.length;
+    if (!found.isEmpty() && bytes > bytesMax) {
+      return false;
+    }
+    String problem = damage;
+    boolean suspect = db.isRepaired(slot) || knownFaulty.contains(slot);
+    if (frame != null && !suspect) {
+      try {
+        return take(LogVerifier.checked(slot, frame));
+      } catch (CorruptEntry e) {
+        problem = String.valueOf(e.getMessage());
+      }
+    }
+    // Prefer the repaired entry: the original location may hold a wrong entry with valid checksums.
+    @Nullable EntryHeader copy = HeaderCopyReader.one(db, slot);
+    @Nullable Entry entry = LogVerifier.repaired(db, slot, copy);
+    if (entry == null && suspect && frame != null) {
+      try {
+        entry = LogVerifier.checked(slot, frame);
+        if (copy != null && !copy.hash().equals(entry.hash())) {
+          entry = null;
+        }
+      } catch (CorruptEntry e) {
+        problem = String.valueOf(e.getMessage());
+      }
+    }
+    if (entry != null) {
+      bytes += entry.sizeBytes() - (frame == null ? 0 : frame.length);
+      return take(entry);
+    }
+    return damaged(
+        slot, copy, problem == null ? "the entry does not match its header copy" : problem);
+  }
+
+  private boolean take(Entry entry) {
+    if (!faulty.isEmpty() || (!found.isEmpty() && bytes > bytesMax)) {
+      return false;
+    }
+    found.add(entry);
+    return true;
+  }
+
+  private boolean damaged(long slot, @Nullable EntryHeader copy, String problem) {
+    if (slot <= LogVerifier.readBase(db).slot()) {
+      found.clear(); // the prefix was compacted concurrently
+      faulty.clear();
+      return false;
+    }
+    if (slot > LogVerifier.readHead(db).slot()) {
+      return false; // the tail was truncated concurrently
+    }
+    if (copy == null) {
+      throw LogVerifier.damaged(db, slot, problem);
+    }
+    if (faulty.isEmpty()) {
+      reason = problem;
+    }
+    faulty.add(copy.asFaulty());
+    return faulty.size() < FAULTY_MAX;
+  }
+}

@@ -1,0 +1,300 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.CorruptEntry;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryHeader;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.EpochRuns;
+import io.quorate.core.log.FaultySlot;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.LogHead;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.ErrorHints;
+import io.quorate.disk.files.LogFiles;
+import io.quorate.disk.files.MetadataRecord;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Verifies a log from its base to its end. Every entry must have valid checksums and hashes, be in
+ * the right slot, and link to its predecessor. The last entry must match the head record of the
+ * last write group. If an entry fails these checks but its header copy passes, the slot is marked
+ * faulty and the copy takes its place in the hash chain.
+ */
+final class LogVerifier {
+  /** The verified contents of the log. Only the sync marker can show whether a tail is missing. */
+  record VerifiedLog(
+      LogBase base,
+      LogFormat.Head head,
+      byte @Nullable [] hardState,
+      EpochRuns epochs,
+      List<Entry> tail,
+      LogHead end,
+      List<FaultySlot> faulty,
+      List<Entry> configurations,
+      LogSizeTracker size,
+      @Nullable ChainHash hashAtMarker) {}
+
+  private static final int REWRITE_BATCH_SIZE = 1024;
+
+  private final LogFiles db;
+  private final LogFormat.Head head;
+  private final long tailBytesMax;
+  private final long markerSlot;
+  private final HeaderCopyReader copies;
+  private final EpochRuns epochs;
+  private final ArrayDeque<Entry> tail = new ArrayDeque<>();
+  private final List<FaultySlot> faulty = new ArrayList<>();
+  private final List<Entry> configurations = new ArrayList<>();
+  private final List<HeaderRewrite> rewrites = new ArrayList<>();
+  private final LogSizeTracker size;
+  private long tailBytes;
+  private LogHead end;
+  private @Nullable ChainHash hashAtMarker;
+
+  /**
+   * A header copy to rewrite. {@code apart} means that it replaces a bad copy and is stored
+   * separately.
+   */
+  private record HeaderRewrite(long slot, byte[] copy, boolean apart) {}
+
+  private LogVerifier(
+      LogFiles db, LogBase base, LogFormat.Head head, long tailBytesMax, long markerSlot) {
+    this.db = db;
+    this.head = head;
+    this.tailBytesMax = tailBytesMax;
+    this.markerSlot = markerSlot;
+    this.copies = new HeaderCopyReader(db);
+    this.epochs = new EpochRuns(base);
+    this.size = new LogSizeTracker(base.slot());
+    this.end = LogHead.behind(base, null);
+  }
+
+  /**
+   * Verifies the log and rewrites missing or corrupt header copies.
+   *
+   * @param markerSlot the slot whose hash is returned as {@code hashAtMarker}
+   * @throws StorageFault at the first corruption for which there is no redundant copy
+   */
+  static VerifiedLog of(LogFiles db, long tailBytesMax, long markerSlot) {
+    LogBase base = readBase(db);
+    LogFormat.Head head = readHead(db);
+    LogVerifier verifier = new LogVerifier(db, base, head, tailBytesMax, markerSlot);
+    if (markerSlot == base.slot()) {
+      verifier.hashAtMarker = base.hash();
+    }
+    db.walk(base.slot() + 1, head.slot(), /* ahead= */ true, verifier::accept);
+    verifier.rewriteHeaders();
+    verifier.checkEnd();
+    return new VerifiedLog(
+        base,
+        head,
+        readHardState(db),
+        verifier.epochs,
+        List.copyOf(verifier.tail),
+        verifier.end,
+        List.copyOf(verifier.faulty),
+        List.copyOf(verifier.configurations),
+        verifier.size,
+        verifier.hashAtMarker);
+  }
+
+  private void checkEnd() {
+    long[] beyond = {end.slot()};
+    db.visitUntilDamage(
+        head.slot() + 1,
+        Long.MAX_VALUE - 1,
+        /* ahead= */ false,
+        (slot, frame) -> {
+          beyond[0] = slot;
+          return false;
+        });
+    if (beyond[0] != head.slot() || !head.hash().equals(end.hash())) {
+      throw damaged(
+          db,
+          end.slot() + 1,
+          "the log ends at slot %s, but the last write ended at slot %s"
+              .formatted(beyond[0], head.slot()));
+    }
+  }
+
+  private boolean accept(long slot, byte @Nullable [] frame, @Nullable String damage) {
+    @Nullable EntryHeader copy = copies.at(slot);
+    if (copy != null && (!copy.parentHash().equals(end.hash()) || copy.epoch() < end.epoch())) {
+      copy = null;
+    }
+    @Nullable Entry entry = null;
+    String problem = String.valueOf(damage);
+    if (frame != null) {
+      try {
+        entry = verified(slot, frame);
+        if (copy != null && !copy.hash().equals(entry.hash()) && continues(slot, copy)) {
+          entry = null;
+          problem = "found a stale entry that should have been overwritten";
+        }
+      } catch (CorruptEntry e) {
+        problem = String.valueOf(e.getMessage());
+      }
+    }
+    if (entry == null) {
+      entry = repaired(db, slot, copy);
+    }
+    if (entry == null && copy == null) {
+      throw damaged(db, slot, problem);
+    }
+    if (entry != null) {
+      take(entry, copy);
+    } else if (copy != null) {
+      takeFaulty(copy);
+    }
+    epochs.append(slot, end.epoch());
+    if (slot == markerSlot) {
+      hashAtMarker = end.hash();
+    }
+    return true;
+  }
+
+  /**
+   * Returns true if the next slot, or the head record for the last slot, links to this header copy.
+   */
+  private boolean continues(long slot, EntryHeader copy) {
+    if (slot == head.slot()) {
+      return head.hash().equals(copy.hash());
+    }
+    @Nullable EntryHeader next = HeaderCopyReader.one(db, slot + 1);
+    return next != null && next.parentHash().equals(copy.hash());
+  }
+
+  private void take(Entry entry, @Nullable EntryHeader copy) {
+    if (copy == null || !copy.hash().equals(entry.hash())) {
+      boolean apart = copy != null || copies.isDamaged(entry.slot());
+      rewrites.add(new HeaderRewrite(entry.slot(), EntryHeader.copyOf(entry), apart));
+      if (rewrites.size() == REWRITE_BATCH_SIZE) {
+        rewriteHeaders();
+      }
+    }
+    end = LogHead.of(entry);
+    size.append(entry.slot(), entry.sizeBytes());
+    if (entry.kind() == EntryKind.CONFIGURATION) {
+      configurations.add(entry);
+    }
+    tail.addLast(entry);
+    tailBytes += entry.sizeBytes();
+    while (tailBytes > tailBytesMax && tail.size() > 1) {
+      tailBytes -= tail.removeFirst().sizeBytes();
+    }
+  }
+
+  private void takeFaulty(EntryHeader copy) {
+    end = LogHead.of(copy);
+    size.append(copy.slot(), copy.sizeBytes());
+    faulty.add(copy.asFaulty());
+    tail.clear();
+    tailBytes = 0;
+  }
+
+  /**
+   * Writes the header copies that are corrupt or missing. Logs of earlier releases have no copies.
+   */
+  private void rewriteHeaders() {
+    if (rewrites.isEmpty()) {
+      return;
+    }
+    db.write(changes -> {
+      for (HeaderRewrite each : rewrites) {
+        if (each.apart) {
+          changes.putRepairedHeader(each.slot, each.copy);
+        } else {
+          changes.putHeader(each.slot, each.copy);
+        }
+      }
+      return true;
+    });
+    rewrites.clear();
+  }
+
+  private Entry verified(long slot, byte[] frame) throws CorruptEntry {
+    Entry entry = checked(slot, frame);
+    entry.verifyHashes();
+    if (!entry.parentHash().equals(end.hash())) {
+      throw new CorruptEntry("the entry does not link to slot " + end.slot());
+    }
+    if (entry.epoch() < end.epoch()) {
+      throw new CorruptEntry("the entry's epoch is lower than that of slot " + end.slot());
+    }
+    return entry;
+  }
+
+  /** Decodes an entry and verifies its checksums and slot. */
+  static Entry checked(long slot, byte[] frame) throws CorruptEntry {
+    Entry entry = Entry.decode(frame);
+    entry.verifyBody();
+    if (entry.slot() != slot) {
+      throw new CorruptEntry("found the entry for slot " + entry.slot() + " instead");
+    }
+    return entry;
+  }
+
+  /** Returns the repaired entry of a slot, or null if none matches the header copy. */
+  static @Nullable Entry repaired(LogFiles db, long slot, @Nullable EntryHeader copy) {
+    byte @Nullable [] frame = db.repaired(slot);
+    if (frame == null || copy == null) {
+      return null;
+    }
+    try {
+      Entry entry = checked(slot, frame);
+      entry.verifyHashes();
+      return entry.hash().equals(copy.hash()) ? entry : null;
+    } catch (CorruptEntry e) {
+      return null;
+    }
+  }
+
+  static LogBase readBase(LogFiles db) {
+    byte @Nullable [] record = db.record(MetadataRecord.BASE);
+    try {
+      return record == null ? LogBase.EMPTY : LogFormat.decodeBase(record);
+    } catch (CorruptEntry e) {
+      throw damagedRecord(db, e);
+    }
+  }
+
+  static LogFormat.Head readHead(LogFiles db) {
+    byte @Nullable [] record = db.record(MetadataRecord.HEAD);
+    try {
+      return record == null ? LogFormat.Head.NONE : LogFormat.decodeHead(record);
+    } catch (CorruptEntry e) {
+      throw damagedRecord(db, e);
+    }
+  }
+
+  static byte @Nullable [] readHardState(LogFiles db) {
+    byte @Nullable [] record = db.record(MetadataRecord.HARD_STATE);
+    try {
+      return record == null ? null : LogFormat.verifyChecksum(record, "hard-state");
+    } catch (CorruptEntry e) {
+      throw damagedRecord(db, e);
+    }
+  }
+
+  static StorageFault damaged(LogFiles db, long slot, String what) {
+    return new StorageFault(damageMessage(db, slot, what));
+  }
+
+  static String damageMessage(LogFiles db, long slot, String what) {
+    return "the log in %s is damaged at slot %s, which was already synced: %s; %s"
+        .formatted(db.path(), slot, what, ErrorHints.REPLACE);
+  }
+
+  private static StorageFault damagedRecord(LogFiles db, CorruptEntry cause) {
+    return new StorageFault(
+        "the log in %s is damaged: %s; %s"
+            .formatted(db.path(), cause.getMessage(), ErrorHints.REPLACE),
+        cause);
+  }
+}

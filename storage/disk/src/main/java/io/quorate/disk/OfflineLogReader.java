@@ -1,0 +1,52 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the entries in the data directory of a stopped replica. */
+public final class OfflineLogReader implements LogInspector.Visitor {
+  private final Consumer<Entry> entries;
+
+  private OfflineLogReader(Consumer<Entry> entries) {
+    this.entries = entries;
+  }
+
+  /** Passes the undamaged entries to {@code entries}, in order. The verdict names any damage. */
+  public static LogInspector.InspectionResult read(Path directory, Consumer<Entry> entries) {
+    return LogInspector.inspectLogOnly(directory, new OfflineLogReader(entries));
+  }
+
+  @Override
+  public void entry(Entry entry, @Nullable String damage) {
+    if (damage == null) {
+      entries.accept(entry);
+    }
+  }
+
+  @Override
+  public void identity(DirectoryIdentity identity) {}
+
+  @Override
+  public void hardState(byte @Nullable [] hardState) {}
+
+  @Override
+  public void base(LogBase base) {}
+
+  @Override
+  public void unreadable(long firstSlot, long lastSlot, String damage) {}
+
+  @Override
+  public void marker(long markerGroup, long markerSlot, long logGroup) {}
+
+  @Override
+  public void snapshot(SnapshotRef snapshot, @Nullable String damage) {}
+
+  @Override
+  public void unreadableSnapshot(Path file, String damage) {}
+}

@@ -1,0 +1,56 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.files;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import org.jspecify.annotations.Nullable;
+
+/** Suggested fixes for operators, appended to this module's error messages. */
+public final class ErrorHints {
+  /**
+   * The fix for a log that cannot be trusted. Emptying the directory erases the replica's votes and
+   * acknowledged entries, so a committed command could be lost. It is safe only once all other
+   * members have those entries and have moved past the terms in which the replica voted. The
+   * message states this condition, and {@code docs/operating/recovery.md} explains it.
+   */
+  public static final String REPLACE =
+      "keep the directory and leave this replica stopped. The group stays "
+          + "available while a majority of its members is running. Starting with an "
+          + "empty directory can lose acknowledged commands. It is safe only if, while "
+          + "this replica was stopped, a write succeeded and 'quorate status' then "
+          + "showed all other members up, with the same leader and epoch and no lag. "
+          + "See 'Lost or damaged files' in docs/operating/recovery.md";
+
+  /** The fix for a full disk. */
+  public static final String SPACE = "free some space on the disk and restart";
+
+  private ErrorHints() {}
+
+  /** Returns the fix for a failed file operation. */
+  public static String of(IOException e) {
+    @Nullable String remedy = ofText(String.valueOf(e.getMessage()));
+    if (remedy != null) {
+      return remedy;
+    }
+    return e instanceof AccessDeniedException ? writable() : "check the disk";
+  }
+
+  /** Returns the fix for an operating system error message, or null if it is not recognized. */
+  public static @Nullable String ofText(String message) {
+    if (message.contains("No space left") || message.contains("File too large")) {
+      return SPACE;
+    }
+    if (message.contains("Permission denied")) {
+      return writable();
+    }
+    if (message.contains("Read-only file system")) {
+      return "mount it writable";
+    }
+    return null;
+  }
+
+  private static String writable() {
+    return "make it writable for user " + System.getProperty("user.name");
+  }
+}

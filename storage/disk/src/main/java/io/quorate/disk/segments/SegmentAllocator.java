@@ -1,0 +1,368 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.segments;
+
+import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.DiskSpace;
+import io.quorate.disk.files.DurableFiles;
+import io.quorate.disk.files.ErrorHints;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names, allocates and recycles the files in the log directory.
+ *
+ * <pre>
+ * 0000000012-9f3ab210.segment       serial number and 32 random bits, together the incarnation
+ * 0000000005-01c48e77.spare         fully allocated, to be reused with a new incarnation
+ * 5d1f0a7be2c94386.allocating       a spare that is still being filled with zeros
+ * reserve.spare                     a small spare for when the disk is full
+ * </pre>
+ *
+ * <p>A file is filled with zeros and synced before it gets its final name. Later syncs then need no
+ * metadata update, and a full disk is detected during allocation. The random bits prevent a file's
+ * old content, or client data, from being mistaken for a write group.
+ *
+ * <p>The first segment is small, and each later one doubles up to the configured size, so a mostly
+ * idle log uses little space. The next file is allocated incrementally as the active one fills, so
+ * that writing zeros never delays a sync for long.
+ *
+ * <p>When space is low, new files are limited to the space available to commands. The reserve file
+ * is used last. It lets a replica vote even if another process filled the disk.
+ *
+ * <p>Only the log's writer thread uses this class. At most one allocation step runs in the
+ * background, with exclusive access to its file.
+ */
+final class SegmentAllocator {
+  /** Accepts any Unicode digits, because earlier releases formatted the serial number by locale. */
+  private static final Pattern SEGMENT = Pattern.compile("(\\p{Nd}{10})-([0-9a-f]{8})\\.segment");
+
+  private static final String SPARE = ".spare";
+  private static final String ALLOCATING = ".allocating";
+  private static final long FIRST_BYTES = 1 << 20;
+  private static final String RESERVE = "reserve" + SPARE;
+  private static final long RESERVE_BYTES = 256 << 10;
+
+  /** A file that may be overwritten. */
+  private record SpareFile(Path path, long bytes) {}
+
+  private final Path path;
+  private final SegmentOptions options;
+  private final Segment.Opener files;
+  private final DiskSpace space;
+  private final SecureRandom random = new SecureRandom();
+  private final List<SpareFile> spares = new ArrayList<>();
+  private final AtomicLong allocated = new AtomicLong();
+  private final AtomicLong recycled = new AtomicLong();
+  private volatile int spareCount;
+  private long lastSerial;
+  private long lastBytes;
+  private boolean reserved;
+  private @Nullable FilePreallocation ahead;
+  private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
+
+  /** Set if preallocation failed. It is not retried until the file is needed. */
+  private volatile boolean aheadFailed;
+
+  SegmentAllocator(Path path, SegmentOptions options, Segment.Opener files) {
+    this.path = path;
+    this.options = options;
+    this.files = files;
+    this.space = new DiskSpace(path);
+  }
+
+  /** Returns true if the directory contains segments. */
+  static boolean exists(Path path) {
+    if (!Files.isDirectory(path)) {
+      return false;
+    }
+    try {
+      return !segmentsIn(path).isEmpty();
+    } catch (IOException e) {
+      throw new StorageFault(
+          "failed to list the files in %s: %s; %s"
+              .formatted(path, e.getMessage(), ErrorHints.of(e)),
+          e);
+    }
+  }
+
+  private static List<SegmentFileName> segmentsIn(Path path) throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).endsWith(".segment"))
+          .map(SegmentFileName::of)
+          .sorted(Comparator.comparingLong(SegmentFileName::serial))
+          .toList();
+    }
+  }
+
+  /** A parsed segment file name. */
+  private record SegmentFileName(Path file, long serial, long salt) {
+    /**
+     * Parses a file name. Fails if it is malformed, because skipping the segment would change the
+     * log.
+     */
+    static SegmentFileName of(Path file) {
+      Matcher name = SEGMENT.matcher(String.valueOf(file.getFileName()));
+      if (!name.matches()) {
+        throw new StorageFault(
+            ("the log in %s has a segment with an invalid file name, %s; set "
+                    + "LC_ALL=C.UTF-8 for this process, or restore the original name")
+                .formatted(file.getParent(), file.getFileName()));
+      }
+      return new SegmentFileName(
+          file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2), 16));
+    }
+  }
+
+  /** Opens all segments, the oldest first. */
+  List<Segment> open(boolean readOnly) throws IOException {
+    List<Segment> segments = new ArrayList<>();
+    for (SegmentFileName name : segmentsIn(path)) {
+      lastSerial = name.serial;
+      long incarnation = lastSerial << 32 | name.salt;
+      Segment segment = Segment.open(files, name.file, incarnation, readOnly);
+      lastBytes = segment.size();
+      segments.add(segment);
+    }
+    return segments;
+  }
+
+  /** Creates the directory if necessary and collects the spares left by an earlier process. */
+  void prepare() throws IOException {
+    DurableFiles.createDirectories(path);
+    List<Path> found;
+    try (Stream<Path> files = Files.list(path)) {
+      found = files.toList();
+    }
+    for (Path file : found) {
+      if (file.toString().endsWith(ALLOCATING)) {
+        Files.delete(file);
+      } else if (file.endsWith(RESERVE)) {
+        reserved = Files.size(file) == RESERVE_BYTES;
+      } else if (file.toString().endsWith(SPARE)) {
+        keep(file, found.size());
+      }
+    }
+    reserve();
+    DurableFiles.syncDirectory(path);
+  }
+
+  /** Allocates the reserve file, unless it exists or the disk is already full. */
+  private void reserve() throws IOException {
+    if (reserved || space.forCommands() < RESERVE_BYTES) {
+      return;
+    }
+    try {
+      FilePreallocation begun = allocation(RESERVE_BYTES);
+      begun.advance(RESERVE_BYTES);
+      Files.move(begun.finish(), path.resolve(RESERVE), StandardCopyOption.ATOMIC_MOVE);
+      reserved = true;
+    } catch (IOException e) {
+      if (!DiskSpace.isFull(e)) {
+        throw e;
+      }
+    }
+  }
+
+  /** Returns the preallocated bytes, which stay usable if the disk fills up. */
+  private long preallocatedBytes() {
+    @Nullable FilePreallocation next = ahead;
+    return (next == null ? 0 : next.written()) + spares.stream().mapToLong(SpareFile::bytes).sum();
+  }
+
+  /**
+   * Returns the bytes available for new segments, excluding reserved space. Recreates the reserve
+   * file once there is enough free space.
+   */
+  long freeBytesForCommands() throws IOException {
+    long freeBytes = space.forCommands();
+    if (!reserved && freeBytes >= space.margin()) {
+      reserve();
+    }
+    return sum(freeBytes, preallocatedBytes());
+  }
+
+  /** Returns the bytes available for new segments, including reserved space. */
+  long freeBytes() {
+    return sum(space.free(), preallocatedBytes() + (reserved ? RESERVE_BYTES : 0));
+  }
+
+  private static long sum(long free, long bytes) {
+    return free > Long.MAX_VALUE - bytes ? Long.MAX_VALUE : free + bytes;
+  }
+
+  /** Keeps a full-size file as a spare if more are needed, and deletes the file otherwise. */
+  private void keep(Path spare, int atMost) throws IOException {
+    if (spares.size() < atMost && Files.size(spare) == options.segmentBytes()) {
+      spares.add(new SpareFile(spare, options.segmentBytes()));
+      spareCount = spares.size();
+    } else {
+      Files.delete(spare);
+    }
+  }
+
+  /** Returns the next segment to write. Its directory entry is durable. */
+  Segment next(long bytes) throws IOException {
+    SpareFile spare = spareOf(bytes);
+    lastSerial++;
+    int salt = random.nextInt();
+    Path file = path.resolve(String.format(Locale.ROOT, "%010d-%08x.segment", lastSerial, salt));
+    DurableFiles.rename(spare.path, file);
+    lastBytes = spare.bytes;
+    return Segment.open(files, file, lastSerial << 32 | Integer.toUnsignedLong(salt), false);
+  }
+
+  private SpareFile spareOf(long bytes) throws IOException {
+    for (int i = spares.size() - 1; i >= 0; i--) {
+      if (spares.get(i).bytes >= bytes) {
+        SpareFile spare = spares.remove(i);
+        spareCount = spares.size();
+        return spare;
+      }
+    }
+    @Nullable FilePreallocation begun = stopAllocating();
+    if (begun != null && begun.bytes() < bytes) {
+      begun.discard();
+      begun = null;
+    }
+    try {
+      return finished(begun == null ? allocation(Math.max(bytesOfNext(), bytes)) : begun);
+    } catch (IOException e) {
+      if (!DiskSpace.isFull(e)) {
+        throw e;
+      }
+      if (!reserved || bytes > RESERVE_BYTES) {
+        throw new NoSpace("the disk of %s is full; free some space".formatted(path), e);
+      }
+      reserved = false;
+      return new SpareFile(path.resolve(RESERVE), RESERVE_BYTES);
+    }
+  }
+
+  private long bytesOfNext() {
+    long wanted = Math.min(options.segmentBytes(), Math.max(FIRST_BYTES, 2 * lastBytes));
+    long pages = space.forCommands() / WriteGroupHeader.PAGE_BYTES * WriteGroupHeader.PAGE_BYTES;
+    return Math.min(wanted, Math.max(RESERVE_BYTES, pages));
+  }
+
+  private FilePreallocation allocation(long bytes) throws IOException {
+    return FilePreallocation.begin(
+        path.resolve(HexFormat.of().toHexDigits(random.nextLong()) + ALLOCATING), bytes);
+  }
+
+  private SpareFile finished(FilePreallocation allocation) throws IOException {
+    allocation.advance(allocation.bytes());
+    Path file = allocation.finish();
+    Path spare = path.resolve(String.valueOf(file.getFileName()).replace(ALLOCATING, SPARE));
+    Files.move(file, spare, StandardCopyOption.ATOMIC_MOVE);
+    allocated.incrementAndGet();
+    return new SpareFile(spare, allocation.bytes());
+  }
+
+  /**
+   * Preallocates the next file at a pace that completes it when the active one is half full. Never
+   * blocks or fails: errors are reported when the file is needed.
+   */
+  void preallocate(long used, long of) {
+    if (!step.isDone() || aheadFailed || options.spares() == 0) {
+      return;
+    }
+    @Nullable FilePreallocation next = ahead;
+    if (next == null && spares.isEmpty() && space.forCommands() >= RESERVE_BYTES) {
+      next = startPreallocation();
+    }
+    if (next == null) {
+      return;
+    }
+    long due = Math.min(next.bytes(), 2 * used * next.bytes() / of); // file sizes fit in 31 bits
+    if (next.written() < due) {
+      FilePreallocation stepping = next;
+      step =
+          CompletableFuture.runAsync(
+              () -> advance(stepping, due), task -> Thread.ofVirtual().start(task));
+    }
+  }
+
+  private @Nullable FilePreallocation startPreallocation() {
+    try {
+      ahead = allocation(bytesOfNext());
+    } catch (IOException e) {
+      aheadFailed = true;
+    }
+    return ahead;
+  }
+
+  private void advance(FilePreallocation allocation, long through) {
+    try {
+      allocation.advance(through);
+    } catch (IOException e) {
+      aheadFailed = true;
+    }
+  }
+
+  /** Waits for the running step and hands the allocation, if any, to the caller. */
+  private @Nullable FilePreallocation stopAllocating() {
+    step.join();
+    @Nullable FilePreallocation begun = ahead;
+    ahead = null;
+    if (begun != null && aheadFailed) {
+      begun.discard();
+      begun = null;
+    }
+    aheadFailed = false;
+    return begun;
+  }
+
+  /**
+   * Turns obsolete segments into spares. If more are freed at once than the configured number, that
+   * many are kept, because the log will need as many again before the next compaction.
+   */
+  void recycle(List<Segment> segments) throws IOException {
+    for (Segment segment : segments) {
+      segment.close();
+      Path spare = path.resolve(segment.toString().replace(".segment", SPARE));
+      Files.move(segment.path(), spare, StandardCopyOption.ATOMIC_MOVE);
+      recycled.incrementAndGet();
+      keep(spare, Math.max(options.spares(), segments.size()));
+    }
+  }
+
+  /** Discards any unfinished allocation. */
+  void close() {
+    @Nullable FilePreallocation begun = stopAllocating();
+    if (begun != null) {
+      begun.discard();
+    }
+  }
+
+  /** Returns the number of files allocated so far. Thread-safe. */
+  long allocated() {
+    return allocated.get();
+  }
+
+  /** Returns the number of segments recycled so far. Thread-safe. */
+  long recycled() {
+    return recycled.get();
+  }
+
+  /** Returns the number of available spares. Thread-safe. */
+  int spares() {
+    return spareCount;
+  }
+}

@@ -1,0 +1,233 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.segments;
+
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.ErrorHints;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Scans all segments in order, rebuilds the index and determines where the log ends.
+ *
+ * <p>A write group is written only after its predecessor was synced, so any trace of a group proves
+ * that all earlier groups were synced. Bad data in those is corruption rather than a torn write,
+ * and log verification handles it using the header copies. Only the last group can be torn. It is
+ * kept if it is intact or the marker records it as synced. Otherwise it is treated as never
+ * acknowledged.
+ *
+ * <p>If both blocks of a group are unreadable and later groups follow in the same segment, the
+ * group's contents are unknown, which is a storage fault. However, if another segment follows, the
+ * log restarts there, since each segment begins with all records. Log verification then detects any
+ * missing entry.
+ */
+final class SegmentRecovery {
+  private static final int CRC_STEP_BYTES = 128 << 10;
+
+  private final SegmentIndex index;
+  private final long markerSequence;
+  private long number;
+  private long highestSeen;
+  private long lostAfter = -1;
+  private @Nullable Segment lostIn;
+  private @Nullable WriteGroupHeader last;
+  private @Nullable Segment active;
+  private long remainsEnd;
+  private long lastBegin;
+  private long end;
+
+  private SegmentRecovery(SegmentIndex index, long markerSequence) {
+    this.index = index;
+    this.markerSequence = markerSequence;
+  }
+
+  /**
+   * Populates an index from the segments.
+   *
+   * @param markerSequence the number of the last group known to be synced, or 0 if none
+   */
+  static SegmentRecovery of(List<Segment> segments, SegmentIndex index, long markerSequence)
+      throws IOException {
+    SegmentRecovery scan = new SegmentRecovery(index, markerSequence);
+    for (Segment segment : segments) {
+      index.add(segment);
+      scan.scan(segment);
+    }
+    scan.decideLast();
+    return scan;
+  }
+
+  private void scan(Segment segment) throws IOException {
+    BufferedSegmentReader window = new BufferedSegmentReader(segment);
+    long position = 0;
+    while (position < segment.size()) {
+      @Nullable WriteGroupHeader block =
+          WriteGroupHeader.at(window, position, segment.incarnation());
+      if (block == null || block.offset != position || !follows(block)) {
+        block = onNextPage(window, segment, position);
+      }
+      if (block == null) {
+        block = search(window, segment, position);
+      }
+      if (block == null) {
+        return;
+      }
+      accept(block, segment);
+      position = block.end();
+    }
+  }
+
+  /** Returns the next consecutive group if it starts at the next page boundary, or null. */
+  private @Nullable WriteGroupHeader onNextPage(
+      BufferedSegmentReader window, Segment segment, long position) throws IOException {
+    long page = WriteGroupHeader.nextPage(position);
+    @Nullable WriteGroupHeader block = WriteGroupHeader.at(window, page, segment.incarnation());
+    boolean next =
+        block != null && last != null && block.offset == page && block.number == last.number + 1;
+    return next ? block : null;
+  }
+
+  private boolean follows(WriteGroupHeader block) {
+    return last == null || block.number > last.number;
+  }
+
+  /**
+   * Searches forward from {@code from} for either block of a later group. Returns null if there is
+   * none.
+   */
+  private @Nullable WriteGroupHeader search(
+      BufferedSegmentReader window, Segment segment, long from) throws IOException {
+    for (long at = from; at < segment.size(); at += WriteGroupHeader.ALIGNMENT) {
+      @Nullable WriteGroupHeader block = WriteGroupHeader.at(window, at, segment.incarnation());
+      if (block != null && block.offset >= from && follows(block)) {
+        return block;
+      }
+      if (block != null && segment == active) {
+        remainsEnd = Math.max(remainsEnd, block.end());
+      }
+    }
+    return null;
+  }
+
+  private void accept(WriteGroupHeader block, Segment segment) {
+    applyPending();
+    boolean continues = last == null ? block.offset == 0 : block.number == last.number + 1;
+    if (!continues) {
+      lostAfter = lostAfter < 0 ? number : lostAfter;
+      lostIn = segment;
+    }
+    if (lostAfter >= 0 && block.offset == 0) {
+      index.clear();
+      lostAfter = -1;
+    }
+    last = block;
+    active = segment;
+    remainsEnd = 0;
+    highestSeen = block.number;
+  }
+
+  /** Applies the pending group to the index, once it is known not to be torn. */
+  private void applyPending() {
+    WriteGroupHeader group = last;
+    Segment segment = active;
+    if (group != null && segment != null) {
+      index.apply(group, segment);
+      number = group.number;
+    }
+  }
+
+  private void decideLast() throws IOException {
+    WriteGroupHeader group = last;
+    Segment segment = active;
+    if (group == null || segment == null) {
+      return;
+    }
+    lastBegin = group.offset;
+    if (group.number <= markerSequence || isWhole(group, segment)) {
+      applyPending();
+      end = group.end();
+    } else {
+      remainsEnd = Math.max(remainsEnd, group.end());
+      end = group.offset;
+    }
+  }
+
+  private static boolean isWhole(WriteGroupHeader group, Segment segment) throws IOException {
+    BufferedSegmentReader window = new BufferedSegmentReader(segment);
+    @Nullable WriteGroupHeader before =
+        WriteGroupHeader.at(window, group.offset, segment.incarnation());
+    @Nullable WriteGroupHeader behind =
+        WriteGroupHeader.at(window, group.trailerAt(), segment.incarnation());
+    if (before == null || behind == null) {
+      return false;
+    }
+    CRC32C crc = new CRC32C();
+    long at = group.bodiesAt();
+    long left = group.bodyBytes();
+    while (left > 0) {
+      byte[] piece = window.bytes(at, (int) Math.min(left, CRC_STEP_BYTES));
+      crc.update(piece);
+      at += piece.length;
+      left -= piece.length;
+    }
+    return (int) crc.getValue() == group.bodyCrc;
+  }
+
+  /** Returns the number of the last group before any gap. */
+  long number() {
+    return lostAfter >= 0 ? lostAfter : number;
+  }
+
+  /** Returns the number of the last group that the scan shows to have been synced. */
+  long syncedNumber() {
+    return Math.max(highestSeen - 1, number());
+  }
+
+  /** Returns the segment in which the log ends, or null if there is none. */
+  @Nullable Segment active() {
+    return active;
+  }
+
+  /** Returns the offset at which writing resumes. */
+  long end() {
+    return end;
+  }
+
+  /** Throws if a group is missing from the middle of the log. */
+  void failIfGap(Path path) {
+    if (lostAfter >= 0) {
+      throw new StorageFault(
+          ("the log in %s is damaged in %s: data after write group %s is lost, but "
+                  + "was synced up to write group %s; %s")
+              .formatted(path, lostIn, lostAfter, highestSeen - 1, ErrorHints.REPLACE));
+    }
+  }
+
+  /**
+   * Makes the recovered log durable. First zeroes the remains of a torn group, so that they cannot
+   * be mistaken for part of a group written there later.
+   *
+   * <p>Recovered data may exist only in the page cache: a killed process leaves dirty pages, and a
+   * failed sync leaves unwritten pages marked clean. The last group is therefore rewritten. Earlier
+   * groups were synced before it was started, unless syncing was disabled.
+   */
+  void makeDurable(List<Segment> segments, boolean sync) throws IOException {
+    Segment segment = active;
+    if (segment == null) {
+      return;
+    }
+    if (remainsEnd > end) {
+      segment.write(ByteBuffer.allocate(Math.toIntExact(remainsEnd - end)), end);
+    }
+    if (sync) {
+      segment.writeAgain(lastBegin, end);
+      for (Segment each : segments) {
+        each.force();
+      }
+    }
+  }
+}

@@ -1,0 +1,159 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.segments;
+
+import io.quorate.core.check.Check;
+import io.quorate.disk.files.LogWriteBatch;
+import io.quorate.disk.files.MetadataRecord;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.zip.CRC32C;
+
+/**
+ * A write group under construction. Changes that cancel out are dropped, which leaves at most one
+ * truncation, then repairs, then consecutive entries.
+ */
+final class SegmentWriteBatch implements LogWriteBatch {
+  private final long lastStored;
+  private final EnumMap<MetadataRecord, byte[]> records = new EnumMap<>(MetadataRecord.class);
+  private final List<byte[]> frames = new ArrayList<>();
+  private final List<byte[]> copies = new ArrayList<>();
+  private final TreeMap<Long, byte[]> repairedFrames = new TreeMap<>();
+  private final TreeMap<Long, byte[]> repairedHeaders = new TreeMap<>();
+  private long firstSlot;
+  private long truncateFrom;
+  private long baseSlot;
+
+  /** Creates an empty group for a log whose last slot is {@code lastStored}. */
+  SegmentWriteBatch(long lastStored) {
+    this.lastStored = lastStored;
+  }
+
+  @Override
+  public void putRecord(MetadataRecord record, byte[] value) {
+    records.put(record, value);
+  }
+
+  @Override
+  public void putEntry(long slot, byte[] frame) {
+    if (frames.isEmpty() || slot != firstSlot + frames.size()) {
+      // A gap means that the base moved past the end, so earlier entries are no longer in the log.
+      Check.that(
+          frames.isEmpty() || slot > firstSlot + frames.size(), "slot %s was added twice", slot);
+      frames.clear();
+      copies.clear();
+      firstSlot = slot;
+    }
+    frames.add(frame);
+  }
+
+  @Override
+  public void putHeader(long slot, byte[] copy) {
+    if (slot == firstSlot + copies.size() && copies.size() < frames.size()) {
+      Check.that(
+          copies.isEmpty() || copy.length == copies.getFirst().length,
+          "header copy has an unexpected length of %s bytes",
+          copy.length);
+      copies.add(copy);
+    } else {
+      repairedHeaders.put(slot, copy);
+    }
+  }
+
+  @Override
+  public void putRepaired(long slot, byte[] frame) {
+    repairedFrames.put(slot, frame);
+  }
+
+  @Override
+  public void putRepairedHeader(long slot, byte[] copy) {
+    repairedHeaders.put(slot, copy);
+  }
+
+  @Override
+  public void truncate(long from, long through) {
+    while (!frames.isEmpty() && firstSlot + frames.size() > from) {
+      frames.removeLast();
+    }
+    while (copies.size() > frames.size()) {
+      copies.removeLast();
+    }
+    repairedFrames.tailMap(from, true).clear();
+    repairedHeaders.tailMap(from, true).clear();
+    if (from <= lastStored && (truncateFrom == 0 || from < truncateFrom)) {
+      truncateFrom = from;
+    }
+  }
+
+  @Override
+  public void forgetThrough(long slot) {
+    repairedFrames.headMap(slot, true).clear();
+    repairedHeaders.headMap(slot, true).clear();
+    baseSlot = Math.max(baseSlot, slot);
+  }
+
+  long truncateFrom() {
+    return truncateFrom;
+  }
+
+  long baseSlot() {
+    return baseSlot;
+  }
+
+  long firstSlot() {
+    return firstSlot;
+  }
+
+  Map<MetadataRecord, byte[]> records() {
+    return records;
+  }
+
+  int[] frameBytes() {
+    return frames.stream().mapToInt(frame -> frame.length).toArray();
+  }
+
+  int copyBytes() {
+    Check.that(copies.size() == frames.size(), "an entry has no header copy");
+    return copies.isEmpty() ? 0 : copies.getFirst().length;
+  }
+
+  List<WriteGroupHeader.RepairRecord> repairs() {
+    List<WriteGroupHeader.RepairRecord> repaired = new ArrayList<>();
+    repairedFrames.forEach((slot, bytes) ->
+        repaired.add(new WriteGroupHeader.RepairRecord(slot, false, bytes.length)));
+    repairedHeaders.forEach(
+        (slot, bytes) -> repaired.add(new WriteGroupHeader.RepairRecord(slot, true, bytes.length)));
+    return repaired;
+  }
+
+  int bodyCrc() {
+    CRC32C crc = new CRC32C();
+    forEachBody(crc::update);
+    return (int) crc.getValue();
+  }
+
+  long bodyBytes() {
+    long[] bytes = {0};
+    forEachBody(body -> bytes[0] += body.length);
+    return bytes[0];
+  }
+
+  /** Returns the encoded size of the group with the given records. */
+  int groupBytes(Map<MetadataRecord, byte[]> with) {
+    int repaired = repairedFrames.size() + repairedHeaders.size();
+    return WriteGroupHeader.groupBytes(
+        WriteGroupHeader.blockBytes(frames.size(), repaired, with), bodyBytes());
+  }
+
+  /** Visits the parts of the body in on-disk order. */
+  void forEachBody(Consumer<byte[]> visitor) {
+    frames.forEach(visitor);
+    repairedFrames.values().forEach(visitor);
+    repairedHeaders.values().forEach(visitor);
+    copies.forEach(visitor);
+  }
+}

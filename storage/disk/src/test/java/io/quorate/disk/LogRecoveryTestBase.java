@@ -1,0 +1,104 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.FaultySlot;
+import io.quorate.disk.files.DurableFiles;
+import io.quorate.sim.contract.LogFixture;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** Base class for tests that crash a log and check the recovered state. */
+abstract class LogRecoveryTestBase {
+  final LogFixture log = LogFixture.empty();
+  Path path;
+
+  /** Returns the kind of log under test. The tests of the RocksDB module override it. */
+  LogKind kind() {
+    return LogKind.SEGMENTS;
+  }
+
+  @BeforeEach
+  void makeDirectory() throws IOException {
+    path = DiskFixtures.fresh();
+  }
+
+  @AfterEach
+  void removeDirectory() throws IOException {
+    DurableFiles.delete(path);
+  }
+
+  /** Writes groups of one entry and a numbered hard state, then simulates a kill. */
+  void writeGroupsAndCrash(int groups, int payloadBytes) throws IOException {
+    Path left;
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1 << 20);
+      for (int i = 1; i <= groups; i++) {
+        List<Entry> entries = List.of(log.random(1, payloadBytes));
+        storage.log().write(List.of(log.write(hardState(i), 0, null, entries)));
+      }
+      left = DiskFixtures.copy(path);
+    }
+    DurableFiles.delete(path);
+    path = left;
+  }
+
+  static byte[] hardState(int group) {
+    return new byte[] {9, 9, (byte) group};
+  }
+
+  DiskStorage open() {
+    return DiskFixtures.open(path, kind());
+  }
+
+  RecoveredLog reopen() {
+    try (DiskStorage storage = open()) {
+      DurableState state = storage.log().recover(null, Long.MAX_VALUE);
+      List<Entry> read =
+          storage.log().read(state.base().slot() + 1, state.epochs().lastSlot(), Integer.MAX_VALUE);
+      assertThat(read).hasSameSizeAs(state.tail());
+      assertThat(state.faulty()).isEmpty();
+      return new RecoveredLog(state.tail().size(), state.headCertain(), state.hardState());
+    }
+  }
+
+  record RecoveredLog(int entries, boolean certain, byte[] hardState) {}
+
+  void append(long from, long through) {
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1);
+      storage.log().write(List.of(log.append(log.entries(from, through))));
+    }
+  }
+
+  /**
+   * Writes a hard state, as a protocol does when it learns that the tail of its log may be lost.
+   */
+  void writeHardState(int group) {
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1);
+      storage.log().write(List.of(log.write(hardState(group), 0, null, List.of())));
+    }
+  }
+
+  List<FaultySlot> recoveredFaulty() {
+    try (DiskStorage storage = open()) {
+      return storage.log().recover(null, 1).faulty();
+    }
+  }
+
+  FaultySlot faulty(long slot) {
+    return new FaultySlot(slot, log.entry(slot).epoch(), log.entry(slot).hash());
+  }
+
+  List<Entry> entriesOf(List<FaultySlot> slots) {
+    return slots.stream().map(faulty -> log.entry(faulty.slot())).toList();
+  }
+}

@@ -1,0 +1,283 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Memory;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.files.DurableFiles;
+import io.quorate.disk.segments.SegmentCorruptor;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests recovery from a torn or lost log tail or sync marker, for each log format. */
+class LostTailTest extends LogRecoveryTestBase {
+
+  /** Returns the file that the log currently appends to. */
+  private Path newest() throws IOException {
+    String ending = kind() == LogKind.SEGMENTS ? ".segment" : ".log";
+    List<Path> logs = DiskFixtures.files(path.resolve("log"), ending);
+    return logs.get(logs.size() - 1);
+  }
+
+  /** Makes the last group unreadable. */
+  private void loseLastGroup() throws IOException {
+    if (kind() == LogKind.SEGMENTS) {
+      SegmentCorruptor.corruptLastBlocks(path.resolve("log"), true, true);
+      return;
+    }
+    try (RandomAccessFile file = new RandomAccessFile(newest().toFile(), "rw")) {
+      file.setLength(file.length() - 5);
+    }
+  }
+
+  @Test
+  void aKilledProcessLosesNothing() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    RecoveredLog found = reopen();
+    assertThat(found.entries()).isEqualTo(20);
+    assertThat(found.certain()).isTrue();
+    assertThat(found.hardState()).isEqualTo(hardState(20));
+  }
+
+  @Test
+  void aTornGroupThatWasNeverSyncedLeavesTheHeadCertain() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    Path wal = newest();
+    byte[] bytes = Files.readAllBytes(wal);
+    int frame = DiskFixtures.find(wal, log.entry(20).frame());
+    int next = DiskFixtures.find(wal, log.entry(19).frame());
+    // Simulate a torn write of group 21: a partial record followed by zeros or garbage.
+    int end =
+        kind() == LogKind.SEGMENTS
+            ? (int) SegmentCorruptor.endOf(path.resolve("log"), 20)
+            : bytes.length;
+    byte[] torn = Arrays.copyOf(bytes, Math.max(bytes.length, end + 150));
+    System.arraycopy(bytes, next, torn, end, 90);
+    Files.write(wal, torn);
+    assertThat(frame).isGreaterThan(next);
+
+    RecoveredLog found = reopen();
+    assertThat(found.entries()).isEqualTo(20);
+    assertThat(found.certain()).isTrue();
+  }
+
+  @Test
+  void lostTailIsUncertainUntilHardStateIsWritten() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    cutBefore(16);
+
+    RecoveredLog found = reopen();
+    assertThat(found.entries()).isEqualTo(15);
+    assertThat(found.certain()).isFalse();
+    // The vote survives the loss, because the marker has a copy of the hard state.
+    assertThat(found.hardState()).isEqualTo(hardState(20));
+
+    // The head stays uncertain after a restart.
+    assertThat(reopen().certain()).isFalse();
+    // Regaining the old length is not enough, because the marker may predate the lost writes.
+    append(16, 20);
+    found = reopen();
+    assertThat(found.entries()).isEqualTo(20);
+    assertThat(found.certain()).isFalse();
+    writeHardState(21);
+    found = reopen();
+    assertThat(found.entries()).isEqualTo(20);
+    assertThat(found.certain()).isTrue();
+    assertThat(found.hardState()).isEqualTo(hardState(21));
+  }
+
+  /** Truncates the newest file in the middle of the given slot. */
+  private void cutBefore(long slot) throws IOException {
+    Path wal = newest();
+    int at = DiskFixtures.find(wal, log.entry(slot).frame());
+    assertThat(at).isPositive();
+    try (RandomAccessFile file = new RandomAccessFile(wal.toFile(), "rw")) {
+      file.setLength(at + 10);
+    }
+  }
+
+  @Test
+  void aLostMarkerMakesTheHeadUncertain() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    Files.delete(path.resolve("marker"));
+    assertThat(reopen())
+        .usingRecursiveComparison()
+        .isEqualTo(new RecoveredLog(20, false, hardState(20)));
+    assertThat(reopen().certain()).isFalse();
+    log.random(2, 10);
+    append(21, 21);
+    assertThat(reopen().certain()).isFalse();
+    writeHardState(21);
+    assertThat(reopen().certain()).isTrue();
+  }
+
+  @Test
+  void lostMarkerMakesHardStateUncertain() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    Path whole = DiskFixtures.copy(path);
+    loseLastGroup();
+    assertThat(memory()).isEqualTo(Memory.END_LOST);
+    DurableFiles.delete(path);
+    path = whole;
+    loseLastGroup();
+    Files.delete(path.resolve("marker"));
+    assertThat(memory()).isEqualTo(Memory.PROMISES_LOST);
+    assertThat(memory()).as("after another restart").isEqualTo(Memory.PROMISES_LOST);
+  }
+
+  private Memory memory() {
+    try (DiskStorage storage = open()) {
+      return storage.log().recover(null, 1).memory();
+    }
+  }
+
+  @Test
+  void commitSlotSurvivesKill() throws IOException {
+    Path left;
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1);
+      storage.log().write(List.of(log.append(log.random(1, 5, 100))));
+      log.random(1, 100);
+      long syncs = storage.log().meter().syncs();
+      storage.log().write(List.of(note(3)));
+      storage.log().write(List.of(note(4), note(2)));
+      assertThat(storage.log().meter().syncs())
+          .as("recording the commit slot needs no sync")
+          .isEqualTo(syncs);
+      left = DiskFixtures.copy(path);
+    }
+    DurableFiles.delete(path);
+    path = left;
+    assertThat(committed()).isEqualTo(4);
+    append(6, 6);
+    assertThat(committed()).as("commit slot after a later write").isEqualTo(4);
+  }
+
+  private static DurableWrite note(long committed) {
+    return new DurableWrite(9, null, List.of(), 0, null, List.of(), committed);
+  }
+
+  private long committed() {
+    try (DiskStorage storage = open()) {
+      return storage.log().recover(null, 1).committed();
+    }
+  }
+
+  @Test
+  void toleratesOneCorruptMarkerRecord() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    byte[] marker = Files.readAllBytes(path.resolve("marker"));
+    for (int record = 0; record < 2; record++) {
+      DiskFixtures.flip(path.resolve("marker"), record * marker.length / 2 + 40);
+      Path copy = DiskFixtures.copy(path);
+      Path original = path;
+      path = copy;
+      assertThat(reopen().certain()).isTrue();
+      DurableFiles.delete(copy);
+      path = original;
+      Files.write(path.resolve("marker"), marker);
+    }
+    DiskFixtures.flip(path.resolve("marker"), 40);
+    DiskFixtures.flip(path.resolve("marker"), marker.length / 2 + 40);
+    assertThat(reopen().certain()).isFalse();
+  }
+
+  @Test
+  void missingLogIsNotRecreated() throws IOException {
+    writeGroupsAndCrash(5, 200);
+    DurableFiles.delete(path.resolve("log"));
+    assertThatThrownBy(this::reopen)
+        .isInstanceOf(StorageFault.class)
+        .hasMessageContaining("is missing")
+        .hasMessageContaining("keep the directory and leave this replica stopped");
+  }
+
+  @Test
+  void aLogOfAnotherDirectoryIsRefused() throws IOException {
+    writeGroupsAndCrash(5, 200);
+    Path other = DiskFixtures.fresh();
+    DiskFixtures.open(other, kind()).close();
+    DurableFiles.delete(other.resolve("log"));
+    Files.move(path.resolve("log"), other.resolve("log"));
+    Files.move(
+        path.resolve("marker"), other.resolve("marker"), StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.delete(path);
+    path = other;
+    assertThatThrownBy(this::reopen)
+        .isInstanceOf(StorageFault.class)
+        .hasMessageContaining("belongs to another data directory");
+  }
+
+  /** If a synced truncation is lost, the truncated entries must not reappear. */
+  @Test
+  void lostTruncationIsReapplied() throws IOException {
+    Path left;
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1 << 20);
+      storage.log().write(List.of(log.append(log.random(1, 10, 200))));
+      log.truncateFrom(8);
+      storage.log().write(List.of(log.write(hardState(2), 8, null, List.of())));
+      left = DiskFixtures.copy(path);
+    }
+    DurableFiles.delete(path);
+    path = left;
+    loseLastGroup();
+    assertThat(reopen())
+        .usingRecursiveComparison()
+        .isEqualTo(new RecoveredLog(7, true, hardState(2)));
+    assertThat(reopen())
+        .usingRecursiveComparison()
+        .isEqualTo(new RecoveredLog(7, true, hardState(2)));
+  }
+
+  /** If a write that replaced the tail is lost, the old tail must not be reported as certain. */
+  @Test
+  void lostTailOverwriteMakesHeadUncertain() throws IOException {
+    Path left;
+    try (DiskStorage storage = open()) {
+      storage.log().recover(null, 1 << 20);
+      storage.log().write(List.of(log.append(log.random(1, 10, 200))));
+      log.truncateFrom(8);
+      storage.log().write(List.of(log.write(hardState(2), 8, null, log.random(2, 2, 200))));
+      left = DiskFixtures.copy(path);
+    }
+    DurableFiles.delete(path);
+    path = left;
+    loseLastGroup();
+    RecoveredLog found = reopen();
+    assertThat(found.entries()).isEqualTo(10);
+    assertThat(found.certain()).isFalse();
+    assertThat(found.hardState()).isEqualTo(hardState(2));
+  }
+
+  /**
+   * After a failed fsync, the marker may exist only in the page cache. Opening the log therefore
+   * writes it again.
+   */
+  @Test
+  void openRewritesMarker() throws IOException {
+    writeGroupsAndCrash(20, 200);
+    byte[] found = Files.readAllBytes(path.resolve("marker"));
+    assertThat(reopen().certain()).isTrue();
+    byte[] now = Files.readAllBytes(path.resolve("marker"));
+    int half = found.length / 2;
+    int unchanged = Arrays.equals(found, 0, half, now, 0, half) ? 0 : half;
+    Arrays.fill(now, unchanged, unchanged + half, (byte) 0);
+    Files.write(path.resolve("marker"), now);
+    SyncMarker.SyncedState claim = SyncMarker.read(path.resolve("marker"));
+    assertThat(claim).isNotNull();
+    assertThat(claim.group()).isEqualTo(20);
+    assertThat(claim.slot()).isEqualTo(20);
+    assertThat(claim.hardState()).isEqualTo(hardState(20));
+  }
+}

@@ -1,0 +1,224 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.disk.segments;
+
+import io.quorate.core.log.Entry;
+import io.quorate.disk.files.MetadataRecord;
+import io.quorate.disk.segments.SegmentIndex.Location;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/**
+ * Injects corruption into closed segment files. The {@code markerSequence} parameters are the sync
+ * marker's sequence number.
+ */
+public final class SegmentCorruptor {
+  private SegmentCorruptor() {}
+
+  /** Flips a bit in an entry's frame, or in its repaired frame if there is one. */
+  public static void flipFrame(Path log, long markerSequence, long slot, int offset)
+      throws IOException {
+    flip(place(log, markerSequence, slot, false), offset);
+  }
+
+  /** Flips a bit in a header copy. */
+  public static void flipCopy(Path log, long markerSequence, long slot) throws IOException {
+    flip(place(log, markerSequence, slot, true), 20);
+  }
+
+  /** Simulates a misdirected write by overwriting a slot with another slot's frame. */
+  public static void misdirect(Path log, long markerSequence, long slot, long other)
+      throws IOException {
+    Location from = place(log, markerSequence, other, false);
+    Location to = place(log, markerSequence, slot, false);
+    overwrite(to.segment().path(), to.offset(), bytes(from));
+  }
+
+  /** Flips a bit of the hard state in both metadata blocks, keeping the blocks' checksums valid. */
+  public static void flipHardState(Path log) throws IOException {
+    Group last = null;
+    for (Group group : groups(log)) {
+      last = group.block.records.containsKey(MetadataRecord.HARD_STATE) ? group : last;
+    }
+    byte[] hardState = last.block.records.get(MetadataRecord.HARD_STATE);
+    hardState[0] ^= 4;
+    overwrite(last.path, last.block.offset, last.block.encode(true));
+    overwrite(last.path, last.block.trailerAt(), last.block.encode(false));
+  }
+
+  /** Corrupts one or both metadata blocks of the write group that contains the slot. */
+  public static void corruptBlocks(Path log, long slot, boolean before, boolean behind)
+      throws IOException {
+    for (Group group : groups(log)) {
+      long first = group.block.firstSlot;
+      if (slot >= first && slot < first + group.block.frameBytes.length) {
+        corrupt(group, before, behind);
+        return;
+      }
+    }
+    throw new AssertionError("no write group contains slot " + slot);
+  }
+
+  /** Corrupts one or both metadata blocks of the last write group. */
+  public static void corruptLastBlocks(Path log, boolean before, boolean behind)
+      throws IOException {
+    corrupt(groups(log).getLast(), before, behind);
+  }
+
+  private static void corrupt(Group group, boolean before, boolean behind) throws IOException {
+    if (before) {
+      flip(group.path, group.block.offset + 30);
+    }
+    if (behind) {
+      flip(group.path, group.block.trailerAt() + 30);
+    }
+  }
+
+  /** Returns the end offset of the write group that contains the slot. */
+  public static long endOf(Path log, long slot) throws IOException {
+    for (Group group : groups(log)) {
+      if (slot >= group.block.firstSlot
+          && slot < group.block.firstSlot + group.block.frameBytes.length) {
+        return group.block.end();
+      }
+    }
+    throw new AssertionError("no write group contains slot " + slot);
+  }
+
+  /** Appends a torn write: a random prefix of a write group, or a random subset of its sectors. */
+  public static void tear(Path log, long seed) throws IOException {
+    Random random = new Random(seed);
+    List<Segment> segments = new SegmentAllocator(log, options(), FileChannel::open).open(true);
+    SegmentIndex index = new SegmentIndex();
+    try {
+      SegmentRecovery scan = SegmentRecovery.of(segments, index, Long.MAX_VALUE);
+      if (scan.active() == null) {
+        return;
+      }
+      byte[] torn = torn(random, index, scan);
+      if (scan.end() + torn.length <= scan.active().size()) {
+        overwrite(scan.active().path(), scan.end(), torn);
+      }
+    } finally {
+      for (Segment segment : segments) {
+        segment.close();
+      }
+    }
+  }
+
+  private static byte[] torn(Random random, SegmentIndex index, SegmentRecovery scan) {
+    SegmentWriteBatch group = new SegmentWriteBatch(index.last());
+    long slot = Math.max(1, index.last() - random.nextInt(3));
+    group.truncate(slot, index.last());
+    for (int i = random.nextInt(4); i >= 0; i--) {
+      group.putEntry(slot, random(random, Entry.HEADER_BYTES + random.nextInt(900)));
+      group.putHeader(slot++, random(random, Entry.HEADER_BYTES));
+    }
+    group.putRecord(MetadataRecord.HEAD, random(random, 36));
+    WriteGroupHeader block =
+        new WriteGroupHeader(
+            scan.active().incarnation(),
+            scan.number() + 1,
+            (int) scan.end(),
+            group,
+            Map.copyOf(group.records()));
+    byte[] whole = new byte[block.groupBytes];
+    ByteBuffer into = ByteBuffer.wrap(whole);
+    into.put(block.encode(true)).position((int) (block.bodiesAt() - block.offset));
+    group.forEachBody(into::put);
+    into.position((int) (block.trailerAt() - block.offset)).put(block.encode(false));
+    byte[] torn = new byte[whole.length];
+    if (random.nextBoolean()) {
+      System.arraycopy(whole, 0, torn, 0, random.nextInt(whole.length - 12));
+    } else {
+      int missing = random.nextInt((whole.length + 511) / 512);
+      for (int at = 0; at < whole.length; at += 512) {
+        if (at / 512 != missing && random.nextBoolean()) {
+          System.arraycopy(whole, at, torn, at, Math.min(512, whole.length - at));
+        }
+      }
+    }
+    if (random.nextInt(3) == 0) {
+      // Both metadata blocks reached the disk, but part of the body did not.
+      System.arraycopy(whole, 0, torn, 0, block.blockBytes);
+      int behind = (int) (block.trailerAt() - block.offset);
+      System.arraycopy(whole, behind, torn, behind, block.blockBytes);
+      torn[(int) (block.bodiesAt() - block.offset) + 5] ^= 1;
+    }
+    return torn;
+  }
+
+  private static byte[] random(Random random, int length) {
+    byte[] bytes = new byte[length];
+    random.nextBytes(bytes);
+    return bytes;
+  }
+
+  private record Group(Path path, WriteGroupHeader block) {}
+
+  private static List<Group> groups(Path log) throws IOException {
+    List<Group> groups = new ArrayList<>();
+    for (Segment segment : new SegmentAllocator(log, options(), FileChannel::open).open(true)) {
+      try (segment) {
+        BufferedSegmentReader window = new BufferedSegmentReader(segment);
+        WriteGroupHeader block = WriteGroupHeader.at(window, 0, segment.incarnation());
+        while (block != null) {
+          groups.add(new Group(segment.path(), block));
+          long end = block.end();
+          block = WriteGroupHeader.at(window, end, segment.incarnation());
+          if (block == null) {
+            block =
+                WriteGroupHeader.at(window, WriteGroupHeader.nextPage(end), segment.incarnation());
+          }
+        }
+      }
+    }
+    return groups;
+  }
+
+  private static SegmentOptions options() {
+    return new SegmentOptions(false, SegmentOptions.BYTES_MIN, 0);
+  }
+
+  private static Location place(Path log, long markerSequence, long slot, boolean copy) {
+    try (SegmentFiles files = SegmentFiles.openReadOnly(log, markerSequence)) {
+      return files.locate(slot, copy);
+    }
+  }
+
+  private static byte[] bytes(Location location) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(location.length());
+    try (FileChannel file = FileChannel.open(location.segment().path())) {
+      file.read(bytes, location.offset());
+    }
+    return bytes.array();
+  }
+
+  private static void flip(Location location, int offset) throws IOException {
+    flip(location.segment().path(), location.offset() + offset);
+  }
+
+  private static void flip(Path file, long at) throws IOException {
+    ByteBuffer one = ByteBuffer.allocate(1);
+    try (FileChannel channel =
+        FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      channel.read(one, at);
+      one.flip();
+      one.put(0, (byte) (one.get(0) ^ 4));
+      channel.write(one, at);
+    }
+  }
+
+  private static void overwrite(Path file, long at, byte[] bytes) throws IOException {
+    try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+      channel.write(ByteBuffer.wrap(bytes), at);
+    }
+  }
+}

@@ -1,0 +1,334 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.rocksdb;
+
+import io.quorate.core.port.LogStore.StorageFault;
+import java.io.IOError;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
+import org.jspecify.annotations.Nullable;
+import org.rocksdb.AbstractImmutableNativeReference;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.CompressionType;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.Options;
+import org.rocksdb.ReadOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteOptions;
+
+/**
+ * A RocksDB database for state that need not be durable. Like {@link RocksLogFiles}, it protects
+ * native memory: {@link #close} aborts long-running calls, and later calls fail.
+ *
+ * <p>There is one column family and no write-ahead log, so the files always reflect a prefix of the
+ * changes.
+ */
+final class StateDatabase implements AutoCloseable {
+  private static final int READ_AHEAD_BYTES = 2 << 20;
+  private static final long POLL_NANOS = 1_000_000;
+  private static final int POLLS_MAX = 60_000;
+
+  private interface RocksOperation<T extends @Nullable Object> {
+    T run() throws RocksDBException;
+  }
+
+  /** Copies the database's files, which are not deleted during the call. */
+  interface Copier {
+    void copy(List<String> files, long manifestBytes) throws IOException;
+  }
+
+  private final Path path;
+  private final RocksDB db;
+  private final WriteOptions write;
+  private final List<AbstractImmutableNativeReference> natives;
+  private final Set<RocksIterator> views = new HashSet<>(); // guarded by itself
+  private final ReentrantReadWriteLock guard = new ReentrantReadWriteLock();
+  private volatile boolean closing;
+  private boolean closed;
+
+  private StateDatabase(
+      Path path, RocksDB db, WriteOptions write, List<AbstractImmutableNativeReference> natives) {
+    this.path = path;
+    this.db = db;
+    this.write = write;
+    this.natives = natives;
+  }
+
+  /** Opens or creates the database. */
+  static StateDatabase open(Path path, long cacheBytes) {
+    List<AbstractImmutableNativeReference> natives = new ArrayList<>();
+    boolean opened = false;
+    try {
+      Options options = track(natives, new Options());
+      LRUCache cache = track(natives, new LRUCache(cacheBytes));
+      BloomFilter filter = track(natives, new BloomFilter());
+      configure(options);
+      options.setTableFormatConfig(
+          new BlockBasedTableConfig()
+              .setBlockCache(cache)
+              .setFilterPolicy(filter)
+              .setBlockSize(16 << 10));
+      WriteOptions write = track(natives, new WriteOptions().setDisableWAL(true));
+      RocksDB db = track(natives, RocksDB.open(options, path.toString()));
+      opened = true;
+      return new StateDatabase(path, db, write, natives);
+    } catch (RocksDBException e) {
+      throw new StorageFault(
+          "cannot open the state in %s: %s; %s".formatted(path, e.getMessage(), remedy(e)), e);
+    } finally {
+      if (!opened) {
+        free(natives);
+      }
+    }
+  }
+
+  private static void configure(Options options) {
+    options
+        .setCreateIfMissing(true)
+        .setWriteBufferSize(64 << 20)
+        // Snapshots flush memtables early. Use high limits, so that commands stall only if the disk
+        // is far behind.
+        .setMaxWriteBufferNumber(6)
+        .setLevelZeroSlowdownWritesTrigger(40)
+        .setLevelZeroStopWritesTrigger(80)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        // Unflushed changes can be replayed from the replicated log.
+        .setAvoidFlushDuringShutdown(true)
+        .setMaxBgErrorResumeCount(0)
+        .setMaxBackgroundJobs(2)
+        .setBytesPerSync(1 << 20)
+        .setStatsDumpPeriodSec(0)
+        .setStatsPersistPeriodSec(0)
+        .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+        .setKeepLogFileNum(1);
+  }
+
+  Path path() {
+    return path;
+  }
+
+  private <T extends @Nullable Object> T guarded(String operation, RocksOperation<T> call) {
+    guard.readLock().lock();
+    try {
+      if (closed) {
+        throw failure(operation, "it is closed", null);
+      }
+      return call.run();
+    } catch (RocksDBException e) {
+      throw failure(operation, e.getMessage() + "; " + remedy(e), e);
+    } finally {
+      guard.readLock().unlock();
+    }
+  }
+
+  /**
+   * Creates an {@code IOError}. An exception would be treated as a command result, which must be
+   * the same on all replicas.
+   */
+  private IOError failure(String operation, String reason, @Nullable Throwable cause) {
+    return new IOError(
+        new IOException("cannot %s the state in %s: %s".formatted(operation, path, reason), cause));
+  }
+
+  private static String remedy(RocksDBException e) {
+    return RocksErrors.isDamage(e)
+        ? "delete its parent directory and restart; the state will be rebuilt from "
+            + "the snapshot and log"
+        : RocksErrors.of(e);
+  }
+
+  byte @Nullable [] get(byte[] key) {
+    return this.<byte @Nullable []>guarded("read", () -> db.get(key));
+  }
+
+  void put(byte[] key, byte[] value) {
+    guarded(
+        "write",
+        () -> {
+          db.put(write, key, value);
+          return true;
+        });
+  }
+
+  void delete(byte[] key) {
+    guarded(
+        "write",
+        () -> {
+          db.delete(write, key);
+          return true;
+        });
+  }
+
+  /** Returns the approximate total size of the table files and memtables. */
+  long sizeBytes() {
+    return guarded(
+        "measure",
+        () ->
+            db.getLongProperty("rocksdb.total-sst-files-size")
+                + db.getLongProperty("rocksdb.cur-size-all-mem-tables"));
+  }
+
+  /** Visits a consistent view of the entries in key order until the visitor returns false. */
+  void scan(byte[] from, RocksState.Visitor visitor) {
+    guarded(
+        "read",
+        () -> {
+          try (RocksIterator at = db.newIterator()) {
+            scan(at, from, visitor);
+            return true;
+          }
+        });
+  }
+
+  private void scan(RocksIterator at, byte[] from, RocksState.Visitor visitor)
+      throws RocksDBException {
+    boolean more = true;
+    for (at.seek(from); more && at.isValid(); at.next()) {
+      if (closing) {
+        throw failure("read", "it is closed, or was replaced by a snapshot", null);
+      }
+      more = visitor.visit(at.key(), at.value());
+    }
+    at.status();
+  }
+
+  /**
+   * The state at the time of {@link #view}. It pins the files and memtables of that time, so
+   * RocksDB need not retain each overwritten value or skip newer ones while reading.
+   */
+  final class View implements AutoCloseable {
+    private final RocksIterator all;
+
+    private View(RocksIterator all) {
+      this.all = all;
+    }
+
+    /** Visits all entries in key order. */
+    void scan(RocksState.Visitor visitor) {
+      guarded(
+          "read",
+          () -> {
+            StateDatabase.this.scan(all, new byte[0], visitor);
+            return true;
+          });
+    }
+
+    @Override
+    public void close() {
+      guard.readLock().lock();
+      try {
+        synchronized (views) {
+          if (views.remove(all)) {
+            all.close();
+          }
+        }
+      } finally {
+        guard.readLock().unlock();
+      }
+    }
+  }
+
+  /**
+   * Creates a point-in-time view, which is cheap.
+   *
+   * @param flush whether to start an asynchronous memtable flush
+   */
+  View view(boolean flush) {
+    return guarded(
+        "capture",
+        () -> {
+          View view;
+          try (ReadOptions read = new ReadOptions()) {
+            read.setFillCache(false).setReadaheadSize(READ_AHEAD_BYTES);
+            view = new View(db.newIterator(read));
+          }
+          synchronized (views) {
+            views.add(view.all);
+          }
+          if (flush) {
+            try (FlushOptions begin = new FlushOptions()) {
+              db.flush(begin.setWaitForFlush(false).setAllowWriteStall(true));
+            }
+          }
+          return view;
+        });
+  }
+
+  /** Waits for pending flushes. Returns false on timeout or if the table is closing. */
+  private boolean isFlushed() {
+    for (int polls = 0; polls < POLLS_MAX && !closing; polls++) {
+      if (guarded("measure", () -> db.getLongProperty("rocksdb.num-immutable-mem-table")) == 0) {
+        return true;
+      }
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    return false;
+  }
+
+  /** Passes the current files to the copier, with file deletion disabled until it returns. */
+  void copy(Copier copier) throws IOException {
+    if (!isFlushed()) {
+      throw new IOException("timed out flushing the state in " + path);
+    }
+    IOException failed =
+        this.<@Nullable IOException>guarded(
+            "copy",
+            () -> {
+              db.disableFileDeletions();
+              try {
+                RocksDB.LiveFiles files = db.getLiveFiles(/* flushMemtable= */ false);
+                copier.copy(files.files, files.manifestFileSize);
+                return null;
+              } catch (IOException e) {
+                return e;
+              } finally {
+                db.enableFileDeletions();
+              }
+            });
+    if (failed != null) {
+      throw failed;
+    }
+  }
+
+  /** Aborts calls in progress and frees all native resources. */
+  @Override
+  public void close() {
+    closing = true;
+    guard.writeLock().lock();
+    try {
+      if (!closed) {
+        closed = true;
+        synchronized (views) {
+          views.forEach(RocksIterator::close);
+          views.clear();
+        }
+        free(natives);
+      }
+    } finally {
+      guard.writeLock().unlock();
+    }
+  }
+
+  private static <T extends AbstractImmutableNativeReference> T track(
+      List<AbstractImmutableNativeReference> natives, T reference) {
+    natives.add(reference);
+    return reference;
+  }
+
+  private static void free(List<AbstractImmutableNativeReference> natives) {
+    for (int i = natives.size() - 1; i >= 0; i--) {
+      natives.get(i).close();
+    }
+  }
+}

@@ -1,0 +1,262 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.rocksdb;
+
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.disk.DataDirectory;
+import io.quorate.disk.files.DurableFiles;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.RandomAccessFile;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directory of one {@code RocksState}.
+ *
+ * <pre>
+ * state-lock            held by the process that uses the directory
+ * live                  the database, recreated on every start
+ * kept/NUMBER-DIGEST    checkpoints: hard links to the database's files at the time of a snapshot
+ * </pre>
+ *
+ * <p>A checkpoint gets its final name once it is fully durable. The latest two are kept, because
+ * the newer one's snapshot may not be complete yet.
+ */
+final class StateDirectory implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
+  private static final String LOCK = "state-lock";
+  private static final String INCOMPLETE_SUFFIX = ".making";
+  private static final int KEPT = 2;
+
+  /**
+   * Directories open in this process. Closing a second handle to a lock file would release the
+   * lock.
+   */
+  private static final Set<Path> OPEN = new HashSet<>();
+
+  private final Path path;
+  private final Path kept;
+  private final RandomAccessFile lock;
+
+  private StateDirectory(Path path, RandomAccessFile lock) {
+    this.path = path;
+    this.kept = path.resolve("kept");
+    this.lock = lock;
+  }
+
+  /** Locks the directory, creating it if necessary. */
+  static StateDirectory open(Path directory) {
+    try {
+      DurableFiles.createDirectories(directory);
+      Path path = directory.toRealPath();
+      refuseForeign(path);
+      synchronized (OPEN) {
+        if (!OPEN.add(path)) {
+          throw inUse(path, "this process");
+        }
+      }
+      boolean locked = false;
+      try {
+        StateDirectory opened = lock(path);
+        locked = true;
+        opened.deleteIncomplete();
+        return opened;
+      } finally {
+        if (!locked) {
+          synchronized (OPEN) {
+            OPEN.remove(path);
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw DataDirectory.cannotUse(directory, "open it", e);
+    }
+  }
+
+  private static void refuseForeign(Path path) throws IOException {
+    if (Files.exists(path.resolve(LOCK))) {
+      return;
+    }
+    for (Path other : DurableFiles.list(path)) {
+      if (!other.endsWith("lost+found")) {
+        throw new StorageFault(
+            "%s is not a state directory: it contains %s. Use an empty or new directory"
+                .formatted(path, other.getFileName()));
+      }
+    }
+  }
+
+  private static StateDirectory lock(Path path) throws IOException {
+    RandomAccessFile file = new RandomAccessFile(path.resolve(LOCK).toFile(), "rw");
+    boolean locked = false;
+    try {
+      locked = file.getChannel().tryLock() != null;
+      if (!locked) {
+        throw inUse(path, "another process");
+      }
+      return new StateDirectory(path, file);
+    } finally {
+      if (!locked) {
+        file.close();
+      }
+    }
+  }
+
+  private static StorageFault inUse(Path path, String by) {
+    return new StorageFault(
+        "the state in %s is in use by %s; give each replica its own directory".formatted(path, by));
+  }
+
+  private void deleteIncomplete() throws IOException {
+    for (Path each : checkpoints()) {
+      if (each.toString().endsWith(INCOMPLETE_SUFFIX)) {
+        DurableFiles.delete(each);
+      }
+    }
+  }
+
+  /** Returns the path of the live database. */
+  Path live() {
+    return path.resolve("live");
+  }
+
+  /** Deletes the live database. */
+  void clearLive() throws IOException {
+    DurableFiles.delete(live());
+  }
+
+  /** Lists the checkpoints, oldest first. */
+  private List<Path> checkpoints() throws IOException {
+    return Files.isDirectory(kept) ? DurableFiles.list(kept) : List.of();
+  }
+
+  private static String ending(byte[] digest) {
+    return "-" + HexFormat.of().formatHex(digest);
+  }
+
+  /** Returns the checkpoint with the given digest, or null if there is none. */
+  synchronized @Nullable Path findCheckpoint(byte[] digest) throws IOException {
+    for (Path copy : checkpoints()) {
+      if (copy.toString().endsWith(ending(digest))) {
+        return copy;
+      }
+    }
+    return null;
+  }
+
+  /**
+   * Creates a checkpoint from the table's files. A failure is only logged, because a missing
+   * checkpoint merely slows down a restart.
+   *
+   * @return the new checkpoint, or null if it could not be created or already existed
+   */
+  synchronized @Nullable Path createCheckpoint(StateDatabase table, byte[] digest) {
+    try {
+      if (findCheckpoint(digest) != null) {
+        return null;
+      }
+      List<Path> earlier = checkpoints();
+      Path copy = kept.resolve(nextNumber(earlier) + ending(digest));
+      Path making = kept.resolve(copy.getFileName() + INCOMPLETE_SUFFIX);
+      DurableFiles.createDirectories(making);
+      try {
+        table.copy((files, manifestBytes) -> link(table.path(), files, manifestBytes, making));
+        DurableFiles.syncDirectory(making);
+        DurableFiles.rename(making, copy);
+      } finally {
+        DurableFiles.delete(making);
+      }
+      for (Path old : earlier.subList(0, Math.max(0, earlier.size() + 1 - KEPT))) {
+        DurableFiles.delete(old);
+      }
+      return copy;
+    } catch (IOException | UnsupportedOperationException e) {
+      LOG.warn(
+          "failed to create a checkpoint, so a restart will read the snapshot: {}", e.toString());
+      return null;
+    }
+  }
+
+  private static String nextNumber(List<Path> earlier) {
+    long last = 0;
+    if (!earlier.isEmpty()) {
+      String name = earlier.getLast().getFileName().toString();
+      last = Long.parseLong(name.substring(0, name.indexOf('-')));
+    }
+    return String.format(Locale.ROOT, "%012d", last + 1);
+  }
+
+  /**
+   * Clones a database whose manifest may have grown since its files were listed. Table files are
+   * immutable, so they are shared through hard links.
+   */
+  private static void link(Path from, List<String> files, long manifestBytes, Path to)
+      throws IOException {
+    for (String listed : files) {
+      String name = listed.substring(listed.lastIndexOf('/') + 1);
+      if (name.endsWith(".sst")) {
+        Files.createLink(to.resolve(name), from.resolve(name));
+      } else if (name.startsWith("MANIFEST")) {
+        copy(from.resolve(name), manifestBytes, to.resolve(name));
+        DurableFiles.replace(
+            to.resolve("CURRENT"), (name + "\n").getBytes(StandardCharsets.US_ASCII));
+      }
+    }
+  }
+
+  private static void copy(Path from, long bytes, Path to) throws IOException {
+    try (InputStream in = Files.newInputStream(from);
+        FileOutputStream out = new FileOutputStream(to.toFile())) {
+      out.write(in.readNBytes(Math.toIntExact(bytes)));
+      out.getFD().sync();
+    }
+  }
+
+  /** Replaces the live database with a clone of a checkpoint. */
+  void restoreCheckpoint(Path copy) throws IOException {
+    clearLive();
+    Files.createDirectories(live());
+    for (Path file : DurableFiles.list(copy)) {
+      Path to = live().resolve(file.getFileName());
+      if (file.toString().endsWith(".sst")) {
+        Files.createLink(to, file);
+      } else {
+        Files.copy(file, to);
+      }
+    }
+  }
+
+  /** Deletes an unusable checkpoint. */
+  synchronized void drop(Path copy) {
+    try {
+      DurableFiles.delete(copy);
+    } catch (IOException e) {
+      LOG.debug("failed to delete {}", copy, e);
+    }
+  }
+
+  /** Releases the lock. */
+  @Override
+  public void close() {
+    synchronized (OPEN) {
+      if (OPEN.remove(path)) {
+        try {
+          lock.close();
+        } catch (IOException e) {
+          LOG.debug("failed to release the lock on {}", path, e);
+        }
+      }
+    }
+  }
+}

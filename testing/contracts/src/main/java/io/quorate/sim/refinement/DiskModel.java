@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.refinement;
+
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+
+/** Tracks the possible states of a replica's disk while writes are in flight. */
+public final class DiskModel {
+  private record DiskState(long token, byte[] hardState, LogChain log) {}
+
+  private final ArrayDeque<DiskState> written = new ArrayDeque<>();
+
+  /** Creates an empty disk. */
+  public DiskModel(LogChain empty) {
+    written.add(new DiskState(0, new byte[0], empty));
+  }
+
+  /** Records the start of a write that results in the given log. */
+  public void write(DurableWrite write, LogChain log) {
+    byte[] hardState = write.hardState();
+    byte[] kept = written.getLast().hardState;
+    written.add(new DiskState(write.token(), hardState == null ? kept : hardState, log));
+  }
+
+  /** Marks all writes up to the token as durable. */
+  public void persisted(long token) {
+    while (written.size() > 1 && written.getFirst().token < token) {
+      written.removeFirst();
+    }
+  }
+
+  /** Returns the log that is known to be durable. */
+  public LogChain durable() {
+    return written.getFirst().log;
+  }
+
+  /** Returns the log that results once all writes are durable. */
+  public LogChain last() {
+    return written.getLast().log;
+  }
+
+  /**
+   * Checks that the state recovered after a restart is the result of one of the recorded writes.
+   */
+  public void restart(DurableState found) {
+    byte[] bytes = found.hardState();
+    byte[] hardState = bytes == null ? new byte[0] : bytes;
+    while (!written.isEmpty()) {
+      DiskState left = written.removeFirst();
+      if (Arrays.equals(left.hardState, hardState) && left.log.hash().equals(found.head().hash())) {
+        written.clear();
+        written.add(new DiskState(0, hardState, left.log));
+        return;
+      }
+    }
+    throw new InvariantViolation("the recovered disk state does not match any recorded write");
+  }
+}

@@ -1,0 +1,57 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.refinement;
+
+import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.LogBase;
+import java.util.HashMap;
+import java.util.Map;
+
+/** All logs that any replica of a group ever had. */
+public final class LogHistory {
+  private final Map<ChainHash, LogChain> logs = new HashMap<>();
+
+  /** Creates a history that contains only the empty log. */
+  public LogHistory(LogChain empty) {
+    logs.put(empty.hash(), empty);
+  }
+
+  /** Returns the log whose last entry has this hash. */
+  public LogChain of(ChainHash hash) {
+    LogChain log = logs.get(hash);
+    if (log == null) {
+      throw new InvariantViolation("no replica ever had a log with the hash " + hash);
+    }
+    return log;
+  }
+
+  /**
+   * Returns the log that ends at this slot and epoch. It is unique, because a leader writes each
+   * slot only once.
+   */
+  public LogChain endingAt(long slot, long epoch) {
+    for (LogChain log : logs.values()) {
+      if (log.slot() == slot && log.epoch() == epoch) {
+        return log;
+      }
+    }
+    throw new InvariantViolation("no replica ever wrote slot " + slot + " in epoch " + epoch);
+  }
+
+  /** Returns the result of applying a write to a log. */
+  public LogChain after(LogChain log, DurableWrite write) {
+    LogChain result = write.truncateFrom() > 0 ? log.upTo(write.truncateFrom() - 1) : log;
+    LogBase base = write.base();
+    if (base != null && !of(base.hash()).isPrefixOf(result)) {
+      result = of(base.hash());
+    }
+    for (Entry entry : write.append()) {
+      LogChain longer = of(entry.parentHash()).append(entry);
+      result = logs.computeIfAbsent(entry.hash(), hash -> longer);
+    }
+    return result;
+  }
+}

@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.backup;
+
+import static io.quorate.it.backup.WordListMachine.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Receipt;
+import io.quorate.api.Session;
+import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.RestorePlan;
+import io.quorate.node.backup.BackupProgress;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Restores a backup of each backend into a group of each backend, with the clock 30 years ahead.
+ */
+@Timeout(120)
+@Tag("full")
+class CrossBackendRestoreTest {
+  private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos", "s3");
+  private static final Duration DECADES = Duration.ofDays(30 * 365);
+
+  @TempDir private Path tempDir;
+
+  static Stream<Arguments> pairs() {
+    return BACKENDS.stream().flatMap(from -> BACKENDS.stream().map(to -> Arguments.of(from, to)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("pairs")
+  void anOldBackupOfARestoredGroupContinuesAboveAllItsTokens(String from, String to)
+      throws IOException {
+    TestGroup first = TestGroup.of(tempDir.resolve("first"), from, 1, "");
+    try (QuorateNode node = first.start("n1")) {
+      node.log().submitIdempotent(bytes("first")).join();
+      first.backUp(backup(1));
+    }
+    TestGroup second = TestGroup.of(tempDir.resolve("second"), from, 1, "");
+    second.restore(backup(1));
+    Receipt lost;
+    try (QuorateNode node = second.start("n1")) {
+      node.log().submitIdempotent(bytes("second")).join();
+      second.backUp(backup(2));
+      lost = node.log().submitIdempotent(bytes("lost")).join();
+    }
+
+    TestGroup third = TestGroup.of(tempDir.resolve("third"), to, 3, "");
+    long later = Instant.now().plus(DECADES).getEpochSecond();
+    RestorePlan plan = third.plan(backup(2), Optional.empty(), OptionalLong.of(later));
+    plan.carryOut(BackupProgress.NONE);
+
+    try (QuorateNode n1 = third.start("n1");
+        QuorateNode n2 = third.start("n2");
+        QuorateNode n3 = third.start("n3");
+        Session session = n1.log().openSession().join()) {
+      Receipt receipt = session.submit(bytes("third")).join();
+      long reachable = DECADES.minusMinutes(5).toSeconds() * RecoveryNumbering.PER_SECOND;
+      assertThat(session.id()).isGreaterThan(plan.index()).isGreaterThan(lost.index() + reachable);
+      assertThat(receipt.epoch()).isGreaterThan(lost.epoch() + reachable);
+      for (QuorateNode node : List.of(n2, n3)) {
+        assertThat(TestGroup.readWords(node)).isEqualTo("first second third");
+      }
+    }
+  }
+
+  private String backup(int number) {
+    return tempDir.resolve("backup" + number).toString();
+  }
+}

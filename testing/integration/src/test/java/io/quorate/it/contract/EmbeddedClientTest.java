@@ -1,0 +1,169 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNullPointerException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Session;
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.CommandFailed;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.ClientSettings;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UTFDataFormatException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that an embedded replica tolerates application code that throws or blocks. */
+@Timeout(60)
+class EmbeddedClientTest {
+  private static final byte[] COMMAND = "a".getBytes(StandardCharsets.UTF_8);
+  private static final ReadConsistency FRESH = ReadConsistency.LINEARIZABLE;
+
+  /** A counter that fails non-empty queries and has a configurable snapshot source. */
+  private static final class FailingMachine implements StateMachine {
+    private volatile SnapshotSource source = out -> {};
+    private int applied;
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      return new byte[] {(byte) ++applied};
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      if (query.length > 0) {
+        throw new AssertionError("injected query failure");
+      }
+      return new byte[] {(byte) applied};
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      return source;
+    }
+
+    @Override
+    public void restore(InputStream in, int version) {}
+  }
+
+  @TempDir private Path tempDir;
+  private final FailingMachine machine = new FailingMachine();
+  private QuorateNode node;
+
+  @BeforeEach
+  void start() throws IOException {
+    String hocon =
+        "quorate { group = callers, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
+            .formatted(tempDir, FreePorts.one());
+    node = QuorateNode.start(QuorateConfig.parse(hocon, NodeId.of("n1")), machine);
+  }
+
+  @AfterEach
+  void stop() {
+    node.close();
+  }
+
+  @Test
+  void blockedCallbackDoesNotBlockOtherCalls() {
+    CountDownLatch slept = new CountDownLatch(1);
+    Session session = node.log().openSession().join();
+    CompletableFuture<Receipt> first = new CompletableFuture<>();
+    CompletableFuture<Receipt> sleeper =
+        first.thenApply(receipt -> {
+          Receipt second = session.submit(COMMAND).thenApply(again -> again).join();
+          await(slept);
+          return second;
+        });
+    // Submit from another thread. If the response arrived first, the blocking callback would
+    // otherwise run on the test thread.
+    Thread.startVirtualThread(() -> session.submit(COMMAND).thenAccept(first::complete));
+    for (int i = 0; i < 20; i++) {
+      assertThat(session.submit(COMMAND).join().index()).isPositive();
+    }
+    assertThat(node.log().read(new byte[0], FRESH).join()).isNotEmpty();
+    slept.countDown();
+    assertThat(sleeper.join().index()).isPositive();
+  }
+
+  private static void await(CountDownLatch latch) {
+    try {
+      latch.await();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  @Test
+  @SuppressWarnings("NullAway") // callers may not use a null checker
+  void nullArgumentsAreRejected() {
+    Session session = node.log().openSession().join();
+    assertThatNullPointerException().isThrownBy(() -> session.submit(null));
+    assertThatNullPointerException().isThrownBy(() -> node.log().read(new byte[0], null));
+    assertThatNullPointerException().isThrownBy(() -> node.log().read(null, FRESH));
+    assertThat(session.submit(COMMAND).join().result()).containsExactly(1);
+  }
+
+  @Test
+  void queryErrorIsReturnedToCaller() {
+    assertThatThrownBy(() -> node.log().read(COMMAND, FRESH).join())
+        .hasCauseInstanceOf(CommandFailed.class)
+        .hasMessageContaining("injected query failure");
+    assertThat(node.log().read(new byte[0], FRESH).join()).containsExactly(0);
+  }
+
+  @Test
+  void snapshotFailureDoesNotStopReplica() {
+    Session session = node.log().openSession().join();
+    machine.source =
+        out -> {
+          throw new UTFDataFormatException("encoded string too long");
+        };
+    assertThatThrownBy(() -> node.takeSnapshot().join()).hasMessageContaining("too long");
+    Await.untilAsserted(() -> assertThat(node.status().health()).contains("cannot save its state"));
+
+    assertThat(session.submit(COMMAND).join().result()).containsExactly(1);
+    machine.source = out -> out.write(1);
+    Await.until(
+        () -> node.status().healthy(),
+        () -> "the snapshot was not retried: " + node.status().health());
+  }
+
+  @Test
+  void closingSharedLogHasNoEffect() {
+    Session session = node.log().openSession().join();
+    try (ReplicatedLog log = node.log()) {
+      assertThat(log.read(new byte[0], FRESH).join()).isNotEmpty();
+    }
+    assertThat(session.submit(COMMAND).join().result()).containsExactly(1);
+  }
+
+  @Test
+  void closingDedicatedClientLeavesOthersOpen() {
+    ReplicatedLog own = node.newClient(ClientSettings.DEFAULT);
+    assertThat(own.submitIdempotent(COMMAND).join().index()).isPositive();
+    own.close();
+    assertThatThrownBy(() -> own.submitIdempotent(COMMAND).join()).hasCauseInstanceOf(Closed.class);
+    assertThat(node.log().submitIdempotent(COMMAND).join().index()).isPositive();
+  }
+}

@@ -1,0 +1,290 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Lead;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
+import io.quorate.api.RoleChange;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests leader-only tasks and role listeners. */
+@Timeout(120)
+class LeaderTaskTest {
+
+  /** Records the node and epoch of each report, skipping consecutive duplicates. */
+  private static final class EpochRecorder implements StateMachine {
+    private final List<String> lines = new ArrayList<>();
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      String line = text(command);
+      if (lines.isEmpty() || !lines.getLast().equals(line)) {
+        lines.add(line);
+      }
+      return new byte[0];
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return bytes(String.join("\n", lines));
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      byte[] all = bytes(String.join("\n", lines));
+      return out -> out.write(all);
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      lines.clear();
+      lines.addAll(text(in.readAllBytes()).lines().toList());
+    }
+  }
+
+  @TempDir private Path tempDir;
+
+  private final Map<NodeId, QuorateConfig> configs = new TreeMap<>();
+  private final Map<NodeId, QuorateNode> nodes = new TreeMap<>();
+  private final Map<NodeId, List<RoleChange>> roles = new TreeMap<>();
+  private final List<Lead> leads = new CopyOnWriteArrayList<>();
+  private volatile List<String> reports = List.of();
+
+  @AfterEach
+  void stop() {
+    nodes.values().forEach(QuorateNode::abort);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
+  void onlyCurrentLeaderTaskCanWrite(String backend) throws IOException {
+    startAll(backend);
+    long first = awaitReportAfter(-1);
+
+    transferLeadership(Optional.empty());
+    long second = awaitReportAfter(first);
+
+    NodeId crashed = leader();
+    nodes.get(crashed).abort();
+    roles.remove(crashed);
+    long third = awaitReportAfter(second);
+    start(crashed);
+
+    transferLeadership(Optional.of(crashed));
+    awaitReportAfter(third);
+
+    // Each epoch appears once and in order: an old leader cannot write after a new one has.
+    assertThat(reports.stream().map(LeaderTaskTest::epoch).toList())
+        .isSorted()
+        .doesNotHaveDuplicates();
+    Await.until(
+        () -> leads.stream().filter(lead -> !lead.isOver()).count() == 1,
+        () -> "expected exactly one active leadership");
+    for (Lead lead : leads) {
+      boolean wasOver = lead.isOver();
+      boolean failed = failed(lead.submit(bytes("late " + lead.epoch())));
+      assertThat(failed).as("submit failed in epoch %s", lead.epoch()).isIn(wasOver, lead.isOver());
+    }
+    Await.until(
+        () -> {
+          if (!leader().equals(crashed)) { // a busy machine has caused another election
+            transferLeadership(Optional.of(crashed));
+          }
+          return roles.keySet().stream().allMatch(node -> knowsLeader(node, crashed));
+        },
+        () -> "not all listeners were notified that " + crashed + " is the leader: " + roles);
+    roles.forEach((node, notifications) ->
+        assertThat(notifications.stream().map(RoleChange::epoch).toList())
+            .as("epochs reported to %s", node)
+            .isSorted());
+  }
+
+  private boolean knowsLeader(NodeId node, NodeId leader) {
+    List<RoleChange> notifications = roles.get(node);
+    if (notifications.isEmpty()) {
+      return false;
+    }
+    RoleChange last = notifications.getLast();
+    return last.leader().equals(Optional.of(leader))
+        && last.role() == (node.equals(leader) ? Role.LEADER : Role.FOLLOWER);
+  }
+
+  @Test
+  void failingOrBlockingCallbackDoesNotAffectOthers() throws Exception {
+    CountDownLatch runs = new CountDownLatch(3);
+    CountDownLatch interrupted = new CountDownLatch(2);
+    CountDownLatch notifications = new CountDownLatch(1);
+    QuorateNode node =
+        QuorateNode.builder(singleNodeConfig(), new EpochRecorder())
+            .onRole(change -> sleepUntilInterrupted(interrupted))
+            .onRole(change -> {
+              if (change.role() == Role.LEADER) {
+                notifications.countDown();
+              }
+              throw new IllegalStateException("injected listener failure");
+            })
+            .whileLeading(lead -> {
+              lead.every(
+                  Duration.ofMillis(1),
+                  () -> {
+                    runs.countDown();
+                    Thread.currentThread().interrupt();
+                    throw new IOException("injected periodic task failure");
+                  });
+              throw new IOException("injected leader task failure");
+            })
+            .whileLeading(lead -> sleepUntilInterrupted(interrupted))
+            .start();
+    runs.await();
+    notifications.await();
+    assertThat(interrupted.getCount()).isEqualTo(2);
+    node.close();
+    interrupted.await();
+  }
+
+  private static void sleepUntilInterrupted(CountDownLatch interrupted) {
+    try {
+      Thread.sleep(Duration.ofDays(1));
+    } catch (InterruptedException e) {
+      interrupted.countDown();
+    }
+  }
+
+  private QuorateConfig singleNodeConfig() throws IOException {
+    String hocon =
+        "quorate { group = alone, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
+            .formatted(tempDir, FreePorts.one());
+    return QuorateConfig.parse(hocon, NodeId.of("n1"));
+  }
+
+  /**
+   * Transfers leadership. Retries because the followers may not be connected yet, or another
+   * replica may win the election on a busy machine.
+   */
+  private void transferLeadership(Optional<NodeId> target) {
+    Await.until(
+        () ->
+            !failed(nodes.get(leader()).transferLeadership(target))
+                && (target.isEmpty() || leader().equals(target.get())),
+        () -> "could not transfer leadership to " + target);
+  }
+
+  private static boolean failed(CompletableFuture<?> future) {
+    return future.handle((receipt, failure) -> failure != null).join();
+  }
+
+  private void startAll(String backend) throws IOException {
+    StringBuilder members = new StringBuilder();
+    List<Integer> ports = FreePorts.some(3);
+    for (int i = 0; i < 3; i++) {
+      members.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));
+    }
+    String hocon =
+        """
+        quorate {
+          group = reports, backend = %s, data-dir = "%s", s3 { store = folder, folder = "%s" }
+          members { %s }
+        }
+        """
+            .formatted(backend, tempDir.resolve("data"), tempDir.resolve("bucket"), members);
+    for (int i = 1; i <= 3; i++) {
+      NodeId id = NodeId.of("n" + i);
+      configs.put(id, QuorateConfig.parse(hocon, id));
+      start(id);
+    }
+  }
+
+  private void start(NodeId id) {
+    List<RoleChange> notifications = new CopyOnWriteArrayList<>();
+    roles.put(id, notifications);
+    nodes.put(
+        id,
+        QuorateNode.builder(configs.get(id), new EpochRecorder())
+            .onRole(notifications::add)
+            .whileLeading(lead -> {
+              leads.add(lead);
+              byte[] report = bytes(id + " " + lead.epoch());
+              lead.every(Duration.ofMillis(5), () -> lead.submit(report).join());
+            })
+            .start());
+  }
+
+  private NodeId leader() {
+    List<NodeId> leaders = new ArrayList<>();
+    Await.until(
+        () -> {
+          leaders.clear();
+          roles.forEach((node, notifications) -> {
+            if (!notifications.isEmpty() && notifications.getLast().role() == Role.LEADER) {
+              leaders.add(node);
+            }
+          });
+          return leaders.size() == 1;
+        },
+        () -> "expected one leader, found " + leaders);
+    return leaders.getFirst();
+  }
+
+  private long awaitReportAfter(long epoch) {
+    Await.until(
+        () -> {
+          readReports();
+          return !reports.isEmpty() && epoch(reports.getLast()) > epoch;
+        },
+        () -> "no report after epoch " + epoch + ": " + reports + ", " + roles);
+    return epoch(reports.getLast());
+  }
+
+  /**
+   * Refreshes {@link #reports}. Keeps the previous value if the read fails during a leader change.
+   */
+  private void readReports() {
+    nodes
+        .get(leader())
+        .log()
+        .read(new byte[0], ReadConsistency.LINEARIZABLE)
+        .handle((lines, failure) -> failure == null ? reports = text(lines).lines().toList() : null)
+        .join();
+  }
+
+  private static long epoch(String line) {
+    return Long.parseLong(line.split(" ")[1]);
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,141 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.effect.Effect;
+import io.quorate.api.effect.EffectOptions;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests timers and effects on a single replica. */
+@Timeout(60)
+class TimersAndEffectsTest {
+  private static final EffectOptions FAST_RETRIES =
+      EffectOptions.DEFAULT.withAttempts(5, Duration.ofMillis(10), Duration.ofMillis(50));
+
+  /**
+   * Tracks orders. {@code reserve o1} sets an expiry timer, and {@code accept o1} emits a payment
+   * effect.
+   */
+  private static final class OrderMachine implements StateMachine {
+    private TreeMap<String, String> orders = new TreeMap<>();
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      String[] words = text(command).split(" ");
+      String order = words[1];
+      switch (words[0]) {
+        case "reserve" -> {
+          orders.put(order, "reserved");
+          context.schedule(order, context.time().plusMillis(300), bytes("expire " + order));
+        }
+        case "accept" -> {
+          orders.put(order, "accepted");
+          context.cancel(order);
+          context.emit(Effect.of("payments", order, bytes(order)));
+        }
+        case "expire" -> orders.remove(order);
+        default -> orders.put(order, words[0]);
+      }
+      return new byte[0];
+    }
+
+    @Override
+    public byte[] query(byte[] query, QueryContext now) {
+      return bytes(orders + " at " + now.index());
+    }
+
+    @Override
+    public SnapshotSource capture() {
+      byte[] all = bytes(String.join(" ", orders.keySet()));
+      return out -> out.write(all);
+    }
+
+    @Override
+    public void restore(InputStream in, int version) throws IOException {
+      orders = new TreeMap<>();
+      for (String order : text(in.readAllBytes()).split(" ")) {
+        orders.put(order, "restored");
+      }
+    }
+  }
+
+  private static final Set<String> WAITING = Set.of("timers", "effects_waiting");
+
+  @TempDir private Path tempDir;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
+  void reservationsExpireAndOrdersAreCharged(String backend) throws IOException {
+    String hocon =
+        """
+        quorate {
+          group = shop, backend = %s, data-dir = "%s", s3 { store = folder, folder = "%s" }
+          members { n1 = "127.0.0.1:%s" }
+        }
+        """
+            .formatted(
+                backend, tempDir.resolve("data"), tempDir.resolve("bucket"), FreePorts.one());
+    List<String> attempts = new CopyOnWriteArrayList<>();
+    QuorateConfig config = QuorateConfig.parse(hocon, NodeId.of("n1"));
+    try (QuorateNode node =
+        QuorateNode.builder(config, new OrderMachine())
+            .effects(
+                "payments",
+                (order, attempt) -> {
+                  attempts.add(attempt.number() + " " + attempt.key());
+                  if (attempt.number() < 3) {
+                    throw new IOException("the provider is busy");
+                  }
+                  return bytes("paid " + text(order));
+                },
+                FAST_RETRIES)
+            .start()) {
+      node.log().submitIdempotent(bytes("reserve o1")).join();
+      node.log().submitIdempotent(bytes("reserve o2")).join();
+      node.log().submitIdempotent(bytes("accept o2")).join();
+      Await.until(() -> state(node).startsWith("{o2=paid}"), () -> state(node));
+      assertThat(attempts).hasSize(3);
+      assertThat(attempts.stream().map(each -> each.substring(2)).distinct()).hasSize(1);
+      Await.until(
+          () -> Collections.disjoint(node.status().counters().keySet(), WAITING),
+          () -> "timers or effects are still pending: " + node.status().counters());
+    }
+  }
+
+  private static String state(QuorateNode node) {
+    return text(node.log().read(new byte[0], ReadConsistency.LINEARIZABLE).join());
+  }
+
+  private static byte[] bytes(String text) {
+    return text.getBytes(StandardCharsets.UTF_8);
+  }
+
+  private static String text(byte[] bytes) {
+    return new String(bytes, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,97 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.disk.LogKind;
+import io.quorate.sim.contract.Await;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Locale;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Base class for tests that corrupt the files of a stopped replica and restart it. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class AbstractCorruptionTest {
+  private final LogKind kind;
+  private StoppedReplica victim;
+
+  AbstractCorruptionTest(LogKind kind) {
+    this.kind = kind;
+  }
+
+  @BeforeAll
+  void start(@TempDir Path tempDir) throws IOException {
+    String log = kind.name().toLowerCase(Locale.ROOT);
+    victim = StoppedReplica.of(tempDir, "backend = raft, rocksdb.log = " + log);
+  }
+
+  @AfterAll
+  void stop() {
+    if (victim != null) {
+      victim.close();
+    }
+  }
+
+  @BeforeEach
+  void restoreFiles() throws IOException {
+    victim.restore();
+  }
+
+  /**
+   * The replica must either refuse to start or repair the damage. It must never serve corrupt data.
+   */
+  @ParameterizedTest
+  @ValueSource(strings = {"middle of log", "end of log", "marker"})
+  void corruptionIsRepairedOrPreventsStart(String what) throws IOException {
+    FileCorruptor.damage(victim.files(), kind, what);
+
+    ReplicaProcess process = victim.group().startOnly(StoppedReplica.NODE);
+    Await.until(
+        () -> !process.isAlive() || process.out().contains("is ready"),
+        () -> "the replica neither started nor exited" + process.output());
+
+    if (process.isAlive()) {
+      victim.assertRecovers();
+    } else {
+      int code = process.awaitExit();
+      StoppedReplica.assertRefused(
+          new CliResult(code, process.out(), process.err()), victim.files().toString());
+      victim.assertNothingLost();
+    }
+  }
+
+  /** The replica must refuse to start if it cannot determine its identity or open its log. */
+  @ParameterizedTest
+  @ValueSource(strings = {"identity", "log files"})
+  void unreadableIdentityOrLogPreventsStart(String what) throws IOException {
+    FileCorruptor.damage(victim.files(), kind, what);
+
+    StoppedReplica.assertRefused(
+        StoppedReplica.serve(Path.of(victim.group().config()), StoppedReplica.NODE),
+        victim.files().toString());
+    victim.assertNothingLost();
+  }
+
+  /** Corrupt entries with intact header copies are repaired without operator action. */
+  @Test
+  void corruptEntriesAreRepairedFromPeers() throws IOException {
+    if (kind == LogKind.ROCKSDB) {
+      victim.restart(); // flushes RocksDB's write-ahead log to SST files
+    }
+    FileCorruptor.corruptEntries(victim.files(), kind);
+
+    victim.assertRecovers();
+    assertThat(FileCorruptor.inspectionVerdict(victim.files())).startsWith("sound");
+  }
+}

@@ -1,0 +1,80 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.disk.LogKind;
+import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
+import java.io.IOException;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Base class for crash and disk corruption tests on three replica processes with default timeouts.
+ */
+abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
+
+  abstract String backend();
+
+  @Override
+  ReplicaGroup startGroup() throws IOException {
+    return ReplicaGroup.start(
+        workDir, List.of("n1", "n2", "n3"), "backend = " + backend() + ", rocksdb.log = rocksdb");
+  }
+
+  @Test
+  @Tag("slow")
+  void acknowledgedWritesSurviveCrashOfAllReplicas() {
+    FullCrashScenario.run(group, client, "b-");
+  }
+
+  /** Acknowledged entries that become corrupt are repaired without operator action. */
+  @Test
+  void corruptEntriesAreRepairedAndShownInStatus() throws IOException {
+    String victim = "n3";
+    CliResult load =
+        CliResult.run(
+            "kv", "load", "--config", group.config(), "--generate", "500", "--key-prefix", "c-");
+    assertThat(load.code()).as(load.err()).isZero();
+    group.awaitCaughtUp(client);
+    restart(victim); // flushes RocksDB's write-ahead log to SST files
+    kill(victim);
+    FileCorruptor.corruptEntries(group.data(victim), LogKind.ROCKSDB);
+
+    group.startMissing();
+    group.awaitCaughtUp(client);
+    Await.until(
+        () -> repaired(victim) > 0, () -> "nothing was repaired: " + ReplicaGroup.reports(client));
+    CliResult status = CliResult.run("status", "--config", group.config());
+
+    assertThat(status.out()).contains("repaired slots");
+    try (QuorateClient alone = group.connectOnly(victim)) {
+      assertThat(KvTestUtils.scanAll(alone, "c-", ReadConsistency.local(0)))
+          .isEqualTo(KvTestUtils.scanAll(client, "c-", ReadConsistency.LINEARIZABLE));
+    }
+    kill(victim);
+    assertThat(FileCorruptor.inspectionVerdict(group.data(victim))).startsWith("sound");
+  }
+
+  private void restart(String node) {
+    kill(node);
+    group.startMissing();
+    group.awaitCaughtUp(client);
+  }
+
+  private void kill(String node) {
+    group.process(node).kill();
+    int unused = group.process(node).awaitExit();
+  }
+
+  private long repaired(String node) {
+    ReplicaReport report = ReplicaGroup.reports(client).get(node);
+    String count = report == null ? null : report.protocol().details().get("repaired_slots");
+    return count == null ? 0 : Long.parseLong(count);
+  }
+}

@@ -1,0 +1,73 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Provides the class path and a class data sharing archive for child JVMs. The tests start dozens
+ * of JVMs, and the archive halves their startup time.
+ */
+public final class ChildClassPath {
+  private static final @Nullable Path ARCHIVE = createArchive();
+
+  private ChildClassPath() {}
+
+  /** Returns the JVM options that enable the archive, if there is one. */
+  public static List<String> options() {
+    return ARCHIVE == null ? List.of() : List.of("-XX:SharedArchiveFile=" + ARCHIVE);
+  }
+
+  /**
+   * Returns the class path without this module's classes. Paths are absolute, because the child has
+   * a different working directory.
+   */
+  public static String classPath() {
+    Path own = Path.of("").toAbsolutePath();
+    List<String> parts = new ArrayList<>();
+    for (String each : System.getProperty("java.class.path").split(File.pathSeparator)) {
+      Path part = Path.of(each).toAbsolutePath();
+      if (!(part.startsWith(own) && Files.isDirectory(part))) {
+        parts.add(part.toString());
+      }
+    }
+    return String.join(File.pathSeparator, parts);
+  }
+
+  /**
+   * Creates the archive. Returns null if the class path contains directories, as in an IDE, because
+   * only jars can be archived.
+   */
+  private static @Nullable Path createArchive() {
+    for (String part : classPath().split(File.pathSeparator)) {
+      if (Files.isDirectory(Path.of(part))) {
+        return null;
+      }
+    }
+    try {
+      Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "classes-");
+      Path archive = directory.resolve("quorate.jsa");
+      String run =
+          "compare --replicas 1 --fault none --warmup 0s --duration 100ms --clients 4 --report "
+              + directory;
+      ChildJvm trial =
+          ChildJvm.start(
+              "trial",
+              directory,
+              List.of("-XX:ArchiveClassesAtExit=" + archive),
+              classPath(),
+              ChildJvm.MAIN,
+              List.of(run.split(" ")));
+      return trial.awaitExit() == 0 && Files.exists(archive) ? archive : null;
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot create the class archive for child JVMs", e);
+    }
+  }
+}

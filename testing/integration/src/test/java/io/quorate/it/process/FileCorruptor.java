@@ -1,0 +1,116 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.disk.InspectionPrinter;
+import io.quorate.disk.LogInspector;
+import io.quorate.disk.LogKind;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Corrupts the files of a stopped replica. */
+final class FileCorruptor {
+  private FileCorruptor() {}
+
+  /** Flips bits in up to eight bytes, starting at the given offset. */
+  static void flip(Path file, long at) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    for (int i = 0; i < 8 && at + i >= 0 && at + i < bytes.length; i++) {
+      bytes[(int) at + i] ^= 0x5a;
+    }
+    Files.write(file, bytes);
+  }
+
+  /** Returns the files with this suffix, and asserts that there is at least one. */
+  static List<Path> files(Path directory, String end) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      List<Path> found =
+          files.filter(file -> file.toString().endsWith(end) && Files.isRegularFile(file)).toList();
+      assertThat(found).isNotEmpty();
+      return found;
+    }
+  }
+
+  /** Corrupts the named part of a data directory. */
+  static void damage(Path data, LogKind kind, String what) throws IOException {
+    Path log = data.resolve("log");
+    String end = kind == LogKind.ROCKSDB ? ".log" : ".segment";
+    switch (what) {
+      case "middle of log" -> {
+        for (Path file : files(log, end)) {
+          flip(file, usedBytes(file) / 2);
+        }
+      }
+      case "end of log" -> {
+        for (Path file : files(log, end)) {
+          flip(file, usedBytes(file) - 8);
+        }
+      }
+      case "marker", "identity" -> flip(data.resolve(what), Files.size(data.resolve(what)) / 4);
+      case "log files" -> {
+        if (kind == LogKind.ROCKSDB) {
+          for (Path file : files(log, "")) {
+            if (String.valueOf(file.getFileName()).startsWith("MANIFEST")) {
+              flip(file, Files.size(file) / 2);
+            }
+          }
+        } else {
+          for (Path file : files(log, end)) {
+            Files.delete(file);
+          }
+        }
+      }
+      default -> throw new IllegalArgumentException(what);
+    }
+  }
+
+  /** Returns the length of a file without trailing zeros, since segments are preallocated. */
+  private static long usedBytes(Path file) throws IOException {
+    byte[] bytes = Files.readAllBytes(file);
+    int end = bytes.length;
+    while (end > 0 && bytes[end - 1] == 0) {
+      end--;
+    }
+    return end;
+  }
+
+  /** Corrupts log entries, but leaves their header copies intact. */
+  static void corruptEntries(Path data, LogKind kind) throws IOException {
+    Path largest = null;
+    for (Path file : files(data.resolve("log"), kind == LogKind.ROCKSDB ? ".sst" : ".segment")) {
+      largest = largest == null || Files.size(file) > Files.size(largest) ? file : largest;
+    }
+    assertThat(inspectionVerdict(data)).startsWith("sound");
+    long at = usedBytes(largest) / 3;
+    flip(largest, at);
+    while (inspectionVerdict(data)
+        .startsWith("sound")) { // hit a redundant block; undo and try again
+      flip(largest, at);
+      at += 100;
+      flip(largest, at);
+    }
+    assertThat(inspectionVerdict(data)).startsWith("damaged");
+  }
+
+  /** Returns the full output of {@code admin inspect}. */
+  static String inspectionOutput(Path data) {
+    StringWriter text = new StringWriter();
+    LogInspector.InspectionResult unused =
+        LogInspector.inspect(data, new InspectionPrinter(new PrintWriter(text, true)));
+    return text.toString();
+  }
+
+  /** Returns the verdict of {@code admin inspect}. */
+  static String inspectionVerdict(Path data) {
+    InspectionPrinter nowhere = new InspectionPrinter(new PrintWriter(Writer.nullWriter()));
+    return LogInspector.inspect(data, nowhere).text();
+  }
+}

@@ -1,0 +1,123 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.samples.kv.KvResult.Item;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Kills Raft replica processes under load. The group must stay available, and must neither lose nor
+ * duplicate acknowledged writes.
+ */
+class KilledRaftReplicasTest extends AbstractCrashTest {
+
+  @Override
+  ReplicaGroup startGroup() throws IOException {
+    return ReplicaGroup.start(workDir);
+  }
+
+  @Test
+  void acknowledgedWritesSurviveCrashOfAllReplicas() {
+    FullCrashScenario.run(group, client, "b-");
+  }
+
+  @Test
+  void killedLoadResumes() {
+    int keys = 8_000;
+    List<String> arguments =
+        List.of(
+            "kv",
+            "load",
+            "--config",
+            group.config(),
+            "--generate",
+            Integer.toString(keys),
+            "--key-prefix",
+            "c-",
+            "--timeout",
+            "90s",
+            "--json");
+
+    for (int share = 1; share <= 2; share++) {
+      try (ChildJvm loader = ChildJvm.start("load-" + share, workDir, arguments)) {
+        String reached = KvTestUtils.key("c-", keys * share / 4);
+        Await.until(
+            () -> KvTestUtils.has(client, reached) || !loader.isAlive(),
+            () -> "the load made no progress" + loader.output());
+        loader.kill();
+        assertThat(loader.awaitExit()).as("killed by a signal" + loader.output()).isEqualTo(137);
+      }
+    }
+    CliResult last = CliResult.run(arguments.toArray(new String[0]));
+
+    assertThat(last.code()).as(last.err()).isZero();
+    assertThat(last.err()).contains("resuming after the first ");
+    assertThat(last.out()).contains("\"keys\":" + keys).doesNotContain("\"resumed_after\":0,");
+    KvTestUtils.assertLoadedOnce(client, "c-", keys);
+  }
+
+  @Test
+  void leaderTransfersLeadershipOnShutdown() {
+    assertThat(terminateLeader(failoverMax())).contains("after a leadership transfer");
+  }
+
+  @Test
+  void onlyOversizedCommandIsRejected() throws IOException {
+    assertThat(put("e-before", "x").code()).isZero();
+
+    CliResult big = put("e-big", "x".repeat(ReplicaGroup.COMMAND_BYTES_MAX));
+    CliResult fitting = put("e-fitting", "x".repeat(ReplicaGroup.COMMAND_BYTES_MAX - 100));
+
+    assertThat(big.code()).isEqualTo(2);
+    assertThat(big.err())
+        .hasLineCount(1)
+        .startsWith("quorate: ")
+        .contains(Integer.toString(ReplicaGroup.COMMAND_BYTES_MAX))
+        .contains("it was not applied");
+    assertThat(fitting.code()).as(fitting.err()).isZero();
+    assertThat(
+            KvTestUtils.scanAll(client, "e-", ReadConsistency.LINEARIZABLE).stream().map(Item::key))
+        .containsExactly("e-before", "e-fitting");
+  }
+
+  private CliResult put(String key, String value) {
+    return CliResult.run("kv", "put", key, value, "--config", group.config(), "--timeout", "90s");
+  }
+
+  @Test
+  void clientReportsWrongPortOrGroup() throws IOException {
+    int unusedPort = FreePorts.one();
+    Path otherGroup = workDir.resolve("other-group.conf");
+    Files.writeString(
+        otherGroup,
+        Files.readString(Path.of(group.config())).replace("group = orders", "group = invoices"));
+
+    CliResult unconnected =
+        CliResult.run(
+            "kv", "put", "f", "1", "--connect", "127.0.0.1:" + unusedPort, "--timeout", "2s");
+    CliResult wrongGroup =
+        CliResult.run("kv", "put", "f", "1", "--config", otherGroup.toString(), "--timeout", "90s");
+
+    assertThat(unconnected.code()).isEqualTo(2);
+    assertThat(unconnected.err())
+        .hasLineCount(1)
+        .startsWith("quorate: no replica can be reached")
+        .contains("127.0.0.1:" + unusedPort);
+    assertThat(wrongGroup.code()).isEqualTo(2);
+    assertThat(wrongGroup.err())
+        .hasLineCount(1)
+        .startsWith("quorate: the configuration is for group invoices, but node n1 at ")
+        .contains(" belongs to group orders")
+        .contains("; correct the group or the addresses");
+    assertThat(KvTestUtils.has(client, "f")).isFalse();
+  }
+}

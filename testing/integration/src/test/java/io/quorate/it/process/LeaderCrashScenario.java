@@ -1,0 +1,63 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvResult.Item;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+
+/** Kills the leader with SIGKILL under load. */
+final class LeaderCrashScenario {
+  private LeaderCrashScenario() {}
+
+  /**
+   * Asserts that another replica takes over, the load completes, and the killed replica catches up
+   * after a restart.
+   *
+   * @param prefix a key prefix that no other test uses
+   * @return the longest time without progress
+   */
+  static Duration run(ReplicaGroup group, QuorateClient client, String prefix, int keys)
+      throws IOException {
+    AtomicReference<String> killed = new AtomicReference<>("");
+    Duration gap =
+        FaultUnderLoadScenario.run(
+            group,
+            client,
+            prefix,
+            keys,
+            () -> {
+              killed.set(group.awaitLeader(client));
+              group.process(killed.get()).kill();
+            });
+    String victim = killed.get();
+
+    assertThat(group.awaitLeader(client)).isNotEqualTo(victim);
+    CliResult without = CliResult.run("status", "--config", group.config());
+    group.startMissing();
+    group.awaitCaughtUp(client);
+    CliResult with = CliResult.run("status", "--config", group.config());
+
+    assertThat(without.code()).isZero();
+    assertThat(line(without, victim)).contains("unreachable");
+    assertThat(with.code()).as(with.err()).isZero();
+    assertThat(with.out()).doesNotContain("unreachable").contains("leader", "follower");
+    List<Item> expected = KvTestUtils.scanAll(client, prefix, ReadConsistency.LINEARIZABLE);
+    try (QuorateClient alone = group.connectOnly(victim)) {
+      assertThat(KvTestUtils.scanAll(alone, prefix, ReadConsistency.local(0)).equals(expected))
+          .as("the state of " + victim + " matches the group's state")
+          .isTrue();
+    }
+    return gap;
+  }
+
+  private static String line(CliResult status, String node) {
+    return status.out().lines().filter(line -> line.startsWith(node)).findFirst().orElseThrow();
+  }
+}

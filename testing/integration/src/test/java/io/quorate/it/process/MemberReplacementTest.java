@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.node.QuorateClient;
+import io.quorate.sim.contract.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Kills and replaces each of three replicas under load, until none of the configured members
+ * remains.
+ */
+@Tag("slow")
+@Timeout(600)
+class MemberReplacementTest {
+  private static final int KEYS = 20_000;
+
+  @TempDir private Path tempDir;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"backend = raft", "backend = vsr", "backend = paxos"})
+  void replacingAllMembersLosesAndDuplicatesNothing(String backend) throws IOException {
+    try (ReplicaGroup group = ReplicaGroup.start(tempDir, List.of("n1", "n2", "n3"), backend);
+        QuorateClient client = group.connect()) {
+      Duration gap =
+          FaultUnderLoadScenario.run(
+              group,
+              client,
+              "key-",
+              KEYS,
+              () -> {
+                replaceDead(group, "n1", "n4");
+                replaceDead(group, "n2", "n5");
+                replaceDead(group, "n3", "n6");
+              });
+
+      client.findMembers(Await.TIMEOUT);
+      group.awaitCaughtUp(client);
+      try (QuorateClient another = group.connectOnly("n6")) {
+        KvTestUtils.assertLoadedOnce(another, "key-", KEYS);
+      }
+    }
+  }
+
+  static void replaceDead(ReplicaGroup group, String dead, String fresh) {
+    try {
+      group.process(dead).kill();
+      String address = group.startToJoin(fresh);
+      CliResult replaced =
+          CliResult.run(
+              "admin",
+              "replace",
+              dead,
+              fresh + "=" + address,
+              "--config",
+              group.currentConfig().toString(),
+              "--timeout",
+              "60s");
+      assertThat(replaced.code()).as(replaced + group.output()).isZero();
+      group.forget(dead);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}

@@ -1,0 +1,64 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * Runs {@code quorate s3 serve} in a child process that keeps its port and directory across
+ * restarts.
+ */
+final class S3ServerProcess implements AutoCloseable {
+  private final Path directory;
+  private final int port;
+  private ChildJvm jvm;
+
+  private S3ServerProcess(Path directory, int port) {
+    this.directory = directory;
+    this.port = port;
+    this.jvm = launch();
+  }
+
+  /**
+   * Starts the server and waits until it is ready. Its objects and output are stored in the given
+   * directory.
+   */
+  static S3ServerProcess start(Path directory) throws IOException {
+    S3ServerProcess endpoint = new S3ServerProcess(directory, FreePorts.one());
+    String unused = endpoint.awaitReady();
+    return endpoint;
+  }
+
+  private ChildJvm launch() {
+    return ChildJvm.start(
+        "s3",
+        directory,
+        List.of(
+            "s3", "serve", "--port", "" + port, "--folder", directory.resolve("s3").toString()));
+  }
+
+  private String awaitReady() {
+    return jvm.awaitLine(line -> line.startsWith("ready: S3 at "));
+  }
+
+  /**
+   * Kills the server with SIGKILL, which drops all connections, and restarts it with the same data.
+   */
+  void killAndRestart() {
+    jvm.close();
+    jvm = launch();
+    String unused = awaitReady();
+  }
+
+  String url() {
+    return "http://127.0.0.1:" + port;
+  }
+
+  @Override
+  public void close() {
+    jvm.close();
+  }
+}

@@ -1,0 +1,177 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Tests that a replica that cannot start prints a one-line error, exits with status 2, and leaves
+ * its files and the rest of the group unaffected.
+ */
+@Timeout(300)
+@Tag("full")
+class StartupErrorsTest {
+  @TempDir private static Path tempDir;
+  private static StoppedReplica victim;
+
+  @BeforeAll
+  static void start() throws IOException {
+    victim = StoppedReplica.of(tempDir, "backend = raft");
+  }
+
+  @AfterAll
+  static void stop() {
+    if (victim != null) {
+      victim.close();
+    }
+  }
+
+  @BeforeEach
+  void restoreFiles() throws IOException {
+    victim.restore();
+  }
+
+  private static ReplicaGroup group() {
+    return victim.group();
+  }
+
+  @Test
+  void failsIfPortIsInUse() throws IOException {
+    String address = group().address(StoppedReplica.NODE);
+    int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+    try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
+      assertThat(taken.isBound()).isTrue();
+      StoppedReplica.assertRefused(
+          StoppedReplica.serve(Path.of(group().config()), StoppedReplica.NODE), address, "in use");
+    }
+    victim.assertUntouched();
+  }
+
+  @Test
+  void failsWithDataOfAnotherNode() throws IOException {
+    Path config = tempDir.resolve("renamed.conf");
+    Files.writeString(
+        config,
+        Files.readString(Path.of(group().config())).replace(StoppedReplica.NODE + " = ", "n4 = "));
+    Files.move(victim.files(), group().data("n4"));
+
+    StoppedReplica.assertRefused(
+        StoppedReplica.serve(config, "n4"),
+        group().data("n4").toString(),
+        "belongs to node n3 of group orders");
+    Files.move(group().data("n4"), victim.files());
+    victim.assertUntouched();
+  }
+
+  /**
+   * The group's membership overrides the configuration file, and the replica logs the difference.
+   */
+  @Test
+  void startsWithOutdatedMemberList() throws IOException {
+    String text = Files.readString(Path.of(group().config()));
+    Path config =
+        Files.writeString(tempDir.resolve("swapped.conf"), text.replace("n1 = ", "n5 = "));
+
+    try (ReplicaProcess started = ReplicaProcess.start(config, StoppedReplica.NODE)) {
+      assertThat(started.awaitReady()).contains("follower in epoch");
+      Await.until(
+          () ->
+              started
+                  .err()
+                  .contains("quorate.members lists n2, n3, n5. The group's membership takes"),
+          started::output);
+    }
+    victim.assertNothingLost();
+  }
+
+  /** Starting an unknown member could create a second group or lose acknowledged writes. */
+  @Test
+  void failsIfGroupDoesNotKnowMember() throws IOException {
+    String text = Files.readString(Path.of(group().config()));
+    Path config = Files.writeString(tempDir.resolve("grown.conf"), text.replace("n3 = ", "n4 = "));
+
+    StoppedReplica.assertRefused(
+        StoppedReplica.serve(config, "n4"),
+        "n4 is new, and the group has the members n1, n2, n3 according to n",
+        "lists n1, n2, n4. The group's membership takes precedence",
+        "start a new member with quorate serve --join");
+    StoppedReplica.delete(group().data("n4"));
+  }
+
+  @Test
+  void failsWithDataOfAnotherGroup() throws IOException {
+    Path config = tempDir.resolve("invoices.conf");
+    Files.writeString(
+        config,
+        Files.readString(Path.of(group().config())).replace("group = orders", "group = invoices"));
+    Path wrong = tempDir.resolve("data/invoices/" + StoppedReplica.NODE);
+    StoppedReplica.copy(victim.backup(), wrong);
+
+    StoppedReplica.assertRefused(
+        StoppedReplica.serve(config, StoppedReplica.NODE),
+        wrong.toString(),
+        "belongs to node n3 of group orders");
+  }
+
+  @Test
+  void failsIfDataDirectoryIsLocked() throws IOException {
+    Path config = tempDir.resolve("second.conf");
+    Files.writeString(
+        config,
+        Files.readString(Path.of(group().config()))
+            .replace(group().address("n1"), "127.0.0.1:" + FreePorts.one()));
+
+    StoppedReplica.assertRefused(
+        StoppedReplica.serve(config, "n1"),
+        group().data("n1").toString(),
+        "in use by another process");
+    assertThat(group().process("n1").isAlive()).isTrue();
+  }
+
+  @Test
+  void failsIfDataDirectoryIsFile() throws IOException {
+    StoppedReplica.delete(victim.files());
+    Files.writeString(victim.files(), "in the way");
+
+    StoppedReplica.assertRefused(
+        StoppedReplica.serve(Path.of(group().config()), StoppedReplica.NODE),
+        victim.files().toString());
+    assertThat(Files.readString(victim.files())).isEqualTo("in the way");
+  }
+
+  @Test
+  void failsWithInvalidSettings() throws IOException {
+    Path config = tempDir.resolve("mistakes.conf");
+    Files.writeString(
+        config,
+        Files.readString(Path.of(group().config()))
+            .replace(
+                "limits {",
+                "raft { electoin-timeout = 1 s .. 2 s, heartbeat-interval = 50 }\n"
+                    + "  limits {"));
+
+    try (ReplicaProcess process = ReplicaProcess.start(config, StoppedReplica.NODE)) {
+      int code = process.awaitExit();
+      assertThat(code).as(process.output()).isEqualTo(2);
+      assertThat(process.err())
+          .contains("quorate.raft.electoin-timeout", "did you mean quorate.raft.election-timeout")
+          .contains("quorate.raft.heartbeat-interval", "with its unit")
+          .doesNotContain("\tat ");
+    }
+  }
+}

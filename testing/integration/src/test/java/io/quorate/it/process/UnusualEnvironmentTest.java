@@ -1,0 +1,125 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.it.process.ChildJvm.ProcessEnvironment;
+import io.quorate.node.GroupConfig;
+import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs a replica with unusual locales, without a temporary directory, and with blocked log output.
+ */
+@Timeout(300)
+@Tag("full")
+class UnusualEnvironmentTest {
+  /** The capacity of a Linux pipe. */
+  private static final int PIPE_BYTES = 64 << 10;
+
+  private static final ProcessEnvironment C_LOCALE = new ProcessEnvironment("C", null);
+
+  @TempDir private Path tempDir;
+
+  private Path config(String dataDir, String more) throws IOException {
+    return Files.writeString(
+        tempDir.resolve("quorate.conf"),
+        """
+        quorate {
+          group = orders, backend = raft, data-dir = "%s"
+          members { n1 = "127.0.0.1:%s" }
+          %s
+        }
+        """
+            .formatted(dataDir, FreePorts.some(1).getFirst(), more));
+  }
+
+  private static void put(Path config, String key) {
+    try (QuorateClient client = QuorateClient.connect(GroupConfig.load(config, Map.of()));
+        KvClient store = KvClient.open(client.log()).join()) {
+      store.put(key, "value of " + key).join();
+    }
+  }
+
+  private static boolean has(Path config, String key) {
+    try (QuorateClient client = QuorateClient.connect(GroupConfig.load(config, Map.of()))) {
+      return KvClient.reading(client.log())
+          .get(key, ReadConsistency.LINEARIZABLE)
+          .join()
+          .isPresent();
+    }
+  }
+
+  /** Uses RocksDB, because it needs a directory to extract its native library to. */
+  @Test
+  void runsWithArabicLocaleAndNoTempDirectory() throws IOException {
+    Path config = config(tempDir.resolve("data").toString(), "rocksdb.log = rocksdb");
+    String[] options = {
+      "-Duser.language=ar", "-Duser.country=EG", "-Djava.io.tmpdir=" + tempDir.resolve("none")
+    };
+    try (ReplicaProcess first = ReplicaProcess.startOn(C_LOCALE, config, "n1", options)) {
+      assertThat(first.awaitReady()).matches("\\p{ASCII}+");
+      put(config, "a");
+      first.terminate();
+      assertThat(first.awaitExit()).as(first.output()).isZero();
+    }
+    try (Stream<Path> files = Files.walk(tempDir.resolve("data"))) {
+      assertThat(files.map(Path::toString)).allMatch(name -> name.matches("\\p{ASCII}+"));
+    }
+    try (ReplicaProcess again =
+        ReplicaProcess.startOn(C_LOCALE, config, "n1", "-Duser.language=tr")) {
+      assertThat(again.awaitReady()).contains("n1 is ready");
+      assertThat(has(config, "a")).isTrue();
+    }
+  }
+
+  /** Simulates a hung log collector by redirecting standard error to a full pipe. */
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void blockedLogOutputDoesNotBlockReplica() throws IOException, InterruptedException {
+    Path pipe = tempDir.resolve("pipe");
+    assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
+    Path config = config(tempDir.resolve("data").toString(), "");
+    try (RandomAccessFile held = new RandomAccessFile(pipe.toFile(), "rw")) {
+      held.write(new byte[PIPE_BYTES]);
+      try (ReplicaProcess replica =
+          ReplicaProcess.startOn(new ProcessEnvironment(null, pipe), config, "n1")) {
+        assertThat(replica.awaitReady()).contains("leader");
+        put(config, "a");
+        replica.terminate();
+        assertThat(replica.awaitExit()).as(replica.output()).isZero();
+      }
+    }
+  }
+
+  /**
+   * The JVM cannot encode non-ASCII paths in the C locale. The launcher avoids this by selecting a
+   * UTF-8 locale.
+   */
+  @Test
+  void unencodableDataDirectoryIsRejected() throws IOException {
+    Path config = config("données", "");
+    try (ReplicaProcess replica = ReplicaProcess.startOn(C_LOCALE, config, "n1")) {
+      assertThat(replica.awaitExit()).as(replica.output()).isEqualTo(2);
+      assertThat(replica.err())
+          .contains("quorate.data-dir", "is not a valid path", "set LC_ALL=C.UTF-8");
+    }
+    assertThat(List.of(tempDir.toFile().list())).noneMatch(name -> name.startsWith("donn"));
+  }
+}

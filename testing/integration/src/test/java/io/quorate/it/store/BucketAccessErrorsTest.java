@@ -1,0 +1,141 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.plugin.StartException;
+import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a node reports the cause and the fix when its bucket rejects all requests. */
+@Timeout(300)
+final class BucketAccessErrorsTest {
+  @TempDir private Path tempDir;
+
+  private QuorateConfig config(int port, boolean probe) throws IOException {
+    return QuorateConfig.parse(
+        """
+        quorate {
+          group = refused, backend = s3, data-dir = "%s"
+          members { n1 = "127.0.0.1:%d" }
+          s3 {
+            bucket = orders, endpoint = "http://127.0.0.1:%d", credentials = none, probe = %s
+            backoff-max = 200 ms
+          }
+        }
+        """
+            .formatted(tempDir, FreePorts.one(), port, probe),
+        NodeId.of("n1"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "403 | AccessDenied | grant s3:GetObject, s3:PutObject and s3:DeleteObject on the prefix",
+        "403 | RequestTimeTooSkewed | the local clock differs too much",
+        "403 | SignatureDoesNotMatch | check the access key and its secret",
+        "404 | NoSuchBucket | the bucket does not exist; create it, or correct its name or region",
+      })
+  void startFailsIfStoreRejectsAllRequests(int status, String code, String expectedMessage)
+      throws IOException {
+    int port = FreePorts.one();
+    try (var server = new FailingS3Server(port, status, code)) {
+      assertThat(server).isNotNull();
+      assertRefused(config(port, true), expectedMessage);
+    }
+  }
+
+  @Test
+  void missingBucketIsReported() throws IOException {
+    try (S3Endpoint endpoint =
+        S3Endpoint.start(S3Endpoint.Options.DEFAULT.withBucket("invoices"))) {
+      assertRefused(config(endpoint.port(), true), "the bucket does not exist");
+      assertThat(endpoint.objectKeys()).isEmpty();
+    }
+  }
+
+  /** After a full outage, a node may start before its object store does. */
+  @Test
+  @Tag("full")
+  void aNodeWaitsForAStoreThatStartsLater() throws IOException {
+    int port = FreePorts.one();
+    try (QuorateNode node = QuorateNode.start(config(port, true), new KvStateMachine())) {
+      Await.until(
+          () -> protocol(node).roleReason().contains("Connection refused"),
+          () -> "the status does not report the cause: " + protocol(node));
+      assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
+      try (S3Endpoint late = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
+        Await.until(
+            () -> protocol(node).role() == Role.LEADER,
+            () -> "the node did not become leader: " + protocol(node));
+        assertThat(late.objectKeys()).isNotEmpty();
+      }
+    }
+  }
+
+  private static void assertRefused(QuorateConfig config, String expectedMessage) {
+    assertThatThrownBy(() -> QuorateNode.start(config, new KvStateMachine()).close())
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("bucket orders at ")
+        .hasMessageContaining(expectedMessage);
+  }
+
+  /** Covers errors that appear after startup, such as revoked permissions or clock skew. */
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "403 | AccessDenied | grant s3:GetObject",
+        "403 | RequestTimeTooSkewed | set the clock",
+        "404 | NoSuchBucket | the bucket does not exist",
+      })
+  void runningNodeReportsStoreErrorAndRecovers(int status, String code, String expectedMessage)
+      throws IOException {
+    int port = FreePorts.one();
+    try (QuorateNode node = startRefused(port, status, code, expectedMessage);
+        S3Endpoint working = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
+      assertThat(working.port()).isEqualTo(port);
+      Await.until(
+          () -> protocol(node).role() == Role.LEADER,
+          () -> "the node did not become leader: " + protocol(node));
+      assertThat(protocol(node).roleReason()).doesNotContain(expectedMessage);
+    }
+  }
+
+  private QuorateNode startRefused(int port, int status, String code, String expectedMessage)
+      throws IOException {
+    QuorateNode node;
+    try (var server = new FailingS3Server(port, status, code)) {
+      assertThat(server).isNotNull();
+      node = QuorateNode.start(config(port, false), new KvStateMachine());
+      Await.until(
+          () -> protocol(node).roleReason().contains(expectedMessage),
+          () -> "the status does not report the cause: " + protocol(node));
+      assertThat(protocol(node).role()).isNotIn(Role.LEADER, Role.HALTED);
+    }
+    return node;
+  }
+
+  private static ReplicaStatus protocol(QuorateNode node) {
+    return node.status().protocol();
+  }
+}

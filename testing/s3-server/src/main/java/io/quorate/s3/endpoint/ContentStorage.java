@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Stores the content of objects. Callers must serialize calls for the same key. */
+interface ContentStorage extends AutoCloseable {
+
+  /** Returns the objects that existed when the storage was opened, by stored key. */
+  Map<String, StoredObject> objects() throws IOException;
+
+  /** Returns the current object without its headers and ETag, or null if there is none. */
+  @Nullable StoredObject find(String key) throws IOException;
+
+  /** Returns the explicitly created buckets and their creation times. */
+  Map<String, Instant> buckets() throws IOException;
+
+  /** Reads a stream into temporary content, which need not be durable. */
+  ObjectContent receive(InputStream in) throws IOException, S3Error;
+
+  /** Concatenates the parts into new content, leaving them unchanged. */
+  ObjectContent join(List<ObjectContent> parts) throws IOException, S3Error;
+
+  /**
+   * Durably stores received content as an object, replacing any existing one.
+   *
+   * @return the content at its final location
+   */
+  ObjectContent store(String key, StoredObject fresh) throws IOException, S3Error;
+
+  /** Removes the metadata of a replaced or deleted object. */
+  void forget(String key, StoredObject old);
+
+  /** Durably deletes an object. */
+  void delete(String key, StoredObject old) throws IOException;
+
+  /** Records a bucket, so that it exists even when empty. */
+  void makeBucket(String bucket) throws IOException;
+
+  /** Removes the record of a bucket. */
+  void removeBucket(String bucket) throws IOException;
+
+  @Override
+  void close();
+}

@@ -1,0 +1,229 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** Implements ListBuckets, ListObjects, ListObjectsV2 and ListObjectVersions. */
+final class ListOperations {
+  private static final int KEYS_MAX = 1000;
+  private static final int BUCKETS_MAX = 10_000;
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private final ObjectIndex objects;
+
+  ListOperations(ObjectIndex objects) {
+    this.objects = objects;
+  }
+
+  /** Formats a timestamp for an XML response. */
+  static String time(Instant time) {
+    return TIME.format(time);
+  }
+
+  /**
+   * One page of a listing, in key order.
+   *
+   * @param last the page's last key or common prefix, after which the next page starts
+   */
+  private record Page(
+      SortedMap<String, StoredObject> contents,
+      List<String> commonPrefixes,
+      boolean truncated,
+      String last) {}
+
+  S3Response list(S3Request request) throws S3Error {
+    boolean v2 = request.parameter("list-type").equals("2");
+    String token = request.parameter("continuation-token");
+    String after = request.parameter(v2 ? "start-after" : "marker");
+    Page page = page(request, token.isEmpty() ? after : key(token));
+    XmlDocument xml = begin("ListBucketResult", request);
+    if (v2) {
+      int count = page.contents.size() + page.commonPrefixes.size();
+      text(xml, request, "StartAfter", after);
+      xml.text("KeyCount", count);
+      if (request.has("continuation-token")) {
+        xml.text("ContinuationToken", token);
+      }
+      if (page.truncated) {
+        xml.text("NextContinuationToken", token(page.last));
+      }
+    } else {
+      xml.text("Marker", encoded(request, after));
+      if (page.truncated) {
+        xml.text("NextMarker", encoded(request, page.last));
+      }
+    }
+    xml.text("IsTruncated", page.truncated);
+    for (Map.Entry<String, StoredObject> entry : page.contents.entrySet()) {
+      xml.open("Contents");
+      describe(xml, request, entry.getKey(), entry.getValue());
+      if (!v2 || request.parameter("fetch-owner").equals("true")) {
+        xml.owner("Owner");
+      }
+      xml.close();
+    }
+    return end(xml, request, page);
+  }
+
+  /** Lists versions. As in an unversioned S3 bucket, each object has one, with the ID "null". */
+  S3Response versions(S3Request request) throws S3Error {
+    Page page = page(request, request.parameter("key-marker"));
+    XmlDocument xml = begin("ListVersionsResult", request);
+    xml.text("KeyMarker", encoded(request, request.parameter("key-marker")));
+    if (page.truncated) {
+      xml.text("NextKeyMarker", encoded(request, page.last)).text("NextVersionIdMarker", "null");
+    }
+    xml.text("IsTruncated", page.truncated);
+    for (Map.Entry<String, StoredObject> entry : page.contents.entrySet()) {
+      xml.open("Version");
+      describe(xml, request, entry.getKey(), entry.getValue());
+      xml.text("VersionId", "null").text("IsLatest", true).owner("Owner").close();
+    }
+    return end(xml, request, page);
+  }
+
+  /** Lists the buckets that were created explicitly or contain objects. */
+  S3Response buckets(S3Request request, Predicate<String> exists) throws S3Error {
+    String token = request.parameter("continuation-token");
+    String after = token.isEmpty() ? "" : key(token);
+    int max = number(request, "max-buckets", BUCKETS_MAX);
+    XmlDocument xml = XmlDocument.document("ListAllMyBucketsResult").owner("Owner").open("Buckets");
+    String last = "";
+    int count = 0;
+    for (Map.Entry<String, Instant> bucket : objects.buckets().entrySet()) {
+      String name = bucket.getKey();
+      if (exists.test(name)
+          && name.startsWith(request.parameter("prefix"))
+          && name.compareTo(after) > 0) {
+        if (count++ == max) {
+          return S3Response.document(
+              200, xml.close().text("ContinuationToken", token(last)).bytes());
+        }
+        xml.open("Bucket").text("Name", name).text("CreationDate", time(bucket.getValue())).close();
+        last = name;
+      }
+    }
+    return S3Response.document(200, xml.close().bytes());
+  }
+
+  private Page page(S3Request request, String after) throws S3Error {
+    int max = max(request);
+    String prefix = request.parameter("prefix");
+    String delimiter = request.parameter("delimiter");
+    String bucket = request.bucket() + "/";
+    TreeMap<String, StoredObject> contents = new TreeMap<>(ObjectIndex::compare);
+    List<String> commonPrefixes = new ArrayList<>();
+    String last = after;
+    String from = ObjectIndex.compare(after, prefix) > 0 ? after : prefix;
+    for (Map.Entry<String, StoredObject> entry : objects.from(bucket + from).entrySet()) {
+      String stored = entry.getKey();
+      if (!stored.startsWith(bucket + prefix)) {
+        break;
+      }
+      String key = stored.substring(bucket.length());
+      int end = delimiter.isEmpty() ? -1 : key.indexOf(delimiter, prefix.length());
+      String name = end < 0 ? key : key.substring(0, end + delimiter.length());
+      if (!last.isEmpty() && ObjectIndex.compare(name, last) <= 0) {
+        continue; // already listed on an earlier page or under a common prefix
+      }
+      if (contents.size() + commonPrefixes.size() == max) {
+        return new Page(contents, commonPrefixes, max > 0, last);
+      }
+      if (end >= 0) {
+        commonPrefixes.add(name);
+      } else {
+        StoredObject object = entry.getValue();
+        if (object.etag() == null) {
+          object = objects.withObject(stored, found -> found);
+        }
+        if (object == null) {
+          continue; // deleted meanwhile
+        }
+        contents.put(name, object);
+      }
+      last = name;
+    }
+    return new Page(contents, commonPrefixes, false, last);
+  }
+
+  private static int max(S3Request request) throws S3Error {
+    return Math.min(number(request, "max-keys", KEYS_MAX), KEYS_MAX);
+  }
+
+  private static int number(S3Request request, String parameter, int defaultValue) throws S3Error {
+    String text = request.parameter(parameter);
+    if (!text.matches("\\d{0,9}")) {
+      throw S3Error.invalidArgument(
+          "%s must be a non-negative integer, was %s".formatted(parameter, text));
+    }
+    return text.isEmpty() ? defaultValue : Integer.parseInt(text);
+  }
+
+  private static XmlDocument begin(String element, S3Request request) throws S3Error {
+    XmlDocument xml = XmlDocument.document(element).text("Name", request.bucket());
+    xml.text("Prefix", encoded(request, request.parameter("prefix")));
+    text(xml, request, "Delimiter", request.parameter("delimiter"));
+    xml.text("MaxKeys", max(request));
+    if (request.has("encoding-type")) {
+      xml.text("EncodingType", "url");
+    }
+    return xml;
+  }
+
+  private static void text(XmlDocument xml, S3Request request, String element, String text) {
+    if (!text.isEmpty()) {
+      xml.text(element, encoded(request, text));
+    }
+  }
+
+  private static void describe(
+      XmlDocument xml, S3Request request, String key, StoredObject object) {
+    xml.text("Key", encoded(request, key))
+        .text("LastModified", time(object.modified()))
+        .text("ETag", String.valueOf(object.etag()))
+        .text("Size", object.content().size())
+        .text("StorageClass", "STANDARD");
+  }
+
+  private static S3Response end(XmlDocument xml, S3Request request, Page page) {
+    for (String prefix : page.commonPrefixes) {
+      xml.open("CommonPrefixes").text("Prefix", encoded(request, prefix)).close();
+    }
+    return S3Response.document(200, xml.bytes());
+  }
+
+  /** URL-encodes a key if the client requests it, because XML cannot represent every character. */
+  static String encoded(S3Request request, String key) {
+    if (!request.has("encoding-type")) {
+      return key;
+    }
+    return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
+  }
+
+  private static String token(String key) {
+    return Base64.getUrlEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
+  }
+
+  private static String key(String token) throws S3Error {
+    try {
+      return new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8);
+    } catch (IllegalArgumentException e) {
+      throw S3Error.invalidArgument("The continuation token provided is incorrect");
+    }
+  }
+}

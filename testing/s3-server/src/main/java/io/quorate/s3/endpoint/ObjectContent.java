@@ -1,0 +1,25 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import java.io.IOException;
+import java.io.InputStream;
+
+/** The bytes of an object, or of an upload that may become one. */
+interface ObjectContent {
+  long size();
+
+  /**
+   * Opens a range for reading. The stream stays valid even if the object is replaced.
+   *
+   * @param from the offset of the first byte
+   * @param count the number of bytes; the range must lie within the content
+   */
+  InputStream open(long from, long count) throws IOException;
+
+  /** Moves the bytes to a handle that outlives the request. This handle may then be discarded. */
+  ObjectContent claim() throws IOException;
+
+  /** Releases the bytes. An object already created from them is not affected. */
+  void discard();
+}

@@ -1,0 +1,259 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import io.quorate.s3.folder.ObjectFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An index of all objects, sorted by the UTF-8 bytes of their stored keys ({@code bucket/key}).
+ * Reads and conditional writes are atomic per key. Thread-safe.
+ */
+final class ObjectIndex {
+  /** A condition that always holds. */
+  static final Condition NONE = present -> {};
+
+  private static final int LOCKS = 1024;
+
+  private final ContentStorage storage;
+  private final ConcurrentSkipListMap<String, StoredObject> objects =
+      new ConcurrentSkipListMap<>(ObjectIndex::compare);
+  private final ConcurrentSkipListMap<String, Instant> buckets = new ConcurrentSkipListMap<>();
+  private final List<Object> locks = new ArrayList<>();
+  private final AtomicLong newestMillis = new AtomicLong();
+  private volatile @Nullable String broken;
+
+  ObjectIndex(ContentStorage storage) throws IOException {
+    this.storage = storage;
+    objects.putAll(storage.objects());
+    buckets.putAll(storage.buckets());
+    for (int i = 0; i < LOCKS; i++) {
+      locks.add(new Object());
+    }
+  }
+
+  /** An action that runs while an object's key is locked. */
+  interface ObjectAction<T extends @Nullable Object> {
+    /**
+     * Runs the action.
+     *
+     * @param object the object, or null if it does not exist
+     */
+    T at(@Nullable StoredObject object) throws IOException, S3Error;
+  }
+
+  /** A precondition for changing an object. */
+  interface Condition {
+    /**
+     * Checks the precondition.
+     *
+     * @param present the current object, or null if there is none
+     * @throws S3Error if the precondition fails
+     */
+    void check(@Nullable StoredObject present) throws S3Error;
+  }
+
+  /** Compares in UTF-8 byte order, as S3 does. Java's string order differs for surrogate pairs. */
+  static int compare(String a, String b) {
+    int length = Math.min(a.length(), b.length());
+    for (int i = 0; i < length; i++) {
+      char x = a.charAt(i);
+      char y = b.charAt(i);
+      if (x != y) {
+        return Character.isSurrogate(x) == Character.isSurrogate(y)
+            ? Character.compare(x, y)
+            : Boolean.compare(Character.isSurrogate(x), Character.isSurrogate(y));
+      }
+    }
+    return Integer.compare(a.length(), b.length());
+  }
+
+  <T extends @Nullable Object> T withObject(String key, ObjectAction<T> action) throws S3Error {
+    return locked(key, () -> action.at(present(key)));
+  }
+
+  /** Stores an object if the condition holds. With persistent storage, it is durable on return. */
+  StoredObject put(
+      String key, UploadedContent body, SortedMap<String, String> headers, Condition condition)
+      throws S3Error {
+    return locked(
+        key,
+        () -> {
+          StoredObject old = checkCondition(key, condition);
+          StoredObject fresh =
+              new StoredObject(body.content(), body.etag(), now(), headers, body.parts());
+          try {
+            StoredObject stored = fresh.withContent(storage.store(key, fresh));
+            objects.put(key, stored);
+            if (old != null) {
+              storage.forget(key, old);
+            }
+            return stored;
+          } catch (IOException e) {
+            reload(key, old, fresh);
+            throw e;
+          }
+        });
+  }
+
+  /** Deletes an object if the condition holds. */
+  void delete(String key, Condition condition) throws S3Error {
+    @Nullable StoredObject unused =
+        locked(
+            key,
+            () -> {
+              StoredObject old = checkCondition(key, condition);
+              if (old != null) {
+                try {
+                  storage.delete(key, old);
+                  objects.remove(key);
+                } catch (IOException e) {
+                  reload(key, old, old);
+                  throw e;
+                }
+              }
+              return old;
+            });
+  }
+
+  private @Nullable StoredObject checkCondition(String key, Condition condition)
+      throws IOException, S3Error {
+    if (condition.equals(NONE)) {
+      return objects.get(key); // avoids computing the ETag
+    }
+    StoredObject present = present(key);
+    condition.check(present);
+    return present;
+  }
+
+  /** Updates the index after a failed change, which left the old object, the new one or neither. */
+  private void reload(String key, @Nullable StoredObject old, StoredObject fresh)
+      throws IOException {
+    StoredObject existing = storage.find(key);
+    if (existing == null) {
+      objects.remove(key);
+    } else if (old == null || !existing.modified().equals(old.modified())) {
+      objects.put(key, fresh.withContent(existing.content()));
+    }
+  }
+
+  /** Returns a copy of all stored keys. */
+  List<String> keys() {
+    return List.copyOf(objects.keySet());
+  }
+
+  /** Returns a live view of the objects starting at the given stored key. */
+  NavigableMap<String, StoredObject> from(String key) {
+    return objects.tailMap(key, true);
+  }
+
+  /** Returns the buckets that were created explicitly or contain objects, with creation times. */
+  SortedMap<String, Instant> buckets() {
+    SortedMap<String, Instant> found = new TreeMap<>(buckets);
+    Map.Entry<String, StoredObject> next = objects.firstEntry();
+    while (next != null) {
+      String bucket = next.getKey().substring(0, next.getKey().indexOf('/'));
+      found.putIfAbsent(bucket, next.getValue().modified());
+      next = objects.ceilingEntry(bucket + (char) ('/' + 1));
+    }
+    return found;
+  }
+
+  void makeBucket(String bucket) throws S3Error {
+    Instant unused =
+        locked(
+            bucket,
+            () -> {
+              storage.makeBucket(bucket);
+              return buckets.computeIfAbsent(bucket, name -> now());
+            });
+  }
+
+  void removeBucket(String bucket) throws S3Error {
+    @Nullable Instant unused =
+        locked(
+            bucket,
+            () -> {
+              String first = objects.ceilingKey(bucket + "/");
+              if (first != null && first.startsWith(bucket + "/")) {
+                throw new S3Error(
+                    409, "BucketNotEmpty", "The bucket you tried to delete is not empty");
+              }
+              storage.removeBucket(bucket);
+              return buckets.remove(bucket);
+            });
+  }
+
+  /** Receives the content of an object or part. */
+  UploadedContent receive(InputStream in) throws S3Error {
+    return guarded(() -> UploadedContent.from(in, storage));
+  }
+
+  /** Retains a request's content beyond the end of the request. */
+  ObjectContent claim(UploadedContent body) throws S3Error {
+    return guarded(() -> body.content().claim());
+  }
+
+  ObjectContent join(List<ObjectContent> parts) throws S3Error {
+    return guarded(() -> storage.join(parts));
+  }
+
+  /** Returns an object with its ETag. The first call for a preexisting file may read all of it. */
+  private @Nullable StoredObject present(String key) throws IOException {
+    StoredObject object = objects.get(key);
+    if (object == null || object.etag() != null) {
+      return object;
+    }
+    ObjectContent content = object.content();
+    try (InputStream in = content.open(0, content.size())) {
+      StoredObject complete = object.withEtag(UploadedContent.etag(in));
+      objects.put(key, complete);
+      return complete;
+    }
+  }
+
+  /** Returns a strictly increasing timestamp, which distinguishes versions of the same key. */
+  private Instant now() {
+    return Instant.ofEpochMilli(
+        newestMillis.updateAndGet(last -> Math.max(last + 1, System.currentTimeMillis())));
+  }
+
+  private interface StorageAction<T extends @Nullable Object> {
+    T run() throws IOException, S3Error;
+  }
+
+  private <T extends @Nullable Object> T locked(String key, StorageAction<T> work) throws S3Error {
+    synchronized (locks.get(Math.floorMod(key.hashCode(), LOCKS))) {
+      return guarded(work);
+    }
+  }
+
+  private <T extends @Nullable Object> T guarded(StorageAction<T> work) throws S3Error {
+    String fault = broken;
+    if (fault != null) {
+      throw new S3Error(403, "AccessDenied", fault);
+    }
+    try {
+      return work.run();
+    } catch (ObjectFiles.SyncFailedException e) {
+      String failed =
+          "fsync failed on the server (%s); check the disk, then restart"
+              .formatted(ObjectFiles.reason(e));
+      broken = failed;
+      throw S3Error.internal(failed);
+    } catch (IOException e) {
+      throw S3Error.of(e);
+    }
+  }
+}

@@ -1,0 +1,289 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import static io.quorate.sim.contract.Await.call;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.folder.DirectoryObjectStore;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URLEncoder;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests object metadata, listing order and persistence. */
+@Timeout(120)
+final class ObjectOperationsTest {
+  private static final String ONE = "\"c4ca4238a0b923820dcc509a6f75849b\"";
+
+  @TempDir Path directory;
+
+  private S3Endpoint start() throws IOException {
+    return S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFolder(directory));
+  }
+
+  private static String header(HttpResponse<String> response, String name) {
+    return response.headers().firstValue(name).orElse("");
+  }
+
+  @Test
+  void headersSurviveRestart() throws IOException {
+    String modified;
+    try (S3Endpoint endpoint = start()) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      client.send(
+          "PUT",
+          "/b/a",
+          "1",
+          "Content-Type",
+          "text/plain",
+          "Content-Encoding",
+          "aws-chunked,gzip",
+          "Cache-Control",
+          "max-age=5",
+          "x-amz-meta-colour",
+          "red");
+      modified = header(client.send("HEAD", "/b/a", ""), "Last-Modified");
+      assertThat(modified).matches("..., \\d+ ... \\d{4} \\d\\d:\\d\\d:\\d\\d GMT");
+    }
+    try (S3Endpoint endpoint = start()) {
+      HttpResponse<String> existing = PlainHttpClient.of(endpoint).send("GET", "/b/a", "");
+      assertThat(existing.body()).isEqualTo("1");
+      assertThat(header(existing, "Content-Type")).isEqualTo("text/plain");
+      assertThat(header(existing, "Content-Encoding")).isEqualTo("gzip");
+      assertThat(header(existing, "Cache-Control")).isEqualTo("max-age=5");
+      assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
+      assertThat(header(existing, "Last-Modified")).isEqualTo(modified);
+      assertThat(header(existing, "ETag")).isEqualTo(ONE);
+    }
+  }
+
+  /** An earlier release of the server wrote its files through {@code DirectoryObjectStore}. */
+  @Test
+  void directorySurvivesUpgradeAndDowngrade() throws IOException {
+    put("b/old", "1");
+    try (S3Endpoint endpoint = start()) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      assertThat(PlainHttpClient.texts(client.send("GET", "/b", "").body(), "ETag"))
+          .containsExactly(ONE);
+      assertThat(header(client.send("HEAD", "/b/old", ""), "Last-Modified")).isNotEmpty();
+      client.send("PUT", "/b/new", "2", "Content-Type", "text/plain");
+      client.send("PUT", "/b/replaced", "3", "Content-Type", "text/plain");
+    }
+    try (ObjectStore store = DirectoryObjectStore.open(directory)) {
+      assertThat(call(store, new ObjectRequest.Get("b/new", null)))
+          .isInstanceOfSatisfying(
+              ObjectResult.Found.class,
+              found -> assertThat(found.bytes()).asString().isEqualTo("2"));
+    }
+    put("b/replaced", "4");
+    try (S3Endpoint endpoint = start()) {
+      HttpResponse<String> replaced = PlainHttpClient.of(endpoint).send("GET", "/b/replaced", "");
+      assertThat(replaced.body()).isEqualTo("4");
+      assertThat(header(replaced, "Content-Type")).isEqualTo("application/octet-stream");
+    }
+  }
+
+  private void put(String key, String text) throws IOException {
+    try (ObjectStore store = DirectoryObjectStore.open(directory)) {
+      assertThat(call(store, new ObjectRequest.Put(key, text.getBytes(StandardCharsets.US_ASCII))))
+          .isInstanceOf(ObjectResult.Stored.class);
+    }
+  }
+
+  @Test
+  void directoryCannotBeServedTwice() throws IOException {
+    try (S3Endpoint first = start()) {
+      assertThatThrownBy(this::start)
+          .isInstanceOf(IOException.class)
+          .hasMessageContaining(directory.getFileName().toString())
+          .hasMessageContaining("already in use");
+      assertThat(PlainHttpClient.of(first).send("PUT", "/b/a", "1").statusCode()).isEqualTo(200);
+    }
+    try (S3Endpoint next = start()) {
+      assertThat(next.objectKeys()).containsExactly("b/a");
+    }
+  }
+
+  /** Overwritten objects and rejected uploads must be removed from the disk. */
+  @Test
+  void leavesNoStaleFiles() throws IOException {
+    try (S3Endpoint endpoint = start()) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      for (String type : List.of("text/plain", "text/html")) {
+        client.send("PUT", "/b/a", "1", "Content-Type", type);
+      }
+      client.send("PUT", "/b/a", "1", "If-None-Match", "*");
+      client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
+      assertThat(files()).hasSize(3); // the object, its metadata and the lock file
+      client.send("DELETE", "/b/a", "");
+      assertThat(files()).hasSize(1);
+    }
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> paths = Files.walk(directory)) {
+      return paths.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  @Test
+  void failedWriteKeepsOldObject() throws IOException {
+    try (S3Endpoint endpoint = start()) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      client.send("PUT", "/b/a", "1", "x-amz-meta-colour", "red");
+      Files.move(directory.resolve("about"), directory.resolve("elsewhere"));
+      assertThat(client.send("PUT", "/b/a", "2", "x-amz-meta-colour", "blue").statusCode())
+          .isEqualTo(500);
+      assertThat(client.send("PUT", "/b/new", "2", "x-amz-meta-colour", "blue").statusCode())
+          .isEqualTo(500);
+      HttpResponse<String> existing = client.send("GET", "/b/a", "");
+      assertThat(existing.body()).isEqualTo("1");
+      assertThat(header(existing, "x-amz-meta-colour")).isEqualTo("red");
+      assertThat(endpoint.objectKeys()).containsExactly("b/a");
+    }
+  }
+
+  @Test
+  void overwriteDoesNotAffectOpenRead() throws Exception {
+    try (ContentStorage storage = DirectoryStorage.open(directory)) {
+      ObjectIndex objects = new ObjectIndex(storage);
+      ObjectWriter put = new ObjectWriter(objects);
+      put.text("first");
+      try (InputStream in = objects.withObject("b/a", object -> object.content().open(0, 5))) {
+        put.text("other");
+        assertThat(in.readAllBytes()).asString().isEqualTo("first");
+      }
+    }
+  }
+
+  private record ObjectWriter(ObjectIndex objects) {
+    void text(String text) throws S3Error {
+      UploadedContent body =
+          objects.receive(new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)));
+      StoredObject unused = objects.put("b/a", body, new TreeMap<>(), ObjectIndex.NONE);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"list-type=2&", ""})
+  void paginatesKeysInUtf8Order(String version) throws IOException {
+    // The last two keys sort differently in UTF-8 and in Java's UTF-16 order.
+    List<String> keys =
+        List.of("A", "a", "a b&<", "a-b", "a/b/c", "a/d", "a0", "\uff5e", "\ud83d\ude00");
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      for (String key : keys.reversed()) {
+        client.send("PUT", "/b/" + encoded(key), "1");
+      }
+      assertThat(all(client, version, "Key"))
+          .isEqualTo(keys.stream().map(ObjectOperationsTest::encoded).toList());
+      assertThat(all(client, version + "delimiter=/&", "Key|Prefix"))
+          .containsExactly("A", "a", "a%20b%26%3C", "a-b", "a/", "a0", "%EF%BD%9E", "%F0%9F%98%80");
+      assertThat(all(client, version + "delimiter=/&prefix=a/&", "Key|Prefix"))
+          .containsExactly("a/b/", "a/d");
+    }
+  }
+
+  private static String encoded(String key) {
+    return URLEncoder.encode(key, StandardCharsets.UTF_8).replace("+", "%20").replace("%2F", "/");
+  }
+
+  /** Lists the whole bucket with a page size of one. */
+  private static List<String> all(PlainHttpClient client, String query, String elements)
+      throws IOException {
+    List<String> found = new ArrayList<>();
+    String next = "";
+    for (int page = 0; page < 20; page++) {
+      String document =
+          client.send("GET", "/b?" + query + "encoding-type=url&max-keys=1" + next, "").body();
+      String items = document.replaceFirst("^.*?(?=<Contents>|<CommonPrefixes>|$)", "");
+      for (String element : elements.split("\\|")) {
+        found.addAll(PlainHttpClient.texts(items, element));
+      }
+      if (!document.contains("<IsTruncated>true")) {
+        return found;
+      }
+      next =
+          query.startsWith("list-type=2")
+              ? "&continuation-token="
+                  + PlainHttpClient.texts(document, "NextContinuationToken").get(0)
+              : "&marker=" + PlainHttpClient.texts(document, "NextMarker").get(0);
+    }
+    throw new AssertionError("pagination did not terminate: " + found);
+  }
+
+  @Test
+  void copyKeepsOrReplacesHeaders() throws IOException {
+    try (S3Endpoint endpoint = start()) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      client.send("PUT", "/b/a%2Bb", "1", "x-amz-meta-colour", "red");
+      String source = "x-amz-copy-source";
+      assertThat(client.send("PUT", "/c/copy", "", source, "/b/a%2Bb").body()).contains(ONE);
+      HttpResponse<String> copy = client.send("GET", "/c/copy", "");
+      assertThat(copy.body()).isEqualTo("1");
+      assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("red");
+      client.send(
+          "PUT",
+          "/c/copy",
+          "",
+          source,
+          "c/copy",
+          "x-amz-metadata-directive",
+          "REPLACE",
+          "x-amz-meta-colour",
+          "blue");
+      copy = client.send("GET", "/c/copy", "");
+      assertThat(copy.body()).isEqualTo("1");
+      assertThat(header(copy, "x-amz-meta-colour")).isEqualTo("blue");
+      assertThat(
+              client
+                  .send("PUT", "/c/no", "", source, "c/copy", source + "-if-none-match", ONE)
+                  .statusCode())
+          .isEqualTo(412);
+    }
+  }
+
+  @Test
+  void batchDeleteChecksEachCondition() throws IOException {
+    try (S3Endpoint endpoint = start()) {
+      PlainHttpClient client = PlainHttpClient.of(endpoint);
+      client.send("PUT", "/b/kept", "1");
+      client.send("PUT", "/b/gone", "1");
+      String response =
+          client
+              .send(
+                  "POST",
+                  "/b?delete",
+                  """
+                  <Delete><Quiet>true</Quiet>
+                    <Object><Key>kept</Key><ETag>"00"</ETag></Object>
+                    <Object><Key>gone</Key><ETag>%s</ETag></Object>
+                  </Delete>
+                  """
+                      .formatted(ONE))
+              .body();
+      assertThat(response)
+          .contains("<Error><Key>kept</Key><Code>PreconditionFailed</Code>")
+          .doesNotContain("gone");
+      assertThat(endpoint.objectKeys()).containsExactly("b/kept");
+    }
+  }
+}

@@ -1,0 +1,378 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.check;
+
+import java.util.Arrays;
+
+/**
+ * Searches for a linearization of one key's operations, using the Wing and Gong algorithm with
+ * Lowe's cache of visited configurations. The search is depth-first over a linked list of
+ * invocations and completions, from which placed (linearized) operations are removed.
+ *
+ * <p>These rules keep the search small. Each pruning rule follows from an exchange argument.
+ *
+ * <ul>
+ *   <li>A read that matches the current state is placed immediately, with no alternatives tried,
+ *       because any valid order can move it to the front. This does not apply to a write that
+ *       leaves the current state unchanged, which may be needed later.
+ *   <li>An indeterminate operation is placed only if it changes the state, and only directly before
+ *       an operation that it affects. Otherwise it is skipped and remains available.
+ *   <li>Of two identical operations, the one that must be placed earlier goes first.
+ *   <li>Candidates are tried in log index order if known, otherwise in completion order. This is
+ *       only a heuristic.
+ * </ul>
+ */
+final class LinearizationSearch {
+  /** The result of a search. */
+  enum SearchResult {
+    ORDER,
+    NO_ORDER,
+    NOTHING_WITHIN_LIMITS
+  }
+
+  /**
+   * A partial linearization.
+   *
+   * @param placedCount the number of operations placed
+   * @param state the state after them
+   * @param placedLast the last few placed operations
+   * @param waiting the first unplaced operations, in invocation order
+   */
+  record SearchProgress(int placedCount, int state, int[] placedLast, int[] waiting) {}
+
+  private static final int PLACED_SHOWN_MAX = 8;
+  private static final int WAITING_SHOWN_MAX = 64;
+  private static final int HEAD = 0;
+  private static final int NONE = -1;
+
+  private final TransitionTable<?> steps;
+  private final int count;
+  private final int[] symbol;
+  private final int[] rank;
+  private final int[] callNode;
+  private final int[] endNode;
+  private final int[] sameBefore;
+
+  /**
+   * For each list node, twice its operation number, plus one for a completion. Node 0 is the head
+   * and the last node is the tail.
+   */
+  private final int[] nodeEvent;
+
+  private final int[] next;
+  private final int[] prev;
+  private final boolean[] placed;
+  private final VisitedStateSet seen = new VisitedStateSet();
+
+  private final int[] stackOperation;
+  private final int[] stackState;
+  private final boolean[] stackForced;
+  private final int[] stackPriority;
+  private int depth;
+
+  private int state;
+  private long hashFirst;
+  private long hashSecond;
+  private int determinateLeft;
+  private long stepsDone;
+  private int chosenPriority;
+
+  /** The priority after which to resume, or {@code NONE} to start with the first candidate. */
+  private int after = NONE;
+
+  private SearchProgress best = new SearchProgress(0, 0, new int[0], new int[0]);
+  private int bestDeterminateLeft = Integer.MAX_VALUE;
+
+  /**
+   * Creates a search over operations 0 to {@code symbol.length - 1}.
+   *
+   * @param symbol each operation's symbol in the transition table
+   * @param rank distinct ranks that determine the order in which candidates are tried
+   * @param events the events in order, each twice the operation number, plus one for a completion.
+   *     Operations with no completion are indeterminate
+   */
+  LinearizationSearch(TransitionTable<?> steps, int[] symbol, int[] rank, int[] events) {
+    this.steps = steps;
+    this.count = symbol.length;
+    this.symbol = symbol;
+    this.rank = rank;
+    callNode = new int[count];
+    endNode = new int[count];
+    sameBefore = new int[count];
+    placed = new boolean[count];
+    stackOperation = new int[count];
+    stackState = new int[count];
+    stackForced = new boolean[count];
+    stackPriority = new int[count];
+    int nodes = events.length + 2;
+    nodeEvent = new int[nodes];
+    next = new int[nodes];
+    prev = new int[nodes];
+    Arrays.fill(endNode, NONE);
+    for (int node = 0; node < nodes; node++) {
+      next[node] = node + 1;
+      prev[node] = node - 1;
+    }
+    // The tail acts as the end of an operation that is never placed.
+    nodeEvent[nodes - 1] = 1;
+    for (int i = 0; i < events.length; i++) {
+      nodeEvent[i + 1] = events[i];
+      int operation = events[i] >> 1;
+      if ((events[i] & 1) == 0) {
+        callNode[operation] = i + 1;
+      } else {
+        endNode[operation] = i + 1;
+        determinateLeft++;
+      }
+    }
+    linkIdenticalOperations(events);
+  }
+
+  /**
+   * Links each operation to the previous identical one: in completion order, or in invocation order
+   * if they are indeterminate.
+   */
+  private void linkIdenticalOperations(int[] events) {
+    Arrays.fill(sameBefore, NONE);
+    int[] lastEnded = new int[steps.symbolCount()];
+    int[] lastOpen = new int[steps.symbolCount()];
+    Arrays.fill(lastEnded, NONE);
+    Arrays.fill(lastOpen, NONE);
+    for (int event : events) {
+      int operation = event >> 1;
+      boolean open = endNode[operation] == NONE;
+      if ((event & 1) == 0 && open) {
+        sameBefore[operation] = lastOpen[symbol[operation]];
+        lastOpen[symbol[operation]] = operation;
+      } else if ((event & 1) == 1) {
+        sameBefore[operation] = lastEnded[symbol[operation]];
+        lastEnded[symbol[operation]] = operation;
+      }
+    }
+  }
+
+  /**
+   * Searches until a linearization is found or ruled out, or a limit is reached. Another call
+   * resumes the search.
+   *
+   * @param stepsMax the limit on the total steps of all calls
+   */
+  SearchResult run(long stepsMax, long deadlineNanos) {
+    while (determinateLeft > 0) {
+      if (stepsDone >= stepsMax || (stepsDone & 0x3FFF) == 0x3FFF && isOver(deadlineNanos)) {
+        return SearchResult.NOTHING_WITHIN_LIMITS;
+      }
+      stepsDone++;
+      if (after == NONE) {
+        placeReads();
+        if (determinateLeft == 0) {
+          break;
+        }
+      }
+      int candidate = candidate(after);
+      if (candidate != NONE) {
+        place(candidate, steps.next(state, symbol[candidate]), false);
+        after = NONE;
+      } else {
+        noteProgress();
+        if (!backtrack()) {
+          return SearchResult.NO_ORDER;
+        }
+        after = stackPriority[depth];
+      }
+    }
+    noteProgress();
+    return SearchResult.ORDER;
+  }
+
+  long stepsDone() {
+    return stepsDone;
+  }
+
+  /** The order with the fewest determinate operations left out. */
+  SearchProgress best() {
+    return best;
+  }
+
+  private static boolean isOver(long deadlineNanos) {
+    return System.nanoTime() - deadlineNanos > 0;
+  }
+
+  /** Places every read that can be next and matches the current state. */
+  private void placeReads() {
+    int node = next[HEAD];
+    while ((nodeEvent[node] & 1) == 0) {
+      int operation = nodeEvent[node] >> 1;
+      node = next[node];
+      if (steps.isRead(symbol[operation]) && steps.next(state, symbol[operation]) == state) {
+        if (node == endNode[operation]) {
+          node = next[node];
+        }
+        place(operation, state, true);
+      }
+    }
+  }
+
+  /**
+   * Returns the unvisited candidate with the lowest priority value above {@code after}, or {@code
+   * NONE}. Candidates that unblock the most urgent operation come first.
+   */
+  private int candidate(int after) {
+    int above = after;
+    int spare = lastPlacedIsOpen() ? stackState[depth - 1] : NONE;
+    int urgent = stuckOperation();
+    while (true) {
+      int best = NONE;
+      int bestPriority = Integer.MAX_VALUE;
+      int node = next[HEAD];
+      while ((nodeEvent[node] & 1) == 0) {
+        int operation = nodeEvent[node] >> 1;
+        int priority = priority(operation, urgent);
+        if (priority > above && priority < bestPriority && isUseful(operation, spare)) {
+          best = operation;
+          bestPriority = priority;
+        }
+        node = next[node];
+      }
+      if (best == NONE || addConfiguration(best)) {
+        chosenPriority = bestPriority;
+        return best;
+      }
+      above = bestPriority;
+    }
+  }
+
+  /**
+   * Returns the lowest-ranked determinate candidate if the current state blocks it, otherwise
+   * {@code NONE}.
+   */
+  private int stuckOperation() {
+    int urgent = NONE;
+    int node = next[HEAD];
+    while ((nodeEvent[node] & 1) == 0) {
+      int operation = nodeEvent[node] >> 1;
+      if (endNode[operation] != NONE && (urgent == NONE || rank[operation] < rank[urgent])) {
+        urgent = operation;
+      }
+      node = next[node];
+    }
+    boolean fits =
+        urgent != NONE && steps.next(state, symbol[urgent]) != TransitionTable.IMPOSSIBLE;
+    return fits ? NONE : urgent;
+  }
+
+  private int priority(int operation, int urgent) {
+    if (urgent != NONE) {
+      int after = steps.next(state, symbol[operation]);
+      if (after != TransitionTable.IMPOSSIBLE
+          && steps.next(after, symbol[urgent]) != TransitionTable.IMPOSSIBLE) {
+        return rank[operation];
+      }
+    }
+    return count + rank[operation];
+  }
+
+  private boolean isUseful(int operation, int stateWithoutOpen) {
+    int after = steps.next(state, symbol[operation]);
+    if (after == TransitionTable.IMPOSSIBLE) {
+      return false;
+    }
+    boolean open = endNode[operation] == NONE;
+    if (open && after == state) {
+      return false;
+    }
+    int alike = sameBefore[operation];
+    if (alike != NONE && !placed[alike] && callNode[alike] < callNode[operation]) {
+      return false;
+    }
+    return stateWithoutOpen == NONE || steps.next(stateWithoutOpen, symbol[operation]) != after;
+  }
+
+  private boolean addConfiguration(int operation) {
+    int after = steps.next(state, symbol[operation]);
+    // After an indeterminate operation, the next choices also depend on the state before it.
+    long context = endNode[operation] == NONE ? state + 1L : 0;
+    long stateMix = mix(after * 0x1_0000_0001L + 0x5851F42D4C957F2DL * context + 1);
+    return seen.add(
+        hashFirst ^ mix(2L * operation + 1) ^ stateMix,
+        hashSecond ^ mix(~(2L * operation + 1)) ^ mix(~stateMix));
+  }
+
+  private boolean lastPlacedIsOpen() {
+    return depth > 0 && endNode[stackOperation[depth - 1]] == NONE;
+  }
+
+  private void place(int operation, int after, boolean forced) {
+    stackOperation[depth] = operation;
+    stackState[depth] = state;
+    stackForced[depth] = forced;
+    stackPriority[depth] = chosenPriority;
+    depth++;
+    placed[operation] = true;
+    toggleHash(operation);
+    state = after;
+    unlink(callNode[operation]);
+    if (endNode[operation] != NONE) {
+      unlink(endNode[operation]);
+      determinateLeft--;
+    }
+  }
+
+  /** Undoes placements through the last choice point. Returns false if there is none. */
+  private boolean backtrack() {
+    while (depth > 0) {
+      depth--;
+      int operation = stackOperation[depth];
+      placed[operation] = false;
+      toggleHash(operation);
+      state = stackState[depth];
+      if (endNode[operation] != NONE) {
+        relink(endNode[operation]);
+        determinateLeft++;
+      }
+      relink(callNode[operation]);
+      if (!stackForced[depth]) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private void noteProgress() {
+    if (determinateLeft < bestDeterminateLeft) {
+      bestDeterminateLeft = determinateLeft;
+      int[] last = Arrays.copyOfRange(stackOperation, Math.max(0, depth - PLACED_SHOWN_MAX), depth);
+      int[] waiting = new int[WAITING_SHOWN_MAX];
+      int found = 0;
+      for (int node = next[HEAD]; node < next.length - 1 && found < waiting.length; ) {
+        if ((nodeEvent[node] & 1) == 0) {
+          waiting[found] = nodeEvent[node] >> 1;
+          found++;
+        }
+        node = next[node];
+      }
+      best = new SearchProgress(depth, state, last, Arrays.copyOf(waiting, found));
+    }
+  }
+
+  private void toggleHash(int operation) {
+    hashFirst ^= mix(2L * operation + 1);
+    hashSecond ^= mix(~(2L * operation + 1));
+  }
+
+  private void unlink(int node) {
+    next[prev[node]] = next[node];
+    prev[next[node]] = prev[node];
+  }
+
+  private void relink(int node) {
+    next[prev[node]] = node;
+    prev[next[node]] = node;
+  }
+
+  private static long mix(long value) {
+    long z = (value ^ value >>> 30) * 0xBF58476D1CE4E5B9L;
+    z = (z ^ z >>> 27) * 0x94D049BB133111EBL;
+    return z ^ z >>> 31;
+  }
+}

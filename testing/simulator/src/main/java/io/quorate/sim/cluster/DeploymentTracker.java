@@ -1,0 +1,133 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.World;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/**
+ * Tracks which version of the state machine is installed on each machine, and checks the invariants
+ * of upgrades. It schedules no events before the first deployment.
+ */
+public final class DeploymentTracker {
+  private static final long CHECK_EVERY_NANOS = 250_000_000;
+
+  private record VersionActivation(int from, int to) {}
+
+  private final World world;
+  private final Supplier<List<SimNode>> nodes;
+  private final Map<NodeId, Integer> installed = new TreeMap<>();
+
+  /** The activations that any replica has applied, by index. */
+  private final TreeMap<Long, VersionActivation> activations = new TreeMap<>();
+
+  private boolean used;
+  private int newest = 1;
+  private int active = 1;
+
+  DeploymentTracker(World world, Supplier<List<SimNode>> nodes) {
+    this.world = world;
+    this.nodes = nodes;
+  }
+
+  /** Returns the version that a machine starts. A new machine gets the newest one. */
+  public int versionOf(NodeId node) {
+    return installed.computeIfAbsent(node, id -> newest);
+  }
+
+  /** Installs a version on a machine. It takes effect at the next start. */
+  public void install(NodeId node, int version) {
+    if (!used) {
+      used = true;
+      nodes.get().forEach(each -> installed.putIfAbsent(each.id(), newest));
+      checkSuspensions();
+    }
+    if (version < versionOf(node)) {
+      world.coverage().hit(version < active ? "upgrade.late rollback" : "upgrade.rollback");
+    }
+    installed.put(node, version);
+    newest = Math.max(newest, version);
+  }
+
+  /** Checks that all replicas migrate their state at the same index, once for each version. */
+  public void onUpgrade(NodeId node, long index, int from, int to) {
+    VersionActivation activation = new VersionActivation(from, to);
+    if (activation.equals(activations.get(index))) {
+      return;
+    }
+    if (from != active || to <= from || activations.ceilingKey(index) != null) {
+      world.fail(
+          node + " applies " + activation + " at " + index + ", but others applied " + activations);
+      return;
+    }
+    activations.put(index, activation);
+    active = to;
+    world.coverage().hit("upgrade.activated");
+    world.tell(TraceKind.LIFE, node.value(), null, "activates version " + to, index);
+  }
+
+  /**
+   * Checks the versions with which a replica applies a command.
+   *
+   * @param code the highest version that its code supports
+   * @param state the version to which its state was migrated
+   * @param given the version in the context
+   */
+  public void onApply(NodeId node, long index, int code, int state, int given) {
+    Map.Entry<Long, VersionActivation> last = activations.floorEntry(index);
+    int expected = last == null ? 1 : last.getValue().to();
+    if (given > code || given != expected || state != expected) {
+      world.fail(
+          node
+              + " applies command "
+              + index
+              + " under version "
+              + given
+              + " with code of version "
+              + code
+              + " and state of version "
+              + state
+              + ", while version "
+              + expected
+              + " is active");
+    }
+  }
+
+  /** Returns true if a replica has stopped because its code is older than the active version. */
+  boolean isTooOld(int code, String reason) {
+    // The activation may be committed although no replica has applied it yet.
+    return code < active
+        ? reason.contains("version")
+        : code < newest && reason.contains("supports only version " + code + ".");
+  }
+
+  /** Installs the newest version on a machine whose code was too old, as an operator would. */
+  void redeploy(NodeId node) {
+    world.coverage().hit("upgrade.too old");
+    installed.put(node, newest);
+  }
+
+  private void checkSuspensions() {
+    for (SimNode node : nodes.get()) {
+      if (node.isLive()) {
+        node.ask(this::checkSuspension);
+      }
+    }
+    world.after(CHECK_EVERY_NANOS, this::checkSuspensions);
+  }
+
+  private void checkSuspension(ReplicaDoor replica) {
+    ReplicaReport report = replica.report();
+    String reason = report.protocol().details().get(ReplicaReport.SUSPENDED);
+    if (reason != null) {
+      world.fail(report.node() + " is suspended although its code is correct: " + reason);
+    }
+  }
+}

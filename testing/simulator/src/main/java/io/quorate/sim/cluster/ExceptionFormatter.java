@@ -1,0 +1,26 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.core.check.InvariantViolation;
+
+/** Formats a replica's exception for the report of a run. */
+final class ExceptionFormatter {
+  private ExceptionFormatter() {}
+
+  /** Returns the message and the top stack frames. */
+  static String describe(Throwable failure) {
+    StringBuilder text = new StringBuilder();
+    text.append(failure instanceof InvariantViolation ? "check: " : failure.getClass() + ": ");
+    text.append(failure.getMessage());
+    StackTraceElement[] stack = failure.getStackTrace();
+    for (int i = 0, shown = 0; i < stack.length && shown < 4; i++) {
+      if (stack[i].getClassName().startsWith("io.quorate")
+          && !stack[i].getClassName().endsWith(".Check")) {
+        text.append(shown++ == 0 ? " at " : " < ").append(stack[i].getFileName());
+        text.append(':').append(stack[i].getLineNumber());
+      }
+    }
+    return text.toString();
+  }
+}

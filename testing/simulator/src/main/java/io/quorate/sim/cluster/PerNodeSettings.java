@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.RuntimeLimits;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Settings that differ between replicas, as they do during a rolling configuration change. They
+ * make one replica refuse a command that another one accepts. By default nothing differs.
+ */
+public final class PerNodeSettings {
+  private final Map<NodeId, Integer> commandBytesMax = new TreeMap<>();
+  private final Map<String, NodeId> readOnlyAt = new TreeMap<>();
+
+  PerNodeSettings() {}
+
+  /** Sets the command size limit of one replica. It takes effect at the replica's next start. */
+  public void limitCommands(NodeId node, int bytes) {
+    commandBytesMax.put(node, bytes);
+  }
+
+  /** Makes one replica refuse the commands of a client. It replaces an earlier revocation. */
+  public void revokeWrites(String client, NodeId node) {
+    readOnlyAt.put(client, node);
+  }
+
+  /** Lets all clients write at all replicas. */
+  public void grantAll() {
+    readOnlyAt.clear();
+  }
+
+  /** Returns the refusal that the transport's access check would send, or null if it allows it. */
+  @Nullable Refusal refusalOfWrite(String client, NodeId node) {
+    return node.equals(readOnlyAt.get(client))
+        ? Refusal.of(RefusalCode.UNSUPPORTED, client + " may not write at " + node)
+        : null;
+  }
+
+  RuntimeLimits limitsOf(NodeId node, RuntimeLimits common) {
+    return new RuntimeLimits(
+        commandBytesMax.getOrDefault(node, common.commandBytesMax()),
+        common.inFlightBytesMax(),
+        common.batchBytesMax(),
+        common.batchCommandsMax(),
+        common.readsWaitingMax(),
+        common.readTimeout(),
+        common.inboxMessagesMax(),
+        common.applyBacklogBytesMax(),
+        common.snapshotEveryLogBytes(),
+        common.snapshotsKept(),
+        common.tailBytesMax(),
+        common.sessionsMax(),
+        common.sessionExpireAfter(),
+        common.scrubEvery());
+  }
+}

@@ -1,0 +1,102 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.sim.world.World;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The server side of a connection between a client and one incarnation of a replica. Tracks pending
+ * calls and checks that each gets exactly one response.
+ */
+final class ServerConnection implements ReplySink {
+
+  /** The network path for responses. */
+  interface ResponseChannel {
+    /** Sends a response, which may be lost. */
+    void carry(long sizeBytes, World.Action arrival);
+  }
+
+  /** A pending call, with the client's sink and tag. */
+  private record PendingRequest(ReplySink sink, long tag, long sinceNanos) {}
+
+  private final World world;
+  private final String name;
+  private final ResponseChannel responses;
+  private final Map<Long, PendingRequest> open = new LinkedHashMap<>();
+  private long next;
+
+  ServerConnection(World world, String name, ResponseChannel responses) {
+    this.world = world;
+    this.name = name;
+    this.responses = responses;
+  }
+
+  /** Registers a call; returns the tag under which the replica answers. */
+  long open(ReplySink sink, long tag) {
+    open.put(++next, new PendingRequest(sink, tag, world.now()));
+    return next;
+  }
+
+  /**
+   * Returns the start time of the oldest pending call, or {@link Long#MAX_VALUE} if there is none.
+   */
+  long oldestNanos() {
+    return open.isEmpty() ? Long.MAX_VALUE : open.values().iterator().next().sinceNanos();
+  }
+
+  @Override
+  public void done(long tag, long index, long epoch, byte[] result) {
+    PendingRequest call = close(tag);
+    if (call != null) {
+      responses.carry(
+          result.length + 32L,
+          () -> {
+            call.sink.done(call.tag, index, epoch, result);
+            call.sink.flush();
+          });
+    }
+  }
+
+  @Override
+  public void refused(long tag, Refusal refusal) {
+    PendingRequest call = close(tag);
+    if (call != null) {
+      world.coverage().hit("refused." + refusal.code());
+      responses.carry(
+          64,
+          () -> {
+            call.sink.refused(call.tag, refusal);
+            call.sink.flush();
+          });
+    }
+  }
+
+  private @Nullable PendingRequest close(long tag) {
+    PendingRequest call = open.remove(tag);
+    if (call == null) {
+      world.fail(name + " answers call " + tag + " twice");
+    }
+    return call;
+  }
+
+  @Override
+  public void flush() {}
+
+  /**
+   * Fails all pending calls because the replica is down. The notifications may be delayed or lost.
+   */
+  void breakConnection() {
+    Refusal broken =
+        Refusal.of(RefusalCode.INDETERMINATE, "the connection closed before a response arrived");
+    for (PendingRequest call : open.values()) {
+      responses.carry(64, () -> call.sink.refused(call.tag, broken));
+    }
+    open.clear();
+  }
+}

@@ -1,0 +1,207 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.protocol.Now;
+import io.quorate.sim.clock.SimClock;
+import io.quorate.sim.world.SimulatedCrash;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the actors of one process on the event queue instead of threads. A wake-up schedules a turn
+ * after a short delay, and a deadline schedules one at that time.
+ */
+final class SimActorHost implements ActorHost {
+
+  /** The scheduling behaviour of the machine that hosts the process. */
+  interface HostMachine {
+    /** Returns the delay between a wake-up and the turn. */
+    long delayNanos(String actor);
+
+    /** Returns the virtual time before which the actor must not run. */
+    long heldUntilNanos(String actor);
+
+    /** Returns true if the actor must wait for {@link SimActorHost#resume}. */
+    boolean frozen(String actor);
+
+    /** Called when the power is cut during a turn. */
+    void onPowerCut(SimulatedCrash crash);
+
+    /** Called when a turn throws, after the actor's own failure handler. */
+    void onFailure(String actor, Throwable failure);
+  }
+
+  private static final int BUSY_TURNS_MAX = 20_000;
+
+  private final World world;
+  private final SimClock clock;
+  private final HostMachine machine;
+  private final List<HostedActor> hosted = new ArrayList<>();
+
+  SimActorHost(World world, SimClock clock, HostMachine machine) {
+    this.world = world;
+    this.clock = clock;
+    this.machine = machine;
+  }
+
+  @Override
+  public Handle host(String name, Actor actor, FailureHandler onFailure) {
+    HostedActor added = new HostedActor(name, actor, onFailure);
+    hosted.add(added);
+    return added;
+  }
+
+  /** Stops all actors immediately, as a power failure does. */
+  void cut() {
+    hosted.forEach(HostedActor::close);
+  }
+
+  /**
+   * Pauses the process at an arbitrary instruction. Some actors have already read the clock for a
+   * turn, and finish that turn when the process resumes.
+   *
+   * @param isInsideTurn decides for each actor whether it is paused mid-turn
+   */
+  void pause(BooleanSupplier isInsideTurn) {
+    for (HostedActor each : hosted) {
+      if (!each.closed && isInsideTurn.getAsBoolean()) {
+        each.beginTurn();
+        each.parked = true;
+      }
+    }
+  }
+
+  /**
+   * Schedules the turns that the pause deferred or interrupted.
+   *
+   * @param behindNanos supplies the extra delay for an actor that was paused mid-turn
+   */
+  void resume(LongSupplier behindNanos) {
+    for (HostedActor each : hosted) {
+      if (each.parked) {
+        each.parked = false;
+        long behind = each.begun == null ? 0 : behindNanos.getAsLong();
+        each.request(world.now() + behind + machine.delayNanos(each.name));
+      }
+    }
+  }
+
+  private final class HostedActor implements Handle {
+    private final String name;
+    private final Actor actor;
+    private final FailureHandler onFailure;
+    private World.@Nullable Timer next;
+    private boolean closed;
+    private boolean parked;
+    private int busyTurns;
+
+    /** The clock reading of the interrupted turn, while the process is paused mid-turn. */
+    private @Nullable Now begun;
+
+    /** Whether the actor was woken mid-turn and needs another turn. */
+    private boolean woken;
+
+    HostedActor(String name, Actor actor, FailureHandler onFailure) {
+      this.name = name;
+      this.actor = actor;
+      this.onFailure = onFailure;
+    }
+
+    @Override
+    public void wake() {
+      if (begun != null) {
+        woken = true; // the interrupted turn has not resumed yet
+        return;
+      }
+      if (closed || (next != null && next.nanos() <= world.now() + 1)) {
+        return;
+      }
+      request(world.now() + machine.delayNanos(name));
+    }
+
+    @Override
+    public void close() {
+      closed = true;
+      World.Timer due = next;
+      if (due != null) {
+        due.cancel();
+        next = null;
+      }
+    }
+
+    private void request(long at) {
+      World.Timer due = next;
+      if (closed || (due != null && due.nanos() <= at)) {
+        return;
+      }
+      if (due != null) {
+        due.cancel();
+      }
+      next = world.at(at, this::run);
+    }
+
+    private void run() {
+      next = null;
+      if (machine.frozen(name)) {
+        parked = true;
+        return;
+      }
+      long held = machine.heldUntilNanos(name);
+      if (held > world.now()) {
+        request(held);
+        return;
+      }
+      turn();
+    }
+
+    /** Gathers the turn's input before reading the clock, as every host does. */
+    private Now beginTurn() {
+      Now known = begun;
+      if (known == null) {
+        actor.gather();
+        known = clock.now();
+        begun = known;
+      }
+      return known;
+    }
+
+    @SuppressWarnings("CatchAndPrintStackTrace") // reported to the machine, not printed
+    private void turn() {
+      Now now = beginTurn();
+      begun = null;
+      boolean again = woken;
+      woken = false;
+      long due;
+      try {
+        due = actor.turn(now);
+      } catch (SimulatedCrash crash) {
+        machine.onPowerCut(crash);
+        return;
+      } catch (Throwable failure) { // the top-level handler, as in production
+        closed = true;
+        onFailure.onFailure(failure);
+        machine.onFailure(name, failure);
+        return;
+      }
+      busyTurns = due <= now.monotonicNanos() + 1_000 ? busyTurns + 1 : 0;
+      if (busyTurns > BUSY_TURNS_MAX) {
+        world.fail(
+            name
+                + " is busy-looping: it requested "
+                + busyTurns
+                + " consecutive turns without delay");
+      } else if (again || due <= now.monotonicNanos()) {
+        request(world.now() + machine.delayNanos(name));
+      } else if (due != Long.MAX_VALUE) {
+        request(Math.max(clock.worldTimeOf(due), world.now() + 1));
+      }
+    }
+  }
+}

@@ -1,0 +1,52 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.World;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Stalls the disk of a replica until it has received more messages. What it sends in reply then
+ * overtakes the messages that wait for the sync, even on a connection that keeps its order.
+ */
+final class DiskStallInjector {
+  /** A stall cannot be shortened, so it is extended in steps. */
+  private static final long STEP_NANOS = 4_000_000;
+
+  private static final long STALL_NANOS_MAX = 600_000_000;
+
+  private final World world;
+  private final Map<String, Integer> messagesLeft = new HashMap<>();
+
+  DiskStallInjector(World world) {
+    this.world = world;
+  }
+
+  /** Stalls the disk, or gives its current stall a new number of messages to wait for. */
+  void stall(SimNode node, int messages) {
+    if (messagesLeft.put(node.id().value(), messages) == null) {
+      world.tell(TraceKind.FAULT, "world", null, "the storm stalls the disk of " + node.id(), 0);
+      extend(node, world.now() + STALL_NANOS_MAX);
+    }
+  }
+
+  void onMessage(String node) {
+    messagesLeft.computeIfPresent(node, (name, left) -> left - 1);
+  }
+
+  void endAll() {
+    messagesLeft.clear();
+  }
+
+  private void extend(SimNode node, long untilNanos) {
+    if (messagesLeft.getOrDefault(node.id().value(), 0) <= 0 || world.now() >= untilNanos) {
+      messagesLeft.remove(node.id().value());
+      return;
+    }
+    node.disk().stallUntil(world.now() + STEP_NANOS + 1);
+    world.after(STEP_NANOS, () -> extend(node, untilNanos));
+  }
+}

@@ -1,0 +1,144 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.net.Link;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The faults with which an {@link ElectionStorm} causes elections. They last until it ends them.
+ */
+final class LeaderDisruptor {
+  /** A way to make followers look for another leader. */
+  enum Kind {
+    CRASH,
+    PAUSE,
+    ISOLATE,
+    CUT_SOME_LINKS,
+    STALL_SOME_LINKS,
+    RESET_CONNECTIONS,
+    TRANSFER
+  }
+
+  private final World world;
+  private final SimCluster cluster;
+  private final SimRandom random;
+  private final List<Runnable> undo = new ArrayList<>();
+
+  LeaderDisruptor(World world, SimCluster cluster, SimRandom random) {
+    this.world = world;
+    this.cluster = cluster;
+    this.random = random;
+  }
+
+  void disrupt(SimNode leader, Kind kind) {
+    trace("disrupts the leader " + leader.id() + ": " + kind);
+    switch (kind) {
+      case CRASH -> {
+        leader.crash();
+        leader.breakConnections(random);
+        undo.add(leader::start);
+      }
+      case PAUSE -> {
+        leader.pause(random.chance(0.5));
+        undo.add(leader::resume);
+      }
+      case ISOLATE -> cutAll(leader);
+      case CUT_SOME_LINKS -> someOthers(leader).forEach(other -> cut(leader, other));
+      case STALL_SOME_LINKS -> someOthers(leader).forEach(other -> stall(leader, other));
+      case RESET_CONNECTIONS -> {
+        leader.breakConnections(random);
+        others(leader).forEach(other -> cut(leader, other));
+      }
+      case TRANSFER -> transfer(leader);
+    }
+  }
+
+  /**
+   * Transfers leadership. Sometimes drops the successor's requests, so the leader does not step
+   * down.
+   */
+  private void transfer(SimNode leader) {
+    List<SimNode> others = others(leader);
+    if (!others.isEmpty()) {
+      SimNode successor = random.pick(others);
+      leader.order(new AdminCommand.TransferLeadership(successor.id()));
+      if (random.chance(0.5)) {
+        cut(successor, leader);
+      }
+    }
+  }
+
+  /** Cuts a replica off from all others, so that it falls behind. */
+  void isolate(SimNode node) {
+    trace("isolates " + node.id());
+    cutAll(node);
+  }
+
+  /** Cuts the link from the leader to one replica. */
+  void hide(SimNode leader, SimNode from) {
+    trace("cuts the link from " + leader.id() + " to " + from.id());
+    cut(leader, from);
+  }
+
+  /** Restarts the running replicas that do not lead. */
+  void restartFollowers() {
+    for (SimNode node : cluster.nodes()) {
+      if (node.isLive() && !node.isLeader()) {
+        node.crash();
+        node.start();
+      }
+    }
+  }
+
+  /** Ends all disruptions. */
+  void end() {
+    if (!undo.isEmpty()) {
+      trace("ends its disruptions");
+      undo.forEach(Runnable::run);
+      undo.clear();
+    }
+  }
+
+  private void cutAll(SimNode node) {
+    for (SimNode other : others(node)) {
+      cut(node, other);
+      cut(other, node);
+    }
+  }
+
+  private void cut(SimNode from, SimNode to) {
+    Link link = link(from, to);
+    link.cut();
+    undo.add(link::mend);
+  }
+
+  private void stall(SimNode from, SimNode to) {
+    Link link = link(from, to);
+    link.clog();
+    undo.add(link::unclog);
+  }
+
+  private Link link(SimNode from, SimNode to) {
+    return cluster.network().link(from.id().value(), to.id().value());
+  }
+
+  List<SimNode> others(SimNode node) {
+    return cluster.nodes().stream().filter(other -> other != node && !other.isGone()).toList();
+  }
+
+  private List<SimNode> someOthers(SimNode node) {
+    return others(node).stream().filter(other -> random.chance(0.8)).toList();
+  }
+
+  private void trace(String text) {
+    world.tell(TraceKind.FAULT, "world", null, "the storm " + text, 0);
+  }
+}

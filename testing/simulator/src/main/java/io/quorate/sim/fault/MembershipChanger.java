@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.MemberChange;
+import io.quorate.core.group.Part;
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Simulates an operator who changes the membership at arbitrary times. */
+final class MembershipChanger {
+  private static final int VOTERS_MAX = 5;
+
+  private final World world;
+  private final SimCluster cluster;
+  private final Set<NodeId> stopping = new HashSet<>();
+
+  MembershipChanger(World world, SimCluster cluster) {
+    this.world = world;
+    this.cluster = cluster;
+  }
+
+  void apply(Fault fault) {
+    if (cluster.bucket() != null) {
+      startOrStopNode(new SimRandom(fault.amount()).child("change"));
+      return;
+    }
+    SimNode leader = cluster.leader();
+    Configuration now = leader == null ? null : cluster.oracle().configurationOf(leader.id());
+    if (leader == null || now == null || now.members().isEmpty()) {
+      return; // an operator would try again
+    }
+    SimRandom random = new SimRandom(fault.amount()).child("change");
+    boolean forced = fault.kind() != FaultKind.CHANGE_MEMBERS || random.chance(0.3);
+    MemberChange change =
+        switch (fault.kind()) {
+          case ADD, ADD_LEARNER ->
+              add(NodeId.of(fault.place()), fault.kind() == FaultKind.ADD_LEARNER);
+          case REMOVE -> new MemberChange.Remove(NodeId.of(fault.place()));
+          case REPLACE -> replace(NodeId.of(fault.place()), NodeId.of(fault.other()));
+          default -> randomChange(now, random);
+        };
+    if (change != null) {
+      world.coverage().hit("members.asked");
+      leader.ask(handler ->
+          handler.admin(
+              new AdminCommand.ChangeMembers(
+                  new ChangeRequest(change, random.chance(0.5) ? now : null, forced)),
+              new CountingReplySink(),
+              0));
+    }
+  }
+
+  /** Starts or stops a machine. With a shared store, this needs no membership request. */
+  private void startOrStopNode(SimRandom random) {
+    List<SimNode> running =
+        cluster.nodes().stream().filter(n -> !n.isGone() && !stopping.contains(n.id())).toList();
+    if (running.size() == 1 || (running.size() < VOTERS_MAX && random.chance(0.5))) {
+      world.coverage().hit("members.started");
+      cluster.join(cluster.nextName());
+      return;
+    }
+    SimNode going = random.pick(running);
+    if (random.chance(0.5)) {
+      world.coverage().hit("members.switched off");
+      going.retire();
+    } else {
+      world.coverage().hit("members.stopped");
+      stopping.add(going.id());
+      going.ask(handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(), 0));
+      world.after(random.between(1, 1_000_000_000), going::retire);
+    }
+  }
+
+  private MemberChange add(NodeId node, boolean learner) {
+    cluster.join(node);
+    return new MemberChange.Add(node, node + ":1", learner);
+  }
+
+  private MemberChange replace(NodeId gone, NodeId node) {
+    cluster.join(node);
+    return new MemberChange.Replace(gone, node, node + ":1");
+  }
+
+  /**
+   * Picks a random change. For fault tolerance, keeps at least three voters, or the initial number
+   * if that is lower.
+   */
+  private @Nullable MemberChange randomChange(Configuration now, SimRandom random) {
+    int least = Math.min(3, cluster.members().size());
+    List<Member> learners =
+        now.members().stream().filter(member -> member.part() == Part.LEARNER).toList();
+    List<NodeId> broken = cluster.expended().stream().filter(now::isVoter).toList();
+    NodeId voter = random.pick(broken.isEmpty() ? now.voters() : broken);
+    if (!learners.isEmpty() && random.chance(0.3)) {
+      return new MemberChange.Remove(random.pick(learners).node());
+    }
+    int roll = random.below(10);
+    if (roll < 5) {
+      return replace(voter, cluster.nextName());
+    }
+    if (roll < 7 && now.voters().size() > least) {
+      return new MemberChange.Remove(voter);
+    }
+    if (roll == 7) {
+      return new MemberChange.Move(voter, voter + ":" + random.between(1, 9));
+    }
+    return now.voters().size() < VOTERS_MAX ? add(cluster.nextName(), roll == 8) : null;
+  }
+
+  private final class CountingReplySink implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      world.coverage().hit("members.granted");
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      world.coverage().hit("members.refused " + refusal.code());
+    }
+
+    @Override
+    public void flush() {}
+  }
+}

@@ -1,0 +1,134 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.sim.fault.HeldMessage.ReleaseCondition;
+import io.quorate.sim.net.SimNetwork;
+import io.quorate.sim.net.SimNetwork.Frame;
+import io.quorate.sim.oracle.RoleChangeEvent;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Holds messages until later protocol events. A random delay rarely ends in the short interval
+ * between two steps of a replica; a hold that waits for the first step always does.
+ *
+ * <p>A hold stalls a connection, as in the real transport. Later frames of the same sender process
+ * wait behind the held one, and all are lost if the receiver restarts. A restarted sender has a new
+ * connection, which overtakes the old one.
+ */
+final class MessageDelayer implements World.Listener {
+  private final World world;
+  private final SimNetwork network;
+  private final Consumer<HeldMessage> onProgress;
+  private final List<HeldMessage> holds = new ArrayList<>();
+
+  /**
+   * Creates an instance that holds nothing.
+   *
+   * @param onProgress called between turns when a hold starts to wait for its next event, and when
+   *     it has ended
+   */
+  MessageDelayer(World world, SimNetwork network, Consumer<HeldMessage> onProgress) {
+    this.world = world;
+    this.network = network;
+    this.onProgress = onProgress;
+  }
+
+  /** Starts a hold. It needs a timeout, because its events may depend on the held message. */
+  void add(HeldMessage hold, long timeoutNanos) {
+    holds.add(hold);
+    world.after(timeoutNanos, () -> release(hold));
+    List<String> events = hold.awaited.stream().map(ReleaseCondition::toString).toList();
+    trace("holds " + hold + " until " + String.join(", then ", events));
+    world.after(0, () -> proceed(hold));
+  }
+
+  /** Queues a frame if its connection is stalled, and returns true in that case. */
+  boolean queues(NodeId from, NodeId to, Frame frame) {
+    for (HeldMessage hold : holds) {
+      if (hold.blocks(from, to, frame)) {
+        hold.frames.add(frame);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Reports that a message of an election is delivered in the current event. */
+  void onElectionMessage(NodeId to) {
+    happened(ReleaseCondition.RECEIVER_RECEIVES, to.value());
+  }
+
+  void releaseAll() {
+    List.copyOf(holds).forEach(this::release);
+  }
+
+  private void proceed(HeldMessage hold) {
+    if (hold.awaited.isEmpty()) {
+      release(hold);
+    } else if (holds.contains(hold)) {
+      onProgress.accept(hold);
+    }
+  }
+
+  private void release(HeldMessage hold) {
+    if (holds.remove(hold)) {
+      trace("releases " + hold);
+      hold.frames.forEach(frame -> network.deliver(hold.from, hold.to, frame));
+      end(hold);
+    }
+  }
+
+  private void end(HeldMessage hold) {
+    hold.awaited.clear();
+    world.after(0, () -> onProgress.accept(hold));
+  }
+
+  @Override
+  public void told(TraceKind kind, String at, Object what) {
+    if (holds.isEmpty()) {
+      return;
+    }
+    if (kind == TraceKind.SEND) {
+      happened(ReleaseCondition.RECEIVER_SENDS, at);
+    } else if (kind == TraceKind.LIFE && what.toString().startsWith("starts")) {
+      List<HeldMessage> lost = holds.stream().filter(hold -> hold.to.value().equals(at)).toList();
+      holds.removeAll(lost);
+      lost.forEach(this::end);
+    } else if (what instanceof RoleChangeEvent event) {
+      onRole(at, event.change());
+    }
+  }
+
+  private void onRole(String at, RoleChange change) {
+    if (change.role() == Role.LEADER) {
+      happened(ReleaseCondition.NEW_LEADER, at);
+    } else if (change.role() == Role.CANDIDATE) {
+      happened(ReleaseCondition.RECEIVER_CAMPAIGNS, at);
+    } else if (change.role() == Role.FOLLOWER && change.leader() != null) {
+      happened(ReleaseCondition.RECEIVER_FOLLOWS, at);
+      happened(ReleaseCondition.SENDER_RECOVERS, at);
+    }
+  }
+
+  private void happened(ReleaseCondition event, String at) {
+    for (HeldMessage hold : holds) {
+      if (hold.awaits(event, at)) {
+        hold.awaited.removeFirst();
+        world.coverage().hit("storm.held until " + event);
+        world.after(0, () -> proceed(hold)); // The replica finishes its turn first.
+      }
+    }
+  }
+
+  private void trace(String text) {
+    world.tell(TraceKind.FAULT, "world", null, "the storm " + text, 0);
+  }
+}

@@ -1,0 +1,14 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.sim.cluster.SimNode;
+
+/** Restarts replicas for an {@link ElectionStorm}, within the limit on lost disks. */
+interface NodeRestarter {
+  /** Reserves the disk of a replica for being lost; returns false if the group needs it. */
+  boolean reserveDisk(SimNode node);
+
+  /** Restarts a replica at once, with an empty disk if {@link #reserveDisk} allows it. */
+  void restart(SimNode node);
+}

@@ -1,0 +1,54 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Detects a state machine whose commands all throw. Replicas agree on exceptions, so no other check
+ * sees this. It spans all seeds, because a run with few commands may happen to have no success.
+ *
+ * @hidden
+ */
+public final class CommandFailureTracker {
+  private static final int CONCLUSIVE_FAILURES = 100;
+
+  private final Map<Integer, String> firstFailureByVersion = new TreeMap<>();
+  private final Set<Integer> versionsWithSuccess = new TreeSet<>();
+  private long failures;
+
+  /** Starts with no commands. */
+  public CommandFailureTracker() {}
+
+  void add(AppliedCommand applied, ExecutionLog log) {
+    if (applied.outcome().thrown() != null) {
+      failures++;
+      firstFailureByVersion.computeIfAbsent(
+          applied.version(), version -> log.text(applied) + " -> " + applied.outcome().thrown());
+    } else if (!applied.isUpgrade()) {
+      versionsWithSuccess.add(applied.version());
+    }
+  }
+
+  /** Returns true if so many commands have thrown, and none succeeded, that chance is ruled out. */
+  public boolean isConclusive() {
+    return failures >= CONCLUSIVE_FAILURES && versionsWithSuccess.isEmpty();
+  }
+
+  /** Returns a report if no command succeeded under some version; otherwise null. */
+  public @Nullable String problem() {
+    for (Map.Entry<Integer, String> first : firstFailureByVersion.entrySet()) {
+      if (!versionsWithSuccess.contains(first.getKey())) {
+        return "every command threw an exception under version "
+            + first.getKey()
+            + "; fix apply(), or let the clients submit valid commands\n  the first: "
+            + first.getValue();
+      }
+    }
+    return null;
+  }
+}

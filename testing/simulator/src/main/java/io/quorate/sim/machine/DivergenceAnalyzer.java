@@ -1,0 +1,235 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.DeterminismAudit;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Diagnoses nondeterminism by replaying a run under conditions that vary between replicas: after a
+ * snapshot restore, at a different time, and after a restore over existing state. Reports the first
+ * command that diverges and the likely cause.
+ */
+final class DivergenceAnalyzer {
+  /** The number of commands to replay with reloaded classes, limited because reloading is slow. */
+  private static final int RELOADED_COMMANDS_MAX = 128;
+
+  private static final int QUERIES_TRIED = 16;
+
+  private final Supplier<? extends StateMachine> factory;
+  private final ExecutionLog log;
+  private final TreeMap<Long, List<RecordedQuery>> queries = new TreeMap<>();
+
+  private DivergenceAnalyzer(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+    this.factory = factory;
+    this.log = log;
+    for (RecordedQuery question : log.queries()) {
+      queries.computeIfAbsent(question.index(), index -> new ArrayList<>()).add(question);
+    }
+  }
+
+  /** Returns the first defect found in the state machine, or null. */
+  static @Nullable Diagnosis of(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+    return of(factory, log, System::currentTimeMillis);
+  }
+
+  /** Examines a state machine that may read the given clock. */
+  static @Nullable Diagnosis of(
+      Supplier<? extends StateMachine> factory, ExecutionLog log, LongSupplier millis) {
+    return new DivergenceAnalyzer(factory, log).run(new NondeterminismClassifier(millis));
+  }
+
+  /**
+   * Replays all commands on one state machine, which serves as the reference model, and compares
+   * its results with those of the run. Returns the first mismatch, or null.
+   */
+  static @Nullable String compare(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+    return new DivergenceAnalyzer(factory, log).compareAnswers();
+  }
+
+  private @Nullable String compareAnswers() {
+    StateMachine model = factory.get();
+    for (AppliedCommand applied : log.commands()) {
+      CommandOutcome outcome = applied.replayOn(model);
+      String difference = applied.outcome().difference(outcome);
+      if (difference != null) {
+        return "replay produced a different " + difference + " for " + log.text(applied);
+      }
+      for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
+        if (!Arrays.equals(question.answer(), model.query(question.query().clone(), question))) {
+          return "a query result differs from that of a state machine that replayed all commands up"
+              + " to "
+              + log.text(applied);
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable Diagnosis run(NondeterminismClassifier repetition) {
+    repetition.awaitClockTick(); // so that the replay sees a different time than the run
+    StateMachine model = factory.get();
+    StateMachine used = factory.get();
+    byte[] before = StateSerializer.of(model);
+    byte[] end = end();
+    ReplayOutcome last = null;
+    for (AppliedCommand applied : log.commands()) {
+      SnapshotSource captured = StateSerializer.capture(model);
+      StateMachine copy = restored(factory.get(), before);
+      Diagnosis finding =
+          compareStates(before, StateSerializer.of(copy), DivergenceCause.SNAPSHOT, applied);
+      if (finding == null) {
+        restored(restored(used, end), before);
+        finding =
+            compareStates(
+                before, StateSerializer.of(used), DivergenceCause.INCOMPLETE_RESTORE, applied);
+      }
+      if (finding != null) {
+        captured.close();
+        return finding;
+      }
+      // Apply to the copy first: if a clock tick separates it from the model, it also separates it
+      // from later copies.
+      ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
+      ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
+      if (!Arrays.equals(before, StateSerializer.written(captured))) {
+        return new Diagnosis(
+            DivergenceCause.LIVE_VIEW, "a captured snapshot was modified by " + log.text(applied));
+      }
+      if (last != null && last.resultHasChanged()) {
+        return new Diagnosis(
+            DivergenceCause.RESULT, "an earlier result was modified by " + log.text(applied));
+      }
+      finding = compareCopies(ofModel, ofCopy, before, used, applied);
+      if (finding != null) {
+        byte[] state = before;
+        DivergenceCause cause =
+            repetition.cause(() -> restored(factory.get(), state), applied, ofCopy);
+        return cause == null ? finding : new Diagnosis(cause, finding.symptom());
+      }
+      finding = checkQueries(model, ofModel.state(), applied);
+      if (finding != null) {
+        return finding;
+      }
+      before = ofModel.state();
+      last = ofModel;
+    }
+    return replayWithReloadedClasses();
+  }
+
+  /** Returns the final state, which is used to check that a restore discards existing state. */
+  private byte[] end() {
+    StateMachine model = factory.get();
+    for (AppliedCommand applied : log.commands()) {
+      applied.replayOn(model);
+    }
+    return StateSerializer.of(model);
+  }
+
+  private @Nullable Diagnosis compareCopies(
+      ReplayOutcome ofModel,
+      ReplayOutcome ofCopy,
+      byte[] before,
+      StateMachine used,
+      AppliedCommand applied) {
+    Diagnosis finding = compare(ofModel, ofCopy, DivergenceCause.SNAPSHOT, applied);
+    if (finding == null) {
+      finding =
+          compare(
+              ofCopy,
+              ReplayOutcome.replay(used, applied),
+              DivergenceCause.INCOMPLETE_RESTORE,
+              applied);
+    }
+    if (finding != null) {
+      return finding;
+    }
+    String difference = applied.outcome().difference(ofModel.outcome());
+    Integer then = log.stateAt(applied.index());
+    if (difference == null && then != null && then != Arrays.hashCode(ofModel.state())) {
+      difference = "state";
+    }
+    return difference == null
+        ? null
+        : finding(
+            changedByQuery(before) ? DivergenceCause.QUERY : DivergenceCause.CLOCK,
+            difference,
+            applied);
+  }
+
+  /** Returns true if one of the first queries modifies the state. */
+  private boolean changedByQuery(byte[] state) {
+    StateMachine machine = restored(factory.get(), state);
+    byte[] before = StateSerializer.of(machine);
+    return log.queries().stream()
+        .limit(QUERIES_TRIED)
+        .anyMatch(question -> {
+          machine.query(question.query().clone(), question);
+          return !Arrays.equals(before, StateSerializer.of(machine));
+        });
+  }
+
+  /** Checks that queries do not modify the state. */
+  private @Nullable Diagnosis checkQueries(
+      StateMachine model, byte[] state, AppliedCommand applied) {
+    for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
+      model.query(question.query().clone(), question);
+      if (!Arrays.equals(state, StateSerializer.of(model))) {
+        return new Diagnosis(DivergenceCause.QUERY, "a query after " + log.text(applied));
+      }
+    }
+    return null;
+  }
+
+  private static StateMachine restored(StateMachine machine, byte[] state) {
+    StateSerializer.restore(machine, state);
+    return machine;
+  }
+
+  private @Nullable Diagnosis compareStates(
+      byte[] one, byte[] other, DivergenceCause cause, AppliedCommand applied) {
+    if (Arrays.equals(one, other)) {
+      return null;
+    }
+    DivergenceCause likely =
+        StateSerializer.areReordered(one, other) ? DivergenceCause.ORDER : cause;
+    return new Diagnosis(likely, "the state that was restored before " + log.text(applied));
+  }
+
+  private @Nullable Diagnosis compare(
+      ReplayOutcome one, ReplayOutcome other, DivergenceCause cause, AppliedCommand applied) {
+    String difference = one.difference(other);
+    return difference == null
+        ? null
+        : finding(one.isReordered(other) ? DivergenceCause.ORDER : cause, difference, applied);
+  }
+
+  private Diagnosis finding(DivergenceCause cause, String difference, AppliedCommand applied) {
+    return new Diagnosis(cause, "a different " + difference + " on replay of " + log.text(applied));
+  }
+
+  /** Replays with reloaded classes, to find behavior that differs only between JVMs. */
+  private @Nullable Diagnosis replayWithReloadedClasses() {
+    StateMachine audited = DeterminismAudit.of(factory);
+    int tried = 0;
+    for (AppliedCommand applied : log.commands()) {
+      if (tried++ == RELOADED_COMMANDS_MAX) {
+        break;
+      }
+      try {
+        applied.replayOn(audited);
+      } catch (AssertionError e) {
+        return new Diagnosis(DivergenceCause.ORDER_OF_ENUMS, String.valueOf(e.getMessage()));
+      }
+    }
+    return null;
+  }
+}

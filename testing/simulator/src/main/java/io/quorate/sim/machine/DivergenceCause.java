@@ -1,0 +1,74 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+/**
+ * Common causes of divergence between replicas of a state machine.
+ *
+ * @hidden
+ */
+public enum DivergenceCause {
+  /** Replays match at the same wall-clock time, but differ at different times. */
+  CLOCK("it reads a clock; use context.time() instead"),
+  /** Replays differ even at the same wall-clock time. */
+  RANDOMNESS(
+      "it depends on random numbers, a high-resolution clock such as Instant.now(), object identity"
+          + " or a static field; use context.random() and context.time(), and keep all state in"
+          + " instance fields"),
+  /** Replays produce the same bytes in a different order. */
+  ORDER("it depends on the order of a HashMap or HashSet; use a TreeMap or a LinkedHashMap"),
+  /** Enum constants have different hash codes in each JVM. */
+  ORDER_OF_ENUMS(
+      "it depends on the order of a HashMap or HashSet whose keys hash differently in each JVM"
+          + " (such as enum constants), or on a static field; use an EnumMap or a TreeMap"),
+  /** A copy restored from a snapshot behaves differently. */
+  SNAPSHOT("a field is missing in the snapshot, or restore() does not read it"),
+  /** A restored copy behaves differently if it was not empty before the restore. */
+  INCOMPLETE_RESTORE("restore() leaves some of the old state in place; clear it first"),
+  /** Later commands modify a captured snapshot. */
+  LIVE_VIEW(
+      "a later command modified the state that capture() returned; copy the state in capture()"),
+  /** A query modifies the state. */
+  QUERY("query() changes the state; modify state only in apply()"),
+  /** A result changes after it was returned. */
+  RESULT("apply() returned an array that it changed later; return a copy"),
+  /** The behavior changes with the JVM's default time zone. */
+  TIME_ZONE("it depends on the default time zone; pass a fixed zone, such as ZoneOffset.UTC"),
+  /** The behavior changes with the JVM's default locale. */
+  LOCALE("it depends on the default locale; pass Locale.ROOT when you format or change case"),
+  /** The old code cannot apply a command that the new code accepts under the old version. */
+  NEW_COMMAND(
+      "the old code cannot decode or apply a new command; return the new version for it"
+          + " from requiredVersion() or requiredVersionTyped()"),
+  /** The new code cannot decode a command of the old code. */
+  OLD_COMMAND(
+      "the new code cannot decode an old command, which stays in the log; keep its type"
+          + " and its encoding"),
+  /** The two versions behave differently while the old one is active. */
+  CHANGED_RULE(
+      "the new code changes a rule or a result while the old version is active; keep the"
+          + " old behavior until context.version() is the new version, and declare new commands in"
+          + " requiredVersion()"),
+  /** The new code cannot read a snapshot of the old code. */
+  OLD_SNAPSHOT(
+      "the new code cannot read a snapshot of the old code; make restore() read the format"
+          + " that its version parameter names"),
+  /** The old code cannot read a snapshot of the new code. */
+  NEW_SNAPSHOT(
+      "the old code cannot read a snapshot of the new code, which prevents a rollback;"
+          + " until upgrade() is called, write the old format and return the old version from"
+          + " snapshotVersion()"),
+  /** A command needs a version that the new code does not announce. */
+  VERSION_NOT_RAISED("version() was not raised; return the highest version that the code supports");
+
+  private final String text;
+
+  DivergenceCause(String text) {
+    this.text = text;
+  }
+
+  /** Returns a description of the problem and its fix. */
+  public String text() {
+    return text;
+  }
+}

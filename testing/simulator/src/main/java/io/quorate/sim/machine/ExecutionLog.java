@@ -1,0 +1,141 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.NodeId;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Records each command's first observed outcome and the responses that clients received. */
+final class ExecutionLog {
+  private static final int QUERIES_MAX = 10_000;
+
+  private final World world;
+  private final ValueFormatters formatters;
+  private final TreeMap<Long, AppliedCommand> commands = new TreeMap<>();
+  private final TreeMap<Long, Integer> states = new TreeMap<>();
+  private final List<RecordedQuery> queries = new ArrayList<>();
+  private @Nullable String rejection;
+  private long knownIndex;
+  private long failedIndex = Long.MAX_VALUE;
+
+  ExecutionLog(World world, ValueFormatters formatters) {
+    this.world = world;
+    this.formatters = formatters;
+  }
+
+  /**
+   * Records an applied command, and fails the run if the outcome differs between replicas.
+   *
+   * @param state the hash of the resulting state, or null if unknown
+   */
+  void onApplied(NodeId node, AppliedCommand applied, @Nullable Integer state) {
+    AppliedCommand first = commands.putIfAbsent(applied.index(), applied);
+    Integer known = state == null ? null : states.putIfAbsent(applied.index(), state);
+    String difference = null;
+    if (first != null) {
+      difference = first.outcome().difference(applied.outcome());
+    }
+    if (difference == null && known != null && !known.equals(state)) {
+      difference = "state";
+    }
+    if (difference != null) {
+      fail(
+          applied,
+          "replicas diverged: "
+              + node
+              + " produced a different "
+              + difference
+              + " than the first replica for ");
+    }
+  }
+
+  /** Fails the run with the given message, followed by a description of the command. */
+  void fail(AppliedCommand applied, String what) {
+    failedIndex = Math.min(failedIndex, applied.index());
+    world.fail(what + text(applied));
+  }
+
+  /** Returns the last commands, up to and including the failing one if there is one. */
+  List<AppliedCommand> last(int most) {
+    List<AppliedCommand> all = new ArrayList<>(commands.headMap(failedIndex, true).values());
+    return all.subList(Math.max(0, all.size() - most), all.size());
+  }
+
+  /** Returns the hash of the state after a command, or null if unknown. */
+  @Nullable Integer stateAt(long index) {
+    return states.get(index);
+  }
+
+  /** The command at an index; null if none was applied there. */
+  @Nullable AppliedCommand at(long index) {
+    return commands.get(index);
+  }
+
+  /** Returns all commands in log order. */
+  Collection<AppliedCommand> commands() {
+    return commands.values();
+  }
+
+  /** Returns true if any command other than the activation of a version was applied. */
+  boolean hasCommands() {
+    return commands.values().stream().anyMatch(applied -> !applied.isUpgrade());
+  }
+
+  /** Returns the version that is active at the end of the log. */
+  int activeVersion() {
+    return commands.isEmpty() ? 1 : commands.lastEntry().getValue().version();
+  }
+
+  /** Records that the leader refused to log a command. */
+  void onRejected(byte[] command, String reason) {
+    if (rejection == null) {
+      rejection = formatters.command().apply(command) + ": " + reason;
+    }
+  }
+
+  /** Returns the first rejected command and the reason; null if there was none. */
+  @Nullable String rejection() {
+    return rejection;
+  }
+
+  ValueFormatters formatters() {
+    return formatters;
+  }
+
+  /** Returns the highest index that any client has observed. */
+  long knownIndex() {
+    return knownIndex;
+  }
+
+  /** Records that a client has observed this index. */
+  void onKnown(long index) {
+    knownIndex = Math.max(knownIndex, index);
+  }
+
+  /** Records the response to a query. */
+  void onAnswered(RecordedQuery question) {
+    onKnown(question.index());
+    if (queries.size() < QUERIES_MAX) {
+      queries.add(question);
+    }
+  }
+
+  /** Returns the completed queries in response order. */
+  List<RecordedQuery> queries() {
+    return queries;
+  }
+
+  /** Formats a command for a report. */
+  String text(AppliedCommand applied) {
+    String what =
+        applied.isUpgrade()
+            ? "the upgrade from version " + applied.fromVersion() + " to " + applied.version()
+            : formatters.command().apply(applied.command());
+    return "command " + applied.index() + ", " + what;
+  }
+}

@@ -1,0 +1,117 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.statemachine.StateMachine;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Replays the start of the log with another default time zone or locale, as servers may have. */
+final class JvmDefaultsCheck {
+  /** Limits how long other threads see the changed locale. */
+  private static final int COMMANDS_MAX = 256;
+
+  /** A difference must repeat this often, or it may come from randomness or a clock. */
+  private static final int REPETITIONS = 16;
+
+  /** The first two never have the same date, and the third differs in its minutes. */
+  private static final List<String> ZONES =
+      List.of("Pacific/Kiritimati", "Pacific/Pago_Pago", "Asia/Kathmandu");
+
+  /** Has a decimal comma and its own case rules for the letter i. */
+  private static final Locale TURKISH = Locale.forLanguageTag("tr-TR");
+
+  /** Held for every replay, so that parallel checks neither see nor restore each other's values. */
+  private static final Object LOCK = new Object();
+
+  private final Supplier<? extends StateMachine> factory;
+  private final ExecutionLog log;
+  private final List<AppliedCommand> commands;
+
+  private record ReplayResult(List<CommandOutcome> outcomes, byte[] state) {}
+
+  private JvmDefaultsCheck(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+    this.factory = factory;
+    this.log = log;
+    this.commands = log.commands().stream().limit(COMMANDS_MAX).toList();
+  }
+
+  /** Returns how the state machine depends on the default time zone; null if it does not. */
+  static @Nullable Diagnosis timeZone(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+    JvmDefaultsCheck check = new JvmDefaultsCheck(factory, log);
+    for (String zone : ZONES) {
+      String difference = check.compareWith(() -> ThreadTimeZone.call(zone, check::replay));
+      if (difference != null) {
+        return new Diagnosis(
+            DivergenceCause.TIME_ZONE, "in the time zone " + zone + ", " + difference);
+      }
+    }
+    return null;
+  }
+
+  /** Returns how the state machine depends on the default locale; null if it does not. */
+  static @Nullable Diagnosis locale(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+    JvmDefaultsCheck check = new JvmDefaultsCheck(factory, log);
+    synchronized (LOCK) {
+      Locale other = Locale.getDefault().getLanguage().equals("tr") ? Locale.US : TURKISH;
+      String difference = check.compareWith(() -> check.replayIn(other));
+      return difference == null
+          ? null
+          : new Diagnosis(DivergenceCause.LOCALE, "in the locale " + other + ", " + difference);
+    }
+  }
+
+  private @Nullable String compareWith(Supplier<ReplayResult> changed) {
+    synchronized (LOCK) {
+      ReplayResult usual =
+          replay(); // first, so that no class is initialized with a changed default
+      ReplayResult other = changed.get();
+      String difference = difference(usual, other);
+      for (int i = 0; difference != null && i < REPETITIONS; i++) {
+        if (difference(usual, replay()) != null || difference(other, changed.get()) != null) {
+          return null;
+        }
+      }
+      return difference;
+    }
+  }
+
+  private ReplayResult replayIn(Locale locale) {
+    Locale general = Locale.getDefault();
+    Locale display = Locale.getDefault(Locale.Category.DISPLAY);
+    Locale format = Locale.getDefault(Locale.Category.FORMAT);
+    Locale.setDefault(locale);
+    try {
+      return replay();
+    } finally {
+      Locale.setDefault(general);
+      Locale.setDefault(Locale.Category.DISPLAY, display);
+      Locale.setDefault(Locale.Category.FORMAT, format);
+    }
+  }
+
+  private ReplayResult replay() {
+    StateMachine machine = factory.get();
+    List<CommandOutcome> outcomes = new ArrayList<>();
+    for (AppliedCommand applied : commands) {
+      outcomes.add(applied.replayOn(machine).ignoringText());
+    }
+    return new ReplayResult(outcomes, StateSerializer.of(machine));
+  }
+
+  private @Nullable String difference(ReplayResult one, ReplayResult other) {
+    for (int i = 0; i < commands.size(); i++) {
+      String difference = one.outcomes().get(i).difference(other.outcomes().get(i));
+      if (difference != null) {
+        return "the " + difference + " differs for " + log.text(commands.get(i));
+      }
+    }
+    return Arrays.equals(one.state(), other.state())
+        ? null
+        : "the state differs after " + commands.size() + " commands";
+  }
+}

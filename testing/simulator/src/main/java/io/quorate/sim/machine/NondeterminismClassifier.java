@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.statemachine.StateMachine;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Distinguishes clock reads from randomness by applying a command to identical copies. Randomness
+ * makes them diverge within one clock tick; a clock does so only across ticks. This class reads the
+ * clock instead of assuming that attempts are fast, because the thread may be paused at any point.
+ */
+final class NondeterminismClassifier {
+  private static final int PAIRS = 16;
+  private static final int TRIES_MAX = 4 * PAIRS;
+
+  /** Longer than any system clock's tick. Limits the wait if the clock has stopped. */
+  private static final long STEP_NANOS_MAX = 100_000_000;
+
+  private final LongSupplier millis;
+
+  /** Creates an instance for the clock that a faulty state machine might read. */
+  NondeterminismClassifier(LongSupplier millis) {
+    this.millis = millis;
+  }
+
+  /** Waits for the next clock tick. */
+  void awaitClockTick() {
+    long shown = millis.getAsLong();
+    long begin = System.nanoTime();
+    while (millis.getAsLong() == shown && System.nanoTime() - begin < STEP_NANOS_MAX) {
+      Thread.onSpinWait();
+    }
+  }
+
+  /**
+   * Returns the reason why identical copies diverge, or null if they do not.
+   *
+   * @param earlier the outcome of an earlier replay on such a copy
+   */
+  @Nullable DivergenceCause cause(
+      Supplier<StateMachine> copies, AppliedCommand applied, ReplayOutcome earlier) {
+    boolean changed = false;
+    boolean reordered = false;
+    int pairs = 0;
+    for (int tries = 0; tries < TRIES_MAX && pairs < PAIRS; tries++) {
+      StateMachine one = copies.get();
+      StateMachine other = copies.get();
+      long shown = millis.getAsLong();
+      CommandOutcome ofOne = applied.replayOn(one);
+      CommandOutcome ofOther = applied.replayOn(other);
+      boolean atOneTime = millis.getAsLong() == shown;
+      ReplayOutcome first = ReplayOutcome.of(one, ofOne);
+      ReplayOutcome second = ReplayOutcome.of(other, ofOther);
+      changed |= earlier.difference(first) != null;
+      if (atOneTime) {
+        pairs++;
+        if (first.isReordered(second)) {
+          reordered = true; // may be a coincidence, so check the other pairs too
+        } else if (first.difference(second) != null) {
+          return DivergenceCause.RANDOMNESS;
+        }
+      }
+    }
+    if (reordered) {
+      return DivergenceCause.ORDER;
+    }
+    if (!changed) {
+      return null;
+    }
+    // If the command is too slow to run twice in one tick, give the advice that covers both causes.
+    return pairs == 0 ? DivergenceCause.RANDOMNESS : DivergenceCause.CLOCK;
+  }
+}

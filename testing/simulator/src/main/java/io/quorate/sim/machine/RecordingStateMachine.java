@@ -1,0 +1,222 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.world.World;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wraps one replica's state machine and records what it applies. Prefixes snapshots and query
+ * results with their log index.
+ */
+final class RecordingStateMachine<M extends StateMachine> implements StateMachine {
+  private final StateMachine machine;
+  private final boolean isNewCode;
+  private final NodeId node;
+  private final MachineTestConfig<M, ?, ?> setup;
+  private final World world;
+  private final ExecutionLog log;
+  private long index;
+
+  RecordingStateMachine(
+      NodeId node,
+      MachineTestConfig<M, ?, ?> setup,
+      World world,
+      ExecutionLog log,
+      boolean isNewCode) {
+    this.machine = (isNewCode ? setup.latest() : setup.factory()).get();
+    this.isNewCode = isNewCode;
+    this.node = node;
+    this.setup = setup;
+    this.world = world;
+    this.log = log;
+  }
+
+  /** Returns the index of the last applied command. */
+  long index() {
+    return index;
+  }
+
+  int stateHash() {
+    return Arrays.hashCode(StateSerializer.of(machine));
+  }
+
+  /** Decodes a result of {@link #query(byte[], QueryContext)} into the answer and its context. */
+  static RecordedQuery question(byte[] query, byte[] answered) {
+    ByteBuffer in = ByteBuffer.wrap(answered);
+    long index = in.getLong();
+    long timeNanos = in.getLong();
+    int version = in.getInt();
+    return new RecordedQuery(
+        index,
+        timeNanos,
+        version,
+        query,
+        Arrays.copyOfRange(answered, in.position(), answered.length));
+  }
+
+  @Override
+  public String name() {
+    return machine.name();
+  }
+
+  @Override
+  public int version() {
+    return machine.version();
+  }
+
+  @Override
+  public int snapshotVersion() {
+    return machine.snapshotVersion();
+  }
+
+  @Override
+  public boolean validatesConcurrently() {
+    return machine.validatesConcurrently();
+  }
+
+  @Override
+  public int requiredVersion(byte[] command) {
+    return machine.requiredVersion(command);
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    ReplayContext recording = ReplayContext.of(context);
+    CommandOutcome outcome = recording.upgrade(machine, fromVersion);
+    AppliedCommand applied = record(recording, fromVersion, new byte[0], outcome);
+    if (outcome.thrown() != null) {
+      log.fail(applied, "upgrade() threw " + outcome.thrown() + " at ");
+    }
+  }
+
+  @Override
+  public byte[] apply(byte[] command, ApplyContext context) {
+    byte[] kept = command.clone();
+    ReplayContext recording = ReplayContext.of(context);
+    byte[] result = null;
+    RuntimeException thrown = null;
+    try {
+      result = machine.apply(command, recording);
+    } catch (RuntimeException e) {
+      thrown = e;
+    }
+    CommandOutcome outcome = recording.outcome(result == null ? null : result.clone(), thrown);
+    AppliedCommand applied = record(recording, 0, kept, outcome);
+    if (thrown != null) {
+      throw thrown;
+    }
+    if (result == null) {
+      log.fail(applied, "apply() returned null for ");
+      return new byte[0];
+    }
+    return result;
+  }
+
+  private AppliedCommand record(
+      ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
+    index = context.index();
+    // While both versions can run, their exception texts and snapshot bytes may differ.
+    UpgradeSpec upgrade = setup.upgrade();
+    boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
+    AppliedCommand applied =
+        new AppliedCommand(
+            index,
+            context.epoch(),
+            context.timeNanos(),
+            context.version(),
+            fromVersion,
+            command,
+            mixed ? outcome.ignoringText() : outcome,
+            context.cancelled());
+    log.onApplied(node, applied, setup.audit() && !mixed ? stateHash() : null);
+    checkInvariants(applied);
+    return applied;
+  }
+
+  private void checkInvariants(@Nullable AppliedCommand applied) {
+    setup
+        .invariants()
+        .forEach((name, invariant) -> {
+          if (!holds(invariant)) {
+            String what = "the invariant \"" + name + "\" is violated on " + node + " by ";
+            if (applied == null) {
+              world.fail(what + "a snapshot");
+            } else {
+              log.fail(applied, what);
+            }
+          }
+        });
+  }
+
+  @SuppressWarnings("unchecked") // M is erased, so only the invariant's own cast can test the type
+  private boolean holds(Predicate<? super M> invariant) {
+    try {
+      return invariant.test((M) machine);
+    } catch (ClassCastException e) {
+      if (isNewCode) {
+        return true; // the invariant is written for the class of the old code
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public boolean frees(byte[] command) {
+    return machine.frees(command);
+  }
+
+  @Override
+  public byte[] query(byte[] query, QueryContext context) {
+    byte[] answer = machine.query(query, context);
+    return ByteBuffer.allocate(2 * Long.BYTES + Integer.BYTES + answer.length)
+        .putLong(context.index())
+        .putLong(context.timeNanos())
+        .putInt(context.version())
+        .put(answer)
+        .array();
+  }
+
+  @Override
+  public byte @Nullable [] digest() {
+    return machine.digest();
+  }
+
+  @Override
+  public SnapshotSource capture() {
+    long captured = index;
+    SnapshotSource source = machine.capture();
+    return new SnapshotSource() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        new DataOutputStream(out).writeLong(captured);
+        source.writeTo(out);
+      }
+
+      @Override
+      public void close() {
+        source.close();
+      }
+    };
+  }
+
+  @Override
+  public void restore(InputStream in, int version) throws IOException {
+    index = new DataInputStream(in).readLong();
+    machine.restore(in, version);
+    checkInvariants(null);
+  }
+}

@@ -1,0 +1,142 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.NodeId;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Deploys new code by rolling restarts: to all replicas but one, back again, and then to all. The
+ * replica that is left out is upgraded last, so the new version cannot become active while any
+ * replica runs the old code.
+ */
+final class RollingUpgrade {
+  private static final long FAST_STEP_NANOS = 200_000_000;
+  private static final int DOWNTIME_NANOS_MAX = 100_000_000;
+
+  /** A lost replica prevents the activation, so the wait for it is limited. */
+  private static final int ACTIVATION_STEPS_MAX = 25;
+
+  private static final int NEW_COMMANDS_KEPT = 256;
+
+  private record Restart(SimNode node, boolean newCode) {}
+
+  private final World world;
+  private final UpgradeSpec upgrade;
+  private final ExecutionLog log;
+  private final long timeNanos;
+  private final SimRandom random;
+  private final ArrayDeque<Restart> restarts = new ArrayDeque<>();
+  private final Set<NodeId> upgraded = new TreeSet<>();
+  private final List<byte[]> newCommands = new ArrayList<>();
+  private final List<Runnable> whenFinished = new ArrayList<>();
+  private long stepNanos;
+  private int activationSteps;
+  private boolean begun;
+
+  RollingUpgrade(World world, UpgradeSpec upgrade, ExecutionLog log, long timeNanos) {
+    this.world = world;
+    this.upgrade = upgrade;
+    this.log = log;
+    this.timeNanos = timeNanos;
+    this.random = world.random("rollout");
+  }
+
+  /** Schedules the restarts over the first two thirds of the time. */
+  void start(SimCluster cluster) {
+    // Sessions keep the texts of exceptions, and new code may write other bytes in the old format.
+    cluster.oracle().allowDifferentSnapshots();
+    List<SimNode> order = new ArrayList<>(cluster.nodes());
+    Collections.rotate(order, random.below(order.size()));
+    List<SimNode> allButLast = order.subList(0, order.size() - 1);
+    allButLast.forEach(node -> restarts.add(new Restart(node, true)));
+    allButLast.forEach(node -> restarts.add(new Restart(node, false)));
+    order.forEach(node -> restarts.add(new Restart(node, true)));
+    stepNanos = Math.max(DOWNTIME_NANOS_MAX, timeNanos * 2 / 3 / restarts.size());
+    world.after(stepNanos, () -> step(cluster));
+  }
+
+  /** Returns true if the next start of a replica uses the new code. */
+  boolean hasNewCode(NodeId node) {
+    return upgraded.contains(node);
+  }
+
+  /** Returns a new command for half of the calls once the deployment has begun; otherwise null. */
+  byte @Nullable [] newCommand(SimRandom drawn, int client) {
+    byte[] command = begun && drawn.chance(0.5) ? upgrade.drawCommand(drawn, client) : null;
+    if (command != null && newCommands.size() < NEW_COMMANDS_KEPT) {
+      newCommands.add(command);
+    }
+    return command;
+  }
+
+  /** Speeds up the remaining restarts, and runs an action when the new version has been in use. */
+  void finishThen(Runnable action) {
+    stepNanos = FAST_STEP_NANOS;
+    whenFinished.add(action);
+  }
+
+  /** Returns the first incompatibility between the versions; null if the run shows none. */
+  @Nullable Diagnosis check() {
+    return new UpgradeCheck(upgrade, log).run(newCommands);
+  }
+
+  private void step(SimCluster cluster) {
+    begun = begun || isEstablished(cluster);
+    if (begun && !restarts.isEmpty()) {
+      restart(restarts.removeFirst());
+    } else if (!whenFinished.isEmpty() && isOver()) {
+      world.after(FAST_STEP_NANOS, () -> whenFinished.forEach(Runnable::run));
+      return;
+    }
+    after(stepNanos, () -> step(cluster));
+  }
+
+  /** Waits in short intervals, so that {@link #finishThen} can cut a long wait short. */
+  private void after(long nanos, World.Action action) {
+    if (nanos <= FAST_STEP_NANOS || !whenFinished.isEmpty()) {
+      world.after(Math.min(nanos, FAST_STEP_NANOS), action);
+    } else {
+      world.after(FAST_STEP_NANOS, () -> after(nanos - FAST_STEP_NANOS, action));
+    }
+  }
+
+  private boolean isOver() {
+    return log.activeVersion() == upgrade.newVersion() || ++activationSteps > ACTIVATION_STEPS_MAX;
+  }
+
+  /** A group without commands, or one that does not know all replicas, would upgrade too early. */
+  private boolean isEstablished(SimCluster cluster) {
+    SimNode leader = cluster.leader();
+    if (leader == null || !log.hasCommands()) {
+      return false;
+    }
+    var known = cluster.oracle().configurationOf(leader.id());
+    return cluster.bucket() == null
+        || (known != null && cluster.members().stream().allMatch(known::has));
+  }
+
+  private void restart(Restart restart) {
+    SimNode node = restart.node();
+    if (restart.newCode()) {
+      upgraded.add(node.id());
+    } else {
+      upgraded.remove(node.id());
+    }
+    if (node.isUp()) { // otherwise the fault that stopped it also starts it
+      node.crash();
+      node.breakConnections(random);
+      world.after(1_000_000L + random.below(DOWNTIME_NANOS_MAX), node::start);
+    }
+  }
+}

@@ -1,0 +1,239 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Session;
+import io.quorate.api.SessionOptions;
+import io.quorate.api.SessionOptions.Order;
+import io.quorate.api.error.CommandFailed;
+import io.quorate.api.error.CommandTooLarge;
+import io.quorate.api.error.ReadRefused;
+import io.quorate.api.error.SessionExpired;
+import io.quorate.sim.workload.WorkloadOptions;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** A simulated client that sends requests and checks the responses against the log. */
+final class StateMachineClient<C, Q> {
+  private static final long RETRY_DELAY_NANOS = 20_000_000;
+
+  private final World world;
+  private final int number;
+  private final ReplicatedLog replicated;
+  private final ExecutionLog log;
+  private final WorkloadOptions options;
+  private final MachineTestConfig<?, C, Q> setup;
+  private final @Nullable RollingUpgrade rollout;
+  private final SimRandom random;
+  private final SimRandom commandRandom;
+  private @Nullable Session session;
+  private boolean opening;
+  private boolean stopped;
+  private boolean checkingLiveness;
+  private boolean recovered;
+  private int inFlight;
+  private long called;
+  private long completed;
+
+  StateMachineClient(
+      World world,
+      int number,
+      ReplicatedLog replicated,
+      ExecutionLog log,
+      WorkloadOptions options,
+      MachineTestConfig<?, C, Q> setup,
+      @Nullable RollingUpgrade rollout) {
+    this.world = world;
+    this.number = number;
+    this.replicated = replicated;
+    this.log = log;
+    this.options = options;
+    this.setup = setup;
+    this.rollout = rollout;
+    this.random = world.random("workload/c" + number);
+    this.commandRandom = world.random("commands/c" + number);
+  }
+
+  void start() {
+    world.after(1_000 + random.exponential(options.thinkMeanNanos()), this::act);
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  /** Keeps submitting commands until one is acknowledged. */
+  void startLivenessCheck() {
+    checkingLiveness = true;
+    act();
+  }
+
+  boolean hasRecovered() {
+    return recovered;
+  }
+
+  int inFlight() {
+    return inFlight;
+  }
+
+  long called() {
+    return called;
+  }
+
+  long completed() {
+    return completed;
+  }
+
+  private void act() {
+    boolean probe = checkingLiveness && !recovered;
+    if (stopped && !probe) {
+      return;
+    }
+    Session open = session;
+    if (open == null) {
+      openSession();
+    } else if (probe || inFlight < options.inFlightMax()) {
+      if (!probe && setup.queries() != null && random.chance(options.readRate())) {
+        sendQuery(setup.queries());
+      } else {
+        submit(open);
+      }
+    }
+    if (!probe) {
+      start();
+    }
+  }
+
+  private void openSession() {
+    if (opening) {
+      return;
+    }
+    opening = true;
+    Order order = random.chance(options.orderedRate()) ? Order.SUBMISSION : Order.NONE;
+    replicated
+        .openSession(new SessionOptions(order, options.sessionExpiry()))
+        .whenComplete((opened, failure) -> {
+          opening = false;
+          session = opened;
+          tryAgain();
+        });
+  }
+
+  private void tryAgain() {
+    if (checkingLiveness && !recovered) {
+      world.after(RETRY_DELAY_NANOS, this::act);
+    }
+  }
+
+  private byte[] nextCommand() {
+    byte[] newCommand = rollout == null ? null : rollout.newCommand(commandRandom, number);
+    return newCommand != null
+        ? newCommand
+        : setup
+            .encode()
+            .apply(Objects.requireNonNull(setup.commands()).draw(commandRandom, number));
+  }
+
+  private void submit(Session open) {
+    byte[] bytes = nextCommand();
+    long floor = log.knownIndex();
+    called++;
+    inFlight++;
+    open.submit(bytes.clone())
+        .whenComplete((receipt, failure) -> {
+          inFlight--;
+          if (receipt != null) {
+            onReceipt(bytes, floor, receipt);
+          } else {
+            onFailure(open, bytes, cause(failure));
+          }
+          tryAgain();
+        });
+  }
+
+  private void onReceipt(byte[] command, long floor, Receipt receipt) {
+    completed++;
+    recovered |= checkingLiveness;
+    log.onKnown(receipt.index());
+    AppliedCommand applied = log.at(receipt.index());
+    String what =
+        "c" + number + " received a receipt for " + setup.formatters().command().apply(command);
+    if (applied == null || !Arrays.equals(applied.command(), command)) {
+      world.fail(
+          what + " with index " + receipt.index() + ", but the command was not applied there");
+    } else if (receipt.index() <= floor) {
+      world.fail(
+          what
+              + " with index "
+              + receipt.index()
+              + ", which was applied before the command was submitted");
+    } else if (!Arrays.equals(applied.outcome().result(), receipt.result())) {
+      world.fail(
+          what
+              + " with the wrong result: "
+              + setup.formatters().result().apply(receipt.result())
+              + " instead of "
+              + applied.outcome().text(setup.formatters()));
+    }
+  }
+
+  private void onFailure(Session open, byte[] command, Throwable cause) {
+    if (cause instanceof CommandFailed) { // an exception is a result, too
+      completed++;
+      recovered |= checkingLiveness;
+    } else if (cause instanceof ReadRefused) {
+      log.onRejected(command, String.valueOf(cause.getMessage()));
+      recovered |=
+          checkingLiveness && !log.hasCommands(); // the final check reports that all were rejected
+    } else if (cause instanceof CommandTooLarge) {
+      world.fail("a command of " + command.length + " bytes is too large: " + cause.getMessage());
+    } else if (cause instanceof SessionExpired && open.equals(session)) {
+      session = null;
+    }
+  }
+
+  private void sendQuery(Draw<? extends Q> queries) {
+    byte[] query = setup.encodeQuery().apply(queries.draw(commandRandom, number));
+    long floor = log.knownIndex();
+    called++;
+    inFlight++;
+    replicated
+        .read(query.clone(), ReadConsistency.LINEARIZABLE)
+        .whenComplete((answered, failure) -> {
+          inFlight--;
+          if (answered == null) {
+            return;
+          }
+          completed++;
+          RecordedQuery question = RecordingStateMachine.question(query, answered);
+          log.onAnswered(question);
+          if (question.index() < floor) {
+            world.fail(
+                "c"
+                    + number
+                    + " got a stale result for "
+                    + setup.formatters().query().apply(query)
+                    + ": it read index "
+                    + question.index()
+                    + ", but index "
+                    + floor
+                    + " was already applied");
+          }
+        });
+  }
+
+  private static Throwable cause(Throwable failure) {
+    Throwable cause = failure;
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    return cause;
+  }
+}

@@ -1,0 +1,204 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.outside.Receiver;
+import io.quorate.sim.workload.SimWorkload;
+import io.quorate.sim.workload.WorkloadOptions;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The workload for a user's state machine and its clients. The state machine is its own reference
+ * model: one instance that applies all commands in order gives the expected results.
+ *
+ * @hidden
+ */
+public final class StateMachineWorkload<M extends StateMachine, C, Q> implements SimWorkload {
+  private static final int REPORTED_COMMANDS_MAX = 12;
+
+  private final World world;
+  private final WorkloadOptions options;
+  private final MachineTestConfig<M, C, Q> setup;
+  private final ExecutionLog log;
+  private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
+  private final @Nullable RollingUpgrade rollout;
+  private @Nullable Diagnosis finding;
+
+  /**
+   * Creates the workload, which must then be connected to a cluster.
+   *
+   * @param timeNanos the duration of the fault phase, over which an upgrade is spread
+   */
+  public StateMachineWorkload(
+      World world, WorkloadOptions options, MachineTestConfig<M, C, Q> setup, long timeNanos) {
+    this.world = world;
+    this.options = options;
+    this.setup = setup;
+    this.log = new ExecutionLog(world, setup.formatters());
+    UpgradeSpec upgrade = setup.upgrade();
+    this.rollout = upgrade == null ? null : new RollingUpgrade(world, upgrade, log, timeNanos);
+  }
+
+  @Override
+  public StateMachine stateMachine(NodeId node) {
+    return new RecordingStateMachine<>(
+        node, setup, world, log, rollout != null && rollout.hasNewCode(node));
+  }
+
+  @Override
+  public void connect(SimCluster to) {
+    if (!setup.receivers().isEmpty()) {
+      to.useReceiver(new Receiver(world, setup.receivers()));
+    }
+    for (int i = 1; i <= options.clients(); i++) {
+      clients.add(
+          new StateMachineClient<>(
+              world, i, to.client("c" + i, options.client()), log, options, setup, rollout));
+    }
+    if (rollout != null) {
+      rollout.start(to);
+    }
+  }
+
+  @Override
+  public void start() {
+    clients.forEach(StateMachineClient::start);
+  }
+
+  @Override
+  public void stop() {
+    afterRollout(() -> clients.forEach(StateMachineClient::stop));
+  }
+
+  @Override
+  public void startLivenessCheck() {
+    afterRollout(() -> clients.forEach(StateMachineClient::startLivenessCheck));
+  }
+
+  /** Faults can delay an upgrade, and the clients must go on until they have used it. */
+  private void afterRollout(Runnable action) {
+    if (rollout == null) {
+      action.run();
+    } else {
+      rollout.finishThen(action);
+    }
+  }
+
+  @Override
+  public boolean hasRecovered() {
+    return clients.stream().allMatch(StateMachineClient::hasRecovered);
+  }
+
+  @Override
+  public int inFlight() {
+    return clients.stream().mapToInt(StateMachineClient::inFlight).sum();
+  }
+
+  @Override
+  public @Nullable String waiting() {
+    return null;
+  }
+
+  @Override
+  public @Nullable String overdue(long timeNanos) {
+    return null;
+  }
+
+  @Override
+  public long stateIndex(SimNode node) {
+    return node.stateMachine() instanceof RecordingStateMachine<?> machine ? machine.index() : -1;
+  }
+
+  @Override
+  public long stateDigest(SimNode node) {
+    return node.stateMachine() instanceof RecordingStateMachine<?> machine
+        ? machine.stateHash()
+        : -1;
+  }
+
+  @Override
+  public void checkAll() {
+    if (!log.hasCommands() && log.rejection() != null) {
+      world.fail(
+          "the leader rejected every command; check the clients' commands and"
+              + " requiredVersion(). The first was "
+              + log.rejection());
+      return;
+    }
+    finding = checkDeployment(setup.audit());
+    if (finding == null) {
+      String wrong = DivergenceAnalyzer.compare(setup.latest(), log);
+      if (wrong != null) {
+        world.fail(wrong);
+      } else if (setup.audit()) {
+        finding = DivergenceAnalyzer.of(setup.latest(), log);
+      }
+    }
+    if (finding != null) {
+      world.fail("the state machine is unsafe to replicate: " + finding.cause().text());
+    }
+  }
+
+  /** Looks for differences between servers and between versions, which a run may not show. */
+  private @Nullable Diagnosis checkDeployment(boolean withLocale) {
+    Diagnosis found = JvmDefaultsCheck.timeZone(setup.latest(), log);
+    if (found == null && withLocale) {
+      found = JvmDefaultsCheck.locale(setup.latest(), log);
+    }
+    return found == null && rollout != null ? rollout.check() : found;
+  }
+
+  /** Replays the run's commands and returns the first defect found, or null. */
+  public @Nullable Diagnosis diagnose() {
+    try {
+      if (finding == null) {
+        finding = checkDeployment(setup.audit());
+      }
+      if (finding == null) {
+        finding = DivergenceAnalyzer.of(setup.latest(), log);
+      }
+      return finding;
+    } catch (RuntimeException e) { // from the user's code; it must not hide the run's own failure
+      return null;
+    }
+  }
+
+  /** Adds the outcomes of this run's commands to those of earlier seeds. */
+  public void addTo(CommandFailureTracker failed) {
+    log.commands().forEach(applied -> failed.add(applied, log));
+  }
+
+  /** Returns the last commands and their outcomes, one per line. */
+  public List<String> recentCommands() {
+    return log.last(REPORTED_COMMANDS_MAX).stream()
+        .map(applied -> log.text(applied) + " -> " + applied.outcome().text(setup.formatters()))
+        .toList();
+  }
+
+  @Override
+  public boolean undecided() {
+    return false;
+  }
+
+  @Override
+  public long called() {
+    return clients.stream().mapToLong(StateMachineClient::called).sum();
+  }
+
+  @Override
+  public long completed() {
+    return clients.stream().mapToLong(StateMachineClient::completed).sum();
+  }
+
+  @Override
+  public long applied() {
+    return log.commands().size();
+  }
+}

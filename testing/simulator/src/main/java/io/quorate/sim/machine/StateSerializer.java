@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+
+/** Serializes a state machine's state as its snapshot version followed by its snapshot. */
+final class StateSerializer {
+  private StateSerializer() {}
+
+  /** Serializes the current state. */
+  static byte[] of(StateMachine machine) {
+    return written(capture(machine));
+  }
+
+  /** Captures the present state, to be passed to {@link #written} later. */
+  static SnapshotSource capture(StateMachine machine) {
+    int version = machine.snapshotVersion();
+    SnapshotSource source = machine.capture();
+    return new SnapshotSource() {
+      @Override
+      public void writeTo(OutputStream out) throws IOException {
+        new DataOutputStream(out).writeInt(version);
+        source.writeTo(out);
+      }
+
+      @Override
+      public void close() {
+        source.close();
+      }
+    };
+  }
+
+  /** Serializes and closes a captured state. */
+  static byte[] written(SnapshotSource captured) {
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (SnapshotSource source = captured) {
+      source.writeTo(out);
+    } catch (IOException e) {
+      throw new IllegalStateException("the state cannot be written: " + e.getMessage(), e);
+    }
+    return out.toByteArray();
+  }
+
+  /** Replaces the current state with a serialized one. */
+  static void restore(StateMachine machine, byte[] state) {
+    try {
+      DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
+      machine.restore(in, in.readInt());
+    } catch (IOException e) {
+      throw new IllegalStateException("the state cannot be restored: " + e, e);
+    }
+  }
+
+  /** Returns true if the arrays differ only in order, which suggests hash iteration order. */
+  static boolean areReordered(byte[] one, byte[] other) {
+    byte[] first = one.clone();
+    byte[] second = other.clone();
+    Arrays.sort(first);
+    Arrays.sort(second);
+    return !Arrays.equals(one, other) && Arrays.equals(first, second);
+  }
+}

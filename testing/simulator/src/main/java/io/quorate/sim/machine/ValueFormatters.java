@@ -1,0 +1,61 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.machine;
+
+import io.quorate.api.statemachine.Codec;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.function.Function;
+
+/**
+ * Formats encoded values for reports.
+ *
+ * @param command formats a command
+ * @param result formats a result
+ * @param query formats a query
+ * @hidden
+ */
+public record ValueFormatters(
+    Function<byte[], String> command,
+    Function<byte[], String> result,
+    Function<byte[], String> query) {
+  private static final int BYTES_MAX = 60;
+
+  /** Formats bytes as text if they are printable, and otherwise in hexadecimal. */
+  public static final ValueFormatters BYTES =
+      new ValueFormatters(ValueFormatters::plain, ValueFormatters::plain, ValueFormatters::plain);
+
+  /** Returns formatters that decode values and call {@code toString}. */
+  public static ValueFormatters typed(Codec<?> commands, Codec<?> results, Codec<?> queries) {
+    return new ValueFormatters(decoded(commands), decoded(results), decoded(queries));
+  }
+
+  private static Function<byte[], String> decoded(Codec<?> codec) {
+    return bytes -> {
+      try {
+        return String.valueOf(codec.decode(bytes));
+      } catch (RuntimeException e) {
+        return plain(bytes);
+      }
+    };
+  }
+
+  private static String plain(byte[] bytes) {
+    if (bytes.length == 0) {
+      return "no bytes";
+    }
+    String end = bytes.length > BYTES_MAX ? "… (" + bytes.length + " bytes)" : "";
+    ByteBuffer shown = ByteBuffer.wrap(bytes, 0, Math.min(bytes.length, BYTES_MAX));
+    try {
+      String text = StandardCharsets.UTF_8.newDecoder().decode(shown).toString();
+      if (text.chars().noneMatch(Character::isISOControl)) {
+        return '"' + text + '"' + end;
+      }
+    } catch (CharacterCodingException e) {
+      // Not text: fall back to hexadecimal.
+    }
+    return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, BYTES_MAX)) + end;
+  }
+}

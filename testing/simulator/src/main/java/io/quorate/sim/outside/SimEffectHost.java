@@ -1,0 +1,94 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.outside;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.effect.Attempt;
+import io.quorate.api.effect.EffectOptions;
+import io.quorate.core.port.EffectHost;
+import io.quorate.sim.clock.SimClock;
+import io.quorate.sim.world.CrashSwitch;
+import io.quorate.sim.world.World;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The effect handlers of one running replica. Each calls the receiver with a timeout. */
+public final class SimEffectHost implements EffectHost {
+
+  private final NodeId self;
+  private final Receiver receiver;
+  private final CrashSwitch power;
+  private final World world;
+  private final SimClock clock;
+  private final Consumer<Runnable> process;
+
+  /**
+   * Creates the handlers.
+   *
+   * @param process runs a callback as soon as the replica is running, or never if it has crashed
+   */
+  public SimEffectHost(
+      NodeId self,
+      Receiver receiver,
+      CrashSwitch power,
+      World world,
+      SimClock clock,
+      Consumer<Runnable> process) {
+    this.self = self;
+    this.receiver = receiver;
+    this.power = power;
+    this.world = world;
+    this.clock = clock;
+    this.process = process;
+  }
+
+  @Override
+  public Map<String, EffectOptions> types() {
+    return receiver.types();
+  }
+
+  @Override
+  public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
+    power.call("attempt " + attempt.key());
+    EffectCall call = new EffectCall(listener);
+    receiver.call(self, type, payload, attempt, call);
+    long endNanos = clock.now().monotonicNanos() + attempt.timeout().toNanos();
+    world.at(clock.worldTimeOf(endNanos), () -> call.failed("it did not end in its time", false));
+    return call;
+  }
+
+  /** One attempt. Only its first outcome is reported, and none after it is stopped. */
+  private final class EffectCall implements Running, Receiver.ResponseCallback {
+    private final Listener listener;
+    private boolean over;
+
+    EffectCall(Listener listener) {
+      this.listener = listener;
+    }
+
+    @Override
+    public void done(byte @Nullable [] answer) {
+      end(() -> listener.done(answer));
+    }
+
+    @Override
+    public void failed(String reason, boolean permanent) {
+      end(() -> listener.failed(reason, permanent));
+    }
+
+    private void end(Runnable callback) {
+      process.accept(() -> {
+        if (!over) {
+          over = true;
+          callback.run();
+        }
+      });
+    }
+
+    @Override
+    public void stop() {
+      over = true;
+    }
+  }
+}

@@ -1,0 +1,139 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.SessionOptions;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.workload.KvClient.Pending;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Clients that each use only one replica, as co-located clients do. After each election, the new
+ * leader's client writes. Once the write is acknowledged, the other clients read. A deposed leader
+ * must not return the stale value.
+ */
+final class ColocatedClients {
+  private static final ClientOptions CLIENT_OPTIONS =
+      new ClientOptions(
+          Duration.ofSeconds(3),
+          Duration.ofSeconds(2),
+          Duration.ofMillis(2),
+          Duration.ofMillis(50),
+          4);
+
+  /** The first client number, above those of all other clients. */
+  private static final int FIRST_CLIENT_ID = 100;
+
+  private static final int READS = 3;
+  private static final long WRITE_TIMEOUT_NANOS = 1_000_000_000;
+
+  private final World world;
+  private final SimCluster cluster;
+  private final Ledger ledger;
+  private final SimRandom random;
+  private final int keys;
+  private final TreeMap<NodeId, KvClient> clients = new TreeMap<>();
+  private final ArrayDeque<Pending> open = new ArrayDeque<>();
+  private int made;
+  private long written;
+  private boolean stopped;
+
+  /**
+   * Creates the co-located clients of a cluster.
+   *
+   * @param keys the number of registers that they share with the other clients
+   */
+  ColocatedClients(World world, SimCluster cluster, Ledger ledger, int keys) {
+    this.world = world;
+    this.cluster = cluster;
+    this.ledger = ledger;
+    this.random = world.random("neighbours");
+    this.keys = keys;
+  }
+
+  void start() {
+    cluster.oracle().onTakeover(node -> world.after(1, () -> onTakeover(node)));
+    cluster.onHoldUp(this::onHoldUp);
+  }
+
+  /** Stops issuing new calls. */
+  void stop() {
+    stopped = true;
+  }
+
+  /** Returns the number of pending calls. */
+  int inFlight() {
+    open.removeIf(Pending::isDone);
+    return open.size();
+  }
+
+  private KvClient of(NodeId node) {
+    return clients.computeIfAbsent(
+        node,
+        id -> {
+          int number = FIRST_CLIENT_ID + made++;
+          return new KvClient(
+              world,
+              number,
+              cluster.client("c" + number, CLIENT_OPTIONS, List.of(id)),
+              ledger,
+              SessionOptions.DEFAULT);
+        });
+  }
+
+  /**
+   * Sends a read to a replica whose incoming responses are delayed, so that it contacts its peers.
+   */
+  private void onHoldUp(NodeId node) {
+    if (!stopped) {
+      open.add(of(node).get(random.below(keys)));
+    }
+  }
+
+  private void onTakeover(NodeId leader) {
+    if (stopped) {
+      return;
+    }
+    world.coverage().hit("neighbours.takeover");
+    int key = random.below(keys);
+    Pending write = of(leader).put(key, FIRST_CLIENT_ID + ++written);
+    open.add(write);
+    readAfter(write, leader, key, world.now() + WRITE_TIMEOUT_NANOS);
+  }
+
+  private void readAfter(Pending write, NodeId leader, int key, long untilNanos) {
+    if (!write.isDone() && world.now() < untilNanos) {
+      world.after(1_000_000, () -> readAfter(write, leader, key, untilNanos));
+    } else if (!write.succeeded()) {
+      clients.remove(leader); // its session may be gone
+    } else if (!stopped) {
+      for (SimNode node : cluster.nodes()) {
+        if (!node.id().equals(leader) && node.isLive()) {
+          world
+              .coverage()
+              .hit(node.isLeader() ? "neighbours.read at an old leader" : "neighbours.read");
+          for (int i = 0; i < READS; i++) {
+            open.add(of(node.id()).get(key, consistency()));
+          }
+        }
+      }
+    }
+  }
+
+  private ReadConsistency consistency() {
+    return switch (random.below(6)) {
+      case 0 -> ReadConsistency.LEASE;
+      case 1 -> ReadConsistency.bounded(Duration.ofMillis(random.between(10, 1_000)));
+      default -> ReadConsistency.LINEARIZABLE;
+    };
+  }
+}

@@ -1,0 +1,299 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.SessionOptions;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.apply.DeterminismAudit;
+import io.quorate.core.client.LogClient;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The key-value workload: the clients, the operator and the ledger of their operations. */
+public final class KvWorkload implements SimWorkload {
+  /** The key reserved for the script's client. */
+  private static final int SCRIPT_KEY = 99;
+
+  private final World world;
+  private final WorkloadOptions options;
+  private final List<SimClient> clients = new ArrayList<>();
+  private final SimRandom random;
+  private @Nullable SimCluster cluster;
+  private @Nullable Ledger ledger;
+  private @Nullable ColocatedClients neighbours;
+  private @Nullable TimerAndEffectChecker effectChecker;
+  private @Nullable StandbyClient standby;
+  private @Nullable WatchClient watcher;
+  private @Nullable SettingsRandomizer reconfigurations;
+  private @Nullable KvClient scriptClient;
+  private final boolean audit;
+  private boolean stopped;
+
+  /** Creates a workload that is not yet connected to a cluster. */
+  public KvWorkload(World world, WorkloadOptions options) {
+    this(world, options, false);
+  }
+
+  /**
+   * Creates a workload that is not yet connected to a cluster.
+   *
+   * @param audit whether to apply every command twice to check determinism
+   */
+  public KvWorkload(World world, WorkloadOptions options, boolean audit) {
+    this.world = world;
+    this.options = options;
+    this.audit = audit;
+    this.random = world.random("operator");
+  }
+
+  @Override
+  public StateMachine stateMachine(NodeId node) {
+    int version = cluster == null ? 1 : cluster.deployments().versionOf(node);
+    SimKvStateMachine machine = new SimKvStateMachine(node, new ForwardingApplyListener(), version);
+    return audit
+        ? new DeterminismAudit(machine, () -> SimKvStateMachine.unwatched(node, version))
+        : machine;
+  }
+
+  @Override
+  public void connect(SimCluster to) {
+    cluster = to;
+    Ledger own = new Ledger(world, to.oracle());
+    ledger = own;
+    if (options.neighbours()) {
+      neighbours = new ColocatedClients(world, to, own, options.keys());
+    }
+    TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
+    effectChecker = checker;
+    if (options.advanced()) {
+      standby = new StandbyClient(world, to, own);
+      watcher =
+          new WatchClient(world, to.clientOfMembers("watcher", options.client()), own.events());
+      reconfigurations = new SettingsRandomizer(world, to, options);
+    }
+    for (int i = 1; i <= options.clients(); i++) {
+      LogClient client = to.client("c" + i, options.client());
+      clients.add(new SimClient(world, i, client, own, options, checker, standby));
+    }
+  }
+
+  @Override
+  public void start() {
+    clients.forEach(SimClient::start);
+    if (neighbours != null) {
+      neighbours.start();
+    }
+    if (watcher != null) {
+      watcher.start();
+    }
+    if (reconfigurations != null) {
+      reconfigurations.start();
+    }
+    if (options.adminMeanNanos() > 0) {
+      operate();
+    }
+  }
+
+  @Override
+  public void stop() {
+    stopped = true;
+    clients.forEach(SimClient::stop);
+    if (neighbours != null) {
+      neighbours.stop();
+    }
+    if (standby != null) {
+      standby.stop();
+    }
+    if (watcher != null) {
+      watcher.stop();
+    }
+    if (reconfigurations != null) {
+      reconfigurations.stop();
+    }
+  }
+
+  @Override
+  public void startLivenessCheck() {
+    clients.forEach(SimClient::startLivenessCheck);
+  }
+
+  @Override
+  public boolean hasRecovered() {
+    return clients.stream().allMatch(SimClient::hasRecovered);
+  }
+
+  @Override
+  public int inFlight() {
+    int colocated = neighbours == null ? 0 : neighbours.inFlight();
+    int repeated = standby == null ? 0 : standby.inFlight();
+    return colocated + repeated + clients.stream().mapToInt(SimClient::inFlight).sum();
+  }
+
+  @Override
+  public void write(long value) {
+    scriptClient().put(SCRIPT_KEY, value);
+  }
+
+  @Override
+  public void read() {
+    scriptClient().get(SCRIPT_KEY);
+  }
+
+  /**
+   * Creates the script's client lazily, so that it does not affect the run before its first call.
+   */
+  private KvClient scriptClient() {
+    KvClient client = scriptClient;
+    if (client == null) {
+      LogClient log = Objects.requireNonNull(cluster).client("c0", KvClient.PATIENT);
+      client = new KvClient(world, 0, log, ledger(), SessionOptions.DEFAULT);
+      scriptClient = client;
+    }
+    return client;
+  }
+
+  /** Returns the ledger of requests and responses. */
+  public Ledger ledger() {
+    Ledger own = ledger;
+    if (own == null) {
+      throw new IllegalStateException("the workload is not connected");
+    }
+    return own;
+  }
+
+  /** Returns the model of timers and effects, or null if they are disabled. */
+  public @Nullable TimerAndEffectChecker effectChecker() {
+    return effectChecker;
+  }
+
+  @Override
+  public @Nullable String waiting() {
+    String errand = effectChecker == null ? null : effectChecker.waiting();
+    return errand != null || watcher == null ? errand : watcher.waiting();
+  }
+
+  @Override
+  public @Nullable String overdue(long timeNanos) {
+    return effectChecker == null ? null : effectChecker.overdue(timeNanos);
+  }
+
+  @Override
+  public void checkAll() {
+    ledger().checkAll();
+  }
+
+  @Override
+  public boolean undecided() {
+    return ledger().undecided();
+  }
+
+  @Override
+  public long called() {
+    return ledger().called();
+  }
+
+  @Override
+  public long completed() {
+    return ledger().completed();
+  }
+
+  @Override
+  public long applied() {
+    return ledger().applied();
+  }
+
+  @Override
+  public long stateIndex(SimNode node) {
+    SimKvStateMachine kv = machineOf(node);
+    return kv == null ? -1 : kv.lastIndex();
+  }
+
+  @Override
+  public long stateDigest(SimNode node) {
+    SimKvStateMachine kv = machineOf(node);
+    return kv == null ? -1 : kv.stateDigest();
+  }
+
+  private static @Nullable SimKvStateMachine machineOf(SimNode node) {
+    return switch (node.stateMachine()) {
+      case SimKvStateMachine kv -> kv;
+      case DeterminismAudit audited when audited.audited() instanceof SimKvStateMachine kv -> kv;
+      case null, default -> null;
+    };
+  }
+
+  private void operate() {
+    world.after(
+        random.exponential(options.adminMeanNanos()),
+        () -> {
+          SimCluster group = cluster;
+          if (stopped || group == null) {
+            return;
+          }
+          SimNode node = random.pick(group.nodes());
+          SimNode target = random.pick(group.nodes());
+          boolean anyTarget = random.chance(0.3);
+          AdminCommand command =
+              random.chance(0.5)
+                  ? new AdminCommand.TakeSnapshot()
+                  : new AdminCommand.TransferLeadership(anyTarget ? null : target.id());
+          if (command instanceof AdminCommand.TransferLeadership) {
+            SimNode leader = group.leader();
+            node = leader == null ? node : leader;
+          }
+          node.order(command);
+          operate();
+        });
+  }
+
+  /** Looks up the ledger lazily, because state machines are created before it. */
+  private final class ForwardingApplyListener implements SimKvStateMachine.ApplyListener {
+    @Override
+    public void onApplied(
+        NodeId node,
+        long index,
+        KvCommand command,
+        KvResult answer,
+        long digest,
+        boolean repeated) {
+      ledger().onApplied(node, index, command, answer, digest, repeated);
+    }
+
+    @Override
+    public void onEpoch(long index, KvCommand command, long epoch) {
+      ledger().onEpoch(index, command, epoch);
+    }
+
+    @Override
+    public void onUpgrade(NodeId node, long index, int from, int to) {
+      Objects.requireNonNull(cluster).deployments().onUpgrade(node, index, from, to);
+    }
+
+    @Override
+    public void onVersions(NodeId node, long index, int code, int state, int given) {
+      Objects.requireNonNull(cluster).deployments().onApply(node, index, code, state, given);
+    }
+
+    @Override
+    public void onRestored(NodeId node, long index, long digest) {
+      ledger().onRestored(node, index, digest);
+    }
+
+    @Override
+    public void onEffectChain(
+        NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {
+      TimerAndEffectChecker checker = effectChecker;
+      if (checker != null) {
+        checker.onApplied(index, timeNanos, command, cancelled);
+      }
+    }
+  }
+}

@@ -1,0 +1,77 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.fault.ScriptedClient;
+import io.quorate.sim.world.World;
+import org.jspecify.annotations.Nullable;
+
+/** The workload of a run: its state machine, its clients and the checks of their responses. */
+public interface SimWorkload extends ScriptedClient {
+
+  /** Creates the workload for a run. */
+  interface Factory {
+    /** Creates a workload that is not yet connected to a cluster. */
+    SimWorkload create(World world, WorkloadOptions options);
+  }
+
+  /** Creates the state machine for one incarnation of a replica. */
+  StateMachine stateMachine(NodeId node);
+
+  /** Connects to the cluster that uses this workload's state machines. */
+  void connect(SimCluster to);
+
+  /** Starts issuing calls. */
+  void start();
+
+  /** Stops issuing new calls. */
+  void stop();
+
+  /** Checks liveness by having every client submit a command until it is acknowledged. */
+  void startLivenessCheck();
+
+  /** Returns true if every client's command was acknowledged after {@link #startLivenessCheck}. */
+  boolean hasRecovered();
+
+  /** Returns the number of pending calls. */
+  int inFlight();
+
+  /**
+   * Describes the healed group's outstanding work other than calls, or returns null if there is
+   * none.
+   */
+  @Nullable String waiting();
+
+  /**
+   * Describes a timer that is overdue at the given consensus time, or returns null if there is
+   * none.
+   */
+  @Nullable String overdue(long timeNanos);
+
+  /**
+   * Returns the index of the last command that changed a replica's state, or -1 if it is not live.
+   */
+  long stateIndex(SimNode node);
+
+  /** Returns a hash of a live replica's state. */
+  long stateDigest(SimNode node);
+
+  /** Checks the whole history, and fails the run on a violation. */
+  void checkAll();
+
+  /** Returns true if a check reached its limits without a verdict. */
+  boolean undecided();
+
+  /** Returns the number of operations invoked. */
+  long called();
+
+  /** Returns the number of operations that completed with a result. */
+  long completed();
+
+  /** Returns the number of distinct commands applied. */
+  long applied();
+}

@@ -1,0 +1,73 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.workload;
+
+import io.quorate.api.ReplicatedLog;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.time.Duration;
+
+/**
+ * A client that repeats the tickets of other clients. It does so before or after they have their
+ * answer, like a standby process that wrongly believes that the primary is dead.
+ */
+final class StandbyClient {
+  private static final String NAME = "standby";
+  private static final long MILLI = 1_000_000;
+
+  /** Short pauses, so that it skips missing commands while their client still waits for them. */
+  private static final ClientOptions OPTIONS =
+      new ClientOptions(
+          Duration.ofSeconds(5),
+          Duration.ofSeconds(1),
+          Duration.ofMillis(1),
+          Duration.ofMillis(8),
+          1);
+
+  /** Bounds the load on a slow group. */
+  private static final int IN_FLIGHT_MAX = 4;
+
+  private final World world;
+  private final Ledger ledger;
+  private final ReplicatedLog log;
+  private final SimRandom random;
+  private int inFlight;
+  private boolean stopped;
+
+  StandbyClient(World world, SimCluster cluster, Ledger ledger) {
+    this.world = world;
+    this.ledger = ledger;
+    this.log = cluster.client(NAME, OPTIONS);
+    this.random = world.random(NAME);
+  }
+
+  /** Stores the ticket of an operation, and repeats it after a random delay. */
+  void keep(Operation operation, byte[] ticket) {
+    world.after(random.logBetween(MILLI, 5_000 * MILLI), () -> repeat(operation, ticket));
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  int inFlight() {
+    return inFlight;
+  }
+
+  private void repeat(Operation original, byte[] ticket) {
+    if (stopped || inFlight >= IN_FLIGHT_MAX) {
+      return;
+    }
+    world.coverage().hit("ticket.repeated");
+    Operation again = original.repeatedBy(NAME, world.now());
+    ledger.call(again);
+    inFlight++;
+    log.repeat(ticket)
+        .whenComplete((receipt, failure) -> {
+          inFlight--;
+          ledger.ended(again, receipt, failure);
+        });
+  }
+}

@@ -1,0 +1,106 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertPathValidatorException.BasicReason;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The expiry time of a certificate, and the warnings about it.
+ *
+ * @param subject a description such as "the certificate of 10.0.0.1:7101"
+ */
+record CertificateExpiry(String subject, Instant end) {
+  /** The remaining lifetimes at which a warning is logged, once each. */
+  private static final List<Duration> WARNINGS =
+      List.of(Duration.ofDays(30), Duration.ofDays(7), Duration.ofDays(1), Duration.ZERO);
+
+  /** Returns the earliest expiry in a certificate chain. */
+  static CertificateExpiry of(String subject, X509Certificate... chain) {
+    Instant end = Instant.MAX;
+    for (X509Certificate each : chain) {
+      Instant its = each.getNotAfter().toInstant();
+      end = its.isBefore(end) ? its : end;
+    }
+    return new CertificateExpiry(subject, end);
+  }
+
+  /**
+   * Returns the expiry of the remote certificate if that caused the connection failure.
+   *
+   * @param from the remote address
+   */
+  static Optional<CertificateExpiry> in(@Nullable Throwable failure, Endpoint from) {
+    for (Throwable t = failure; t != null; t = t.getCause()) {
+      if (t instanceof CertPathValidatorException invalid
+          && invalid.getReason() == BasicReason.EXPIRED
+          && invalid.getCertPath() != null
+          && invalid.getIndex() >= 0) {
+        int index = invalid.getIndex();
+        Certificate expired = invalid.getCertPath().getCertificates().get(index);
+        if (expired instanceof X509Certificate certificate) {
+          String subject =
+              index == 0
+                  ? "the certificate of " + from
+                  : "the certificate of "
+                      + certificate.getSubjectX500Principal()
+                      + ", a CA of "
+                      + from
+                      + ",";
+          return Optional.of(CertificateExpiry.of(subject, certificate));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  boolean isExpired(Instant now) {
+    return !now.isBefore(end);
+  }
+
+  /** Returns the number of warning thresholds that have been reached. */
+  int warningsDue(Instant now) {
+    int due = 0;
+    for (Duration before : WARNINGS) {
+      due += now.isBefore(end.minus(before)) ? 0 : 1;
+    }
+    return due;
+  }
+
+  /** Returns a warning if the certificate has expired or expires soon. */
+  Optional<String> notice(Instant now) {
+    return warningsDue(now) == 0 ? Optional.empty() : Optional.of(message(now));
+  }
+
+  /**
+   * Formats a message such as "the certificate tls/node.pem expires in 12 days, at
+   * 2026-12-29T08:00:00Z".
+   */
+  String message(Instant now) {
+    Instant date = end.truncatedTo(ChronoUnit.SECONDS);
+    return isExpired(now)
+        ? subject + " expired at " + date + ". Renew it; no restart is needed"
+        : subject + " expires in " + span(Duration.between(now, end)) + ", at " + date;
+  }
+
+  private static String span(Duration left) {
+    if (left.toDays() > 0) {
+      return count(left.toDays(), "day");
+    }
+    return left.toHours() > 0
+        ? count(left.toHours(), "hour")
+        : count(Math.max(1, left.toMinutes()), "minute");
+  }
+
+  private static String count(long number, String unit) {
+    return number + " " + unit + (number == 1 ? "" : "s");
+  }
+}

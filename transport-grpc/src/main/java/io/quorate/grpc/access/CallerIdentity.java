@@ -1,0 +1,129 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.access;
+
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.BearerToken;
+import io.quorate.grpc.Endpoint;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The identity and current rights of a caller. The rights are computed on the first check and
+ * cached until the rules change or a check fails. Not thread-safe.
+ */
+public final class CallerIdentity {
+  private final AccessControl access;
+  private final GroupId group;
+  private final Supplier<SortedMap<NodeId, Endpoint>> members;
+  private final ServerCall<?, ?> call;
+  private final @Nullable String token;
+  private @Nullable CertificateNames certificateNames;
+  private List<String> hashes = List.of();
+  private int evaluatedVersion = -1;
+  private AccessLevel right = AccessLevel.NONE;
+
+  /**
+   * Captures the credentials of a call.
+   *
+   * @param members the group's members, which have all rights because they also call each other as
+   *     clients
+   */
+  public CallerIdentity(
+      AccessControl access,
+      GroupId group,
+      Supplier<SortedMap<NodeId, Endpoint>> members,
+      ServerCall<?, ?> call,
+      Metadata headers) {
+    this.access = access;
+    this.group = group;
+    this.members = members;
+    this.call = call;
+    this.token = BearerToken.in(headers);
+  }
+
+  /** Returns true if the caller has the given right. */
+  public boolean may(AccessLevel wanted) {
+    int version = access.version();
+    if (version != evaluatedVersion) {
+      evaluatedVersion = version;
+      right = evaluate(access.rules());
+    }
+    if (wanted.compareTo(right) <= 0) {
+      return true;
+    }
+    right = evaluate(access.rules()); // the members may have changed
+    return wanted.compareTo(right) <= 0;
+  }
+
+  private AccessLevel evaluate(AccessRules rules) {
+    if (rules.defaultLevel() == AccessLevel.OPERATE) {
+      return AccessLevel.OPERATE;
+    }
+    AccessLevel found = rules.of(names(rules));
+    return found != AccessLevel.OPERATE && certificate().matchesAnyMember(members.get())
+        ? AccessLevel.OPERATE
+        : found;
+  }
+
+  private CertificateNames certificate() {
+    CertificateNames known = certificateNames;
+    if (known == null) {
+      known = CertificateNames.of(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+      certificateNames = known;
+    }
+    return known;
+  }
+
+  /** Returns the caller's names: the token's first, then those in the certificate. */
+  private List<String> names(AccessRules rules) {
+    if (token != null && hashes.isEmpty()) {
+      hashes = BearerToken.hashes(token);
+    }
+    List<String> names = new ArrayList<>();
+    for (String hash : hashes) {
+      String name = rules.tokens().get(hash);
+      if (name != null) {
+        names.add(name);
+      }
+    }
+    names.addAll(certificate().all());
+    return names;
+  }
+
+  /**
+   * Returns a refusal that names the caller, the denied operation and the setting that grants it.
+   */
+  public Refusal refusal(AccessLevel wanted) {
+    List<String> names = names(access.rules());
+    String may = " may not " + wanted.verb() + " group " + group + ". ";
+    String setting = "quorate.access." + wanted.key();
+    String text;
+    if (!names.isEmpty()) {
+      text = names.get(0) + may + "Add this name to " + setting;
+    } else if (token != null) {
+      text =
+          "a client with an unknown token"
+              + may
+              + "Add the token's SHA-256 hash to quorate.access.tokens";
+    } else {
+      text =
+          "a client without a token"
+              + may
+              + "Pass a token listed in "
+              + setting
+              + " with --token-file or quorate.grpc.token-file";
+    }
+    // Clients of earlier releases know this code: they report the text and do not retry.
+    return Refusal.of(RefusalCode.UNSUPPORTED, text);
+  }
+}

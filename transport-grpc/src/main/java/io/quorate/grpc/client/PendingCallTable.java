@@ -1,0 +1,246 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.client;
+
+import io.quorate.core.port.Gateway.ReplySink;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.grpc.codec.RecordBatch;
+import io.quorate.grpc.codec.RefusalCodec;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.Set;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The pending calls of one connection. A call's index in this table is its tag on the wire, so
+ * callers can choose their own tags freely. Indexes are reused.
+ *
+ * <p>Invariant: every call is removed exactly once, and the thread that removes it completes it.
+ */
+final class PendingCallTable {
+  private static final Logger log = LoggerFactory.getLogger(PendingCallTable.class);
+
+  private final int callsMax;
+  private final ReentrantLock lock = new ReentrantLock();
+  private @Nullable ReplySink[] sinks = new ReplySink[64];
+  private long[] tags = new long[64];
+  private boolean[] changes = new boolean[64];
+  private int[] free = new int[64];
+  private int freeCount;
+  private int used;
+  private boolean closed;
+
+  // Used only by the receiving thread.
+  private @Nullable ReplySink[] answered = new ReplySink[64];
+  private long[] answeredTags = new long[64];
+  private final Set<ReplySink> touched = Collections.newSetFromMap(new IdentityHashMap<>());
+
+  PendingCallTable(int callsMax) {
+    this.callsMax = callsMax;
+  }
+
+  /**
+   * Registers a call.
+   *
+   * @param changesState whether the call may change state, so that a lost response leaves its
+   *     outcome unknown
+   * @return the call's index, or a negative value if the table is full
+   */
+  int add(ReplySink sink, long tag, boolean changesState) {
+    lock.lock();
+    try {
+      int number;
+      if (freeCount > 0) {
+        number = free[--freeCount];
+      } else if (used < callsMax) {
+        number = used++;
+        if (number == tags.length) {
+          grow();
+        }
+      } else {
+        return -1;
+      }
+      sinks[number] = sink;
+      tags[number] = tag;
+      changes[number] = changesState;
+      return number;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void grow() {
+    int size = tags.length * 2;
+    sinks = Arrays.copyOf(sinks, size);
+    tags = Arrays.copyOf(tags, size);
+    changes = Arrays.copyOf(changes, size);
+    free = Arrays.copyOf(free, size);
+  }
+
+  /** Removes a call. Returns false if it was already removed. */
+  boolean remove(int number) {
+    lock.lock();
+    try {
+      return take(number) != null;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private @Nullable ReplySink take(long number) {
+    if (number < 0 || number >= used) {
+      return null;
+    }
+    int slot = (int) number;
+    ReplySink sink = sinks[slot];
+    if (sink != null) {
+      sinks[slot] = null;
+      free[freeCount++] = slot;
+    }
+    return sink;
+  }
+
+  /**
+   * Delivers the responses in a frame to their callers. Only the receiving thread may call this.
+   *
+   * @return the number of responses that match no call
+   */
+  int answer(RecordBatch records) {
+    int count = take(records);
+    int unmatched = 0;
+    records.rewind();
+    for (int i = 0; i < count && records.advance(); i++) {
+      ReplySink sink = answered[i];
+      if (sink == null) {
+        unmatched++;
+        continue;
+      }
+      answered[i] = null;
+      touched.add(sink);
+      deliver(sink, answeredTags[i], records);
+    }
+    flush(touched);
+    touched.clear();
+    return unmatched;
+  }
+
+  private static void deliver(ReplySink sink, long tag, RecordBatch record) {
+    try {
+      if (record.type() == RecordBatch.RecordType.DONE) {
+        sink.done(tag, record.first(), record.second(), record.payload());
+      } else {
+        sink.refused(tag, RefusalCodec.read(record));
+      }
+    } catch (Throwable e) {
+      logCallbackFailure(e);
+    }
+  }
+
+  private static void deliverRefusal(ReplySink sink, long tag, Refusal refusal) {
+    try {
+      sink.refused(tag, refusal);
+    } catch (Throwable e) {
+      logCallbackFailure(e);
+    }
+  }
+
+  private static void flush(Set<ReplySink> sinks) {
+    for (ReplySink sink : sinks) {
+      try {
+        sink.flush();
+      } catch (Throwable e) {
+        logCallbackFailure(e);
+      }
+    }
+  }
+
+  /**
+   * Logs a callback failure. It must not propagate, because other calls that were already removed
+   * still need their responses.
+   */
+  private static void logCallbackFailure(Throwable thrown) {
+    log.error("a response callback threw an exception", thrown);
+  }
+
+  /**
+   * Removes all calls that a frame answers, so that the lock is taken once per frame and is not
+   * held during callbacks.
+   */
+  private int take(RecordBatch records) {
+    int count = 0;
+    records.rewind();
+    lock.lock();
+    try {
+      while (records.advance()) {
+        if (count == answered.length) {
+          answered = Arrays.copyOf(answered, count * 2);
+          answeredTags = Arrays.copyOf(answeredTags, count * 2);
+        }
+        long number = records.tag();
+        ReplySink sink = closed ? null : take(number);
+        answered[count] = sink;
+        answeredTags[count] = sink == null ? 0 : tags[(int) number];
+        count++;
+      }
+    } finally {
+      lock.unlock();
+    }
+    return count;
+  }
+
+  /** Fails a call if it is still pending. */
+  void refuse(long number, Refusal refusal) {
+    ReplySink sink;
+    long tag;
+    lock.lock();
+    try {
+      sink = take(number);
+      tag = sink == null ? 0 : tags[(int) number];
+    } finally {
+      lock.unlock();
+    }
+    if (sink != null) {
+      deliverRefusal(sink, tag, refusal);
+      flush(Set.of(sink));
+    }
+  }
+
+  /**
+   * Fails all pending calls.
+   *
+   * @param changed the refusal for calls that may have changed state
+   * @param asked the refusal for read-only calls
+   */
+  void refuseAll(Refusal changed, Refusal asked) {
+    @Nullable ReplySink[] lastSinks;
+    long[] lastTags;
+    boolean[] lastChanges;
+    int count;
+    lock.lock();
+    try {
+      closed = true;
+      count = used;
+      lastSinks = Arrays.copyOf(sinks, count);
+      lastTags = Arrays.copyOf(tags, count);
+      lastChanges = Arrays.copyOf(changes, count);
+      for (int i = 0; i < count; i++) {
+        take(i);
+      }
+    } finally {
+      lock.unlock();
+    }
+    Set<ReplySink> refused = Collections.newSetFromMap(new IdentityHashMap<>());
+    for (int i = 0; i < count; i++) {
+      ReplySink sink = lastSinks[i];
+      if (sink != null) {
+        refused.add(sink);
+        deliverRefusal(sink, lastTags[i], lastChanges[i] ? changed : asked);
+      }
+    }
+    flush(refused);
+  }
+}

@@ -1,0 +1,19 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.client;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.grpc.Endpoint;
+import java.util.SortedMap;
+
+/**
+ * A replica's handshake response to a client.
+ *
+ * @param group the replica's group
+ * @param node the replica's name
+ * @param members the addresses of all members, used to look up the leader by name
+ * @param commandBytesMax the maximum command size, or 0 if not reported
+ */
+public record ServerInfo(
+    GroupId group, NodeId node, SortedMap<NodeId, Endpoint> members, long commandBytesMax) {}

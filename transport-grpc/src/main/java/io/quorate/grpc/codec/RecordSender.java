@@ -1,0 +1,304 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.codec;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.grpc.DrainLoop;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Batches records from multiple threads into frames and writes them to one stream. Writes are
+ * serialized and respect flow control.
+ *
+ * <p>Once the pump is open, the stream's event loop sends the frames. All records queued by the
+ * time the loop runs are sent together, regardless of the number of flushes. Batches therefore grow
+ * when the loop is busy or the link is slow, but a flushed record never waits for a batch to fill.
+ *
+ * <p>This class is thread-safe. Methods block only while another thread copies a record.
+ */
+public final class RecordSender {
+  private static final int SPARE_FRAMES_MAX = 2;
+
+  /** The stream operations that the pump needs. Called by one thread at a time. */
+  public interface FrameSink {
+    /** Returns true if the stream can accept a frame without excessive buffering. */
+    boolean isReady();
+
+    /** Sends a frame. The frame may be reused after this method returns. */
+    void write(CallFrame frame);
+
+    /** Closes the stream. Called at most once. */
+    void close(Status status, Metadata trailers);
+  }
+
+  /** The result of offering a record. */
+  public enum OfferResult {
+    /** The record was queued or sent. */
+    ACCEPTED,
+    /** The record was rejected because the queue is full. */
+    FULL,
+    /** The record was rejected because the stream has ended. */
+    CLOSED
+  }
+
+  /** The status and trailers with which to close the stream. */
+  private record CloseStatus(Status status, Metadata trailers) {}
+
+  private final FrameSink wire;
+  private final int frameBytes;
+  private final long bytesMax;
+  private final DrainLoop writer = new DrainLoop(this::turn, this::abort);
+  private final ReentrantLock lock = new ReentrantLock();
+
+  // Guarded by the lock.
+  private final Deque<RecordBatch> full = new ArrayDeque<>();
+  private final Deque<RecordBatch> spare = new ArrayDeque<>();
+  private RecordBatch open;
+  private long bytes;
+  private boolean flushed;
+  private boolean stopped;
+
+  private volatile @Nullable Executor loop; // null until open
+  private volatile CallFrame.@Nullable Hello hello;
+  private volatile @Nullable CloseStatus ending;
+  private volatile boolean ended;
+  private boolean closed; // accessed only in the drain loop
+
+  /**
+   * Creates a pump that sends only the handshake until it is opened.
+   *
+   * @param frameBytes the size at which a frame is sent without a flush
+   * @param bytesMax the queue limit; a larger record is accepted if the queue is empty
+   */
+  public RecordSender(FrameSink wire, int frameBytes, long bytesMax) {
+    this.wire = wire;
+    this.frameBytes = frameBytes;
+    this.bytesMax = bytesMax;
+    open = new RecordBatch(frameBytes);
+  }
+
+  /** Sends the handshake, ahead of all records. */
+  public void sendHandshake(CallFrame.Hello frame) {
+    hello = frame;
+    drain();
+  }
+
+  /**
+   * Starts sending records.
+   *
+   * @param eventLoop the stream's event loop
+   */
+  public void open(Executor eventLoop) {
+    loop = eventLoop;
+    drain();
+  }
+
+  /** Offers a record; copies the payload. See {@link RecordBatch}. */
+  public OfferResult offer(
+      int what,
+      int detail,
+      long tag,
+      long first,
+      long second,
+      long third,
+      byte[] payload,
+      int offset,
+      int payloadBytes) {
+    boolean due;
+    lock.lock();
+    try {
+      int size = RecordBatch.sizeOf(payloadBytes);
+      if (stopped) {
+        return OfferResult.CLOSED;
+      }
+      if (bytes > 0 && bytes + size > bytesMax) {
+        return OfferResult.FULL;
+      }
+      open.append(what, detail, tag, first, second, third, payload, offset, payloadBytes);
+      due = appended(size);
+    } finally {
+      lock.unlock();
+    }
+    if (due) {
+      writer.schedule(loop);
+    }
+    return OfferResult.ACCEPTED;
+  }
+
+  /**
+   * Queues a refusal regardless of the queue limit. The number of pending calls is bounded
+   * elsewhere.
+   */
+  public void refuse(long tag, Refusal refusal) {
+    boolean due;
+    lock.lock();
+    try {
+      if (stopped) {
+        return;
+      }
+      int before = open.length();
+      RefusalCodec.append(open, tag, refusal);
+      due = appended(open.length() - before);
+    } finally {
+      lock.unlock();
+    }
+    if (due) {
+      writer.schedule(loop);
+    }
+  }
+
+  private boolean appended(int size) {
+    bytes += size;
+    if (open.length() < frameBytes) {
+      return false;
+    }
+    full.add(open);
+    RecordBatch reused = spare.poll();
+    open = reused == null ? new RecordBatch(frameBytes) : reused;
+    return true;
+  }
+
+  /** Sends the queued records as soon as the stream is ready. */
+  public void flush() {
+    lock.lock();
+    try {
+      flushed = true;
+    } finally {
+      lock.unlock();
+    }
+    writer.schedule(loop);
+  }
+
+  /** Returns the number of queued bytes. */
+  public long waitingBytes() {
+    lock.lock();
+    try {
+      return bytes;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /** Sends all queued records, ignoring flow control, and then closes the stream. */
+  public void close(Status status, Metadata trailers) {
+    if (ending == null) {
+      ending = new CloseStatus(status, trailers);
+    }
+    drain();
+  }
+
+  /**
+   * Stops accepting and sending records because the stream has ended.
+   *
+   * @param unsent receives the tag of each record that was definitely not sent
+   */
+  public void ended(LongConsumer unsent) {
+    ended = true;
+    Deque<RecordBatch> left = new ArrayDeque<>();
+    lock.lock();
+    try {
+      if (!stopped) {
+        stopped = true;
+        left.addAll(full);
+        left.add(open);
+        full.clear();
+        open = new RecordBatch(0);
+        bytes = 0;
+      }
+    } finally {
+      lock.unlock();
+    }
+    for (RecordBatch records : left) {
+      records.rewind();
+      while (records.advance()) {
+        unsent.accept(records.tag());
+      }
+    }
+  }
+
+  /** Sends queued frames while the stream is ready. Call this whenever it becomes ready. */
+  public void drain() {
+    writer.drain();
+  }
+
+  /** Closes the stream after a write failure, which fails all of its pending calls. */
+  private void abort(Status status) {
+    if (!closed) {
+      closed = true;
+      wire.close(status, new Metadata());
+    }
+  }
+
+  private void turn() {
+    if (closed) {
+      return;
+    }
+    CloseStatus end = ending;
+    if (!ended) {
+      write(end != null);
+    }
+    if (end != null) {
+      closed = true;
+      wire.close(end.status(), end.trailers());
+    }
+  }
+
+  private void write(boolean all) {
+    CallFrame.Hello handshake = hello;
+    if (handshake != null) {
+      hello = null;
+      wire.write(handshake);
+    }
+    while (loop != null && !ended && (all || wire.isReady())) {
+      RecordBatch records = next(all);
+      if (records == null) {
+        return;
+      }
+      wire.write(new CallFrame.Batch(records));
+      reuse(records);
+    }
+  }
+
+  private @Nullable RecordBatch next(boolean all) {
+    lock.lock();
+    try {
+      RecordBatch next = full.poll();
+      if (next == null && (flushed || all)) {
+        flushed = false;
+        if (open.count() > 0) {
+          next = open;
+          RecordBatch reused = spare.poll();
+          open = reused == null ? new RecordBatch(frameBytes) : reused;
+        }
+      }
+      if (next != null) {
+        bytes -= next.length() - PeerFrameMarshaller.PREFIX_BYTES;
+      }
+      return next;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  private void reuse(RecordBatch records) {
+    if (records.capacity() > 2 * frameBytes) {
+      return; // do not retain a buffer that grew for a rare large record
+    }
+    records.clear();
+    lock.lock();
+    try {
+      if (spare.size() < SPARE_FRAMES_MAX) {
+        spare.push(records);
+      }
+    } finally {
+      lock.unlock();
+    }
+  }
+}

@@ -1,0 +1,186 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.codec;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Maps refusals to and from their wire format. In a stream record, a refusal is a number. For a
+ * whole stream or a unary call, it is a gRPC status with that number in the trailers.
+ *
+ * <p>A status without the number comes from the transport rather than a replica. The call's outcome
+ * is then unknown, so it maps to {@link RefusalCode#INDETERMINATE}.
+ */
+public final class RefusalCodec {
+  private static final Metadata.Key<String> NUMBER =
+      Metadata.Key.of("quorate-refusal", Metadata.ASCII_STRING_MARSHALLER);
+  private static final Metadata.Key<String> LEADER =
+      Metadata.Key.of("quorate-leader", Metadata.ASCII_STRING_MARSHALLER);
+  private static final int TEXT_BYTES_MAX = 4_096;
+
+  private RefusalCodec() {}
+
+  /** The wire number and gRPC status code of each refusal code. */
+  private enum CodeMapping {
+    COMMAND_FAILED(RefusalCode.COMMAND_FAILED, 1, Status.Code.ABORTED),
+    RESULT_DROPPED(RefusalCode.RESULT_DROPPED, 2, Status.Code.DATA_LOSS),
+    STALE_SEQUENCE(RefusalCode.STALE_SEQUENCE, 3, Status.Code.ALREADY_EXISTS),
+    NOT_LEADER(RefusalCode.NOT_LEADER, 4, Status.Code.FAILED_PRECONDITION),
+    OVERLOADED(RefusalCode.OVERLOADED, 5, Status.Code.RESOURCE_EXHAUSTED),
+    TOO_LARGE(RefusalCode.TOO_LARGE, 6, Status.Code.INVALID_ARGUMENT),
+    OUT_OF_ORDER(RefusalCode.OUT_OF_ORDER, 7, Status.Code.OUT_OF_RANGE),
+    WINDOW_FULL(RefusalCode.WINDOW_FULL, 8, Status.Code.OUT_OF_RANGE),
+    SESSION_EXPIRED(RefusalCode.SESSION_EXPIRED, 9, Status.Code.NOT_FOUND),
+    SESSION_LIMIT(RefusalCode.SESSION_LIMIT, 10, Status.Code.RESOURCE_EXHAUSTED),
+    NOT_READY(RefusalCode.NOT_READY, 11, Status.Code.UNAVAILABLE),
+    UNSUPPORTED(RefusalCode.UNSUPPORTED, 12, Status.Code.UNIMPLEMENTED),
+    HALTED(RefusalCode.HALTED, 13, Status.Code.UNAVAILABLE),
+    CLOSED(RefusalCode.CLOSED, 14, Status.Code.UNAVAILABLE),
+    INDETERMINATE(RefusalCode.INDETERMINATE, 15, Status.Code.UNKNOWN),
+    NOT_COMMITTED(RefusalCode.NOT_COMMITTED, 16, Status.Code.ABORTED),
+    EPOCH_OVER(RefusalCode.EPOCH_OVER, 17, Status.Code.FAILED_PRECONDITION);
+
+    private static final CodeMapping[] ROWS = values();
+
+    private final RefusalCode code;
+    private final int number;
+    private final Status.Code status;
+
+    CodeMapping(RefusalCode code, int number, Status.Code status) {
+      this.code = code;
+      this.number = number;
+      this.status = status;
+    }
+
+    static CodeMapping of(RefusalCode code) {
+      for (CodeMapping row : ROWS) {
+        if (row.code == code) {
+          return row;
+        }
+      }
+      throw new IllegalArgumentException("no wire mapping for refusal code " + code);
+    }
+  }
+
+  /** Returns the wire number of a refusal code. */
+  public static int number(RefusalCode code) {
+    return CodeMapping.of(code).number;
+  }
+
+  /** Returns the code for a wire number, or {@code INDETERMINATE} if the number is unknown. */
+  public static RefusalCode code(int number) {
+    for (CodeMapping row : CodeMapping.ROWS) {
+      if (row.number == number) {
+        return row.code;
+      }
+    }
+    return RefusalCode.INDETERMINATE;
+  }
+
+  /** Appends a refusal record, truncating a very long text. */
+  public static void append(RecordBatch records, long tag, Refusal refusal) {
+    byte[] text = refusal.text().getBytes(StandardCharsets.UTF_8);
+    int textBytes = Math.min(text.length, TEXT_BYTES_MAX);
+    NodeId leader = refusal.leader();
+    byte[] name = leader == null ? new byte[0] : leader.value().getBytes(StandardCharsets.UTF_8);
+    byte[] payload = Arrays.copyOf(name, name.length + textBytes);
+    System.arraycopy(text, 0, payload, name.length, textBytes);
+    int number = number(refusal.code());
+    records.append(
+        RecordBatch.RecordType.REFUSED, number, tag, 0, 0, 0, payload, 0, payload.length);
+    records.nameBytes(name.length);
+  }
+
+  /** Reads the refusal at the cursor. */
+  public static Refusal read(RecordBatch records) {
+    int nameBytes = Math.min(records.nameBytes(), records.payloadBytes());
+    int from = records.payloadAt();
+    NodeId leader = nameBytes == 0 ? null : name(text(records.bytes(), from, nameBytes));
+    String text = text(records.bytes(), from + nameBytes, records.payloadBytes() - nameBytes);
+    return new Refusal(code(records.detail()), leader, text);
+  }
+
+  /** Converts a refusal to the status for a whole stream or a unary call. */
+  public static StatusRuntimeException status(Refusal refusal) {
+    CodeMapping row = CodeMapping.of(refusal.code());
+    return new StatusRuntimeException(
+        Status.fromCode(row.status).withDescription(refusal.text()), trailers(refusal));
+  }
+
+  /** Closes a new call with a refusal, and returns a listener that ignores the rest of it. */
+  public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Refusal refusal) {
+    call.close(status(refusal).getStatus(), trailers(refusal));
+    return new ServerCall.Listener<>() {};
+  }
+
+  /** Returns the trailers that let the receiver reconstruct a refusal exactly. */
+  public static Metadata trailers(Refusal refusal) {
+    Metadata trailers = new Metadata();
+    trailers.put(NUMBER, Integer.toString(number(refusal.code())));
+    NodeId leader = refusal.leader();
+    if (leader != null) {
+      trailers.put(LEADER, leader.value());
+    }
+    return trailers;
+  }
+
+  /**
+   * Decodes a refusal encoded by {@link #status} and {@link #trailers}. Returns null if the status
+   * did not come from a replica.
+   */
+  public static @Nullable Refusal fromTrailers(Status status, @Nullable Metadata trailers) {
+    String number = trailers == null ? null : trailers.get(NUMBER);
+    if (number == null || trailers == null) {
+      return null;
+    }
+    RefusalCode code;
+    try {
+      code = code(Integer.parseInt(number));
+    } catch (NumberFormatException e) {
+      code = RefusalCode.INDETERMINATE;
+    }
+    String leader = trailers.get(LEADER);
+    String text = status.getDescription() == null ? code.toString() : status.getDescription();
+    return new Refusal(code, leader == null ? null : name(leader), text);
+  }
+
+  /** Converts any status to a refusal, assuming that the call may have been executed. */
+  public static Refusal of(Status status, @Nullable Metadata trailers) {
+    Refusal written = fromTrailers(status, trailers);
+    return written != null ? written : Refusal.of(RefusalCode.INDETERMINATE, describe(status));
+  }
+
+  /** Returns a human-readable description of a status. */
+  public static String describe(Status status) {
+    StringBuilder text = new StringBuilder(status.getCode().toString());
+    if (status.getDescription() != null) {
+      text.append(": ").append(status.getDescription());
+    }
+    Throwable cause = status.getCause();
+    if (cause != null && cause.getMessage() != null) {
+      text.append(" (").append(cause.getMessage()).append(')');
+    }
+    return text.toString();
+  }
+
+  private static @Nullable NodeId name(String text) {
+    try {
+      return NodeId.of(text);
+    } catch (IllegalArgumentException e) {
+      return null; // ignore an invalid leader hint
+    }
+  }
+
+  private static String text(byte[] bytes, int from, int length) {
+    return new String(bytes, from, length, StandardCharsets.UTF_8);
+  }
+}

@@ -1,0 +1,95 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.guice;
+
+import io.quorate.grpc.access.AccessLevel;
+import io.quorate.grpc.access.AccessRules;
+import io.quorate.node.config.ConfigSection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Parses the access control settings. A name without a token refers to a certificate.
+ *
+ * <pre>{@code
+ * quorate.access {
+ *   read = [dashboard]          # each right includes those before it
+ *   write = [shop]
+ *   operate = ["ann@example.org"]
+ *   tokens { shop = 9f86d0…, dashboard = 60303a… }   # SHA-256 of each token
+ *   peers = named               # a replica's certificate must name it, or its host
+ * }
+ * }</pre>
+ */
+final class AccessConfigParser {
+  private static final Pattern SHA_256 = Pattern.compile("[0-9a-f]{64}");
+  private static final String ANYBODY = "anybody";
+
+  private AccessConfigParser() {}
+
+  /** Whether a replica needs a certificate that names it, or may use any that the CA has signed. */
+  private enum PeerCertificatePolicy {
+    NAMED,
+    ANY
+  }
+
+  /**
+   * Parses the section and records any problems in it.
+   *
+   * @param certificates whether callers can present certificates
+   */
+  static AccessRules read(ConfigSection section, boolean certificates) {
+    Map<String, String> tokens = tokens(section.section("tokens"));
+    Map<String, AccessLevel> rights = new HashMap<>();
+    for (AccessLevel right : List.of(AccessLevel.READ, AccessLevel.WRITE, AccessLevel.OPERATE)) {
+      for (String name : section.names(right.key())) {
+        rights.put(name, right); // a later right includes the earlier ones
+        if (!certificates && !name.equals(ANYBODY) && !tokens.containsValue(name)) {
+          section.problem(
+              right.key(),
+              "lists "
+                  + name
+                  + ", which has no token in "
+                  + section.name("tokens")
+                  + ". Add a token, or configure quorate.tls to use certificates");
+        }
+      }
+    }
+    boolean named =
+        section.choice("peers", PeerCertificatePolicy.NAMED) == PeerCertificatePolicy.NAMED;
+    AccessLevel defaultLevel = rights.remove(ANYBODY);
+    if (defaultLevel == null && rights.isEmpty()) {
+      section.problem(
+          "write",
+          "is missing. Set at least one of read, write and operate to a list of names or to "
+              + ANYBODY);
+    }
+    return new AccessRules(
+        tokens, rights, defaultLevel == null ? AccessLevel.NONE : defaultLevel, named);
+  }
+
+  private static Map<String, String> tokens(ConfigSection section) {
+    Map<String, String> tokens = new HashMap<>();
+    section
+        .texts()
+        .forEach((name, text) -> {
+          String hash = text.strip().toLowerCase(Locale.ROOT);
+          if (!SHA_256.matcher(hash).matches()) { // do not echo the value: it may be the token
+            section.problem(
+                ConfigSection.keyOf(name),
+                "is not a SHA-256 hash. Use the 64 hex digits that sha256sum prints for the token"
+                    + " file");
+          } else if (tokens.putIfAbsent(hash, name) != null) {
+            section.problem(
+                ConfigSection.keyOf(name),
+                "duplicates the token of "
+                    + tokens.get(hash)
+                    + ". Use a different token for each name");
+          }
+        });
+    return tokens;
+  }
+}

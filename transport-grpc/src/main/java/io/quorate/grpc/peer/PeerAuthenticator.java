@@ -1,0 +1,105 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.peer;
+
+import io.quorate.api.NodeId;
+import io.quorate.grpc.ConnectionProblem;
+import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.access.CertificateNames;
+import io.quorate.grpc.client.GrpcStatusClient;
+import io.quorate.grpc.client.ServerInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks that a peer's certificate belongs to a replica, if the access rules require it.
+ *
+ * <p>A lagging replica may not know a new member yet. The peer's own claim proves nothing, since
+ * every client also has a certificate that names it, so the known members are asked to confirm. If
+ * none of them remains, an operator can grant the certificate the {@code operate} right.
+ */
+final class PeerAuthenticator {
+  private static final CompletableFuture<Optional<ConnectionProblem>> VALID =
+      CompletableFuture.completedFuture(Optional.empty());
+
+  private final PeerConfig config;
+  private final Supplier<SortedMap<NodeId, Endpoint>> members;
+  private List<CompletableFuture<Optional<ServerInfo>>> lookup = List.of(); // guarded by this
+
+  PeerAuthenticator(PeerConfig config, Supplier<SortedMap<NodeId, Endpoint>> members) {
+    this.config = config;
+    this.members = members;
+  }
+
+  /** Returns the problem with the certificate, or empty if the peer may connect with it. */
+  CompletableFuture<Optional<ConnectionProblem>> check(NodeId peer, CertificateNames names) {
+    if (config.tls() == null || !config.access().rules().namedPeers()) {
+      return VALID;
+    }
+    SortedMap<NodeId, Endpoint> known = members.get();
+    if (names.matchesReplica(peer, known)) {
+      return VALID;
+    }
+    Optional<ConnectionProblem> problem = Optional.of(problem(peer, names, known.get(peer)));
+    if (known.containsKey(peer)) {
+      return CompletableFuture.completedFuture(problem);
+    }
+    if (config.access().rules().mayOperate(names)) {
+      return VALID;
+    }
+    CompletableFuture<Optional<ConnectionProblem>> result = new CompletableFuture<>();
+    CompletableFuture<?>[] answers =
+        askMembers(known).stream()
+            .map(answer -> answer.thenAccept(list -> confirm(list, peer, names, result)))
+            .toArray(CompletableFuture<?>[]::new);
+    var unused = CompletableFuture.allOf(answers).thenRun(() -> result.complete(problem));
+    return result;
+  }
+
+  private static void confirm(
+      Optional<ServerInfo> answer,
+      NodeId peer,
+      CertificateNames names,
+      CompletableFuture<Optional<ConnectionProblem>> result) {
+    if (answer.isPresent() && names.matchesReplica(peer, answer.get().members())) {
+      result.complete(Optional.empty());
+    }
+  }
+
+  /** Shares a lookup that is in flight, so that unknown peers cannot multiply the requests. */
+  private synchronized List<CompletableFuture<Optional<ServerInfo>>> askMembers(
+      SortedMap<NodeId, Endpoint> known) {
+    if (lookup.stream().allMatch(CompletableFuture::isDone)) {
+      GrpcStatusClient client = new GrpcStatusClient(config.tls(), config.group(), null);
+      List<CompletableFuture<Optional<ServerInfo>>> asked = new ArrayList<>();
+      known.forEach((node, address) -> {
+        if (!node.equals(config.self())) {
+          asked.add(
+              client
+                  .members(address, config.limits().handshakeTimeout().dividedBy(2))
+                  .thenApply(answer -> Optional.of(answer).filter(it -> it.node().equals(node)))
+                  .exceptionally(unreachable -> Optional.empty()));
+        }
+      });
+      lookup = asked;
+    }
+    return lookup;
+  }
+
+  private static ConnectionProblem problem(
+      NodeId peer, CertificateNames names, @Nullable Endpoint address) {
+    String shown = String.join(", ", names.all());
+    String text =
+        address == null
+            ? "%s is not a member, and its certificate (%s) does not belong to one. Add it with quorate admin add. If this replica has missed that change, add the name to quorate.access.operate"
+                .formatted(peer, shown)
+            : "the peer claims to be %s, but its certificate is for %s. Use a certificate for %s or %s, or set quorate.access.peers = any"
+                .formatted(peer, shown, peer, address.host());
+    return new ConnectionProblem(ConnectionProblem.Kind.TLS, text);
+  }
+}

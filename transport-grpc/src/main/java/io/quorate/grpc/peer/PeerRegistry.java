@@ -1,0 +1,188 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.peer;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Member;
+import io.quorate.grpc.ChannelPool;
+import io.quorate.grpc.Endpoint;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The current set of peers, with the link and dialer for each. */
+final class PeerRegistry {
+  private static final Logger log = LoggerFactory.getLogger(PeerRegistry.class);
+
+  private final PeerConfig config;
+  private final ChannelPool channels;
+  private final PeerInbox inbox;
+  private final TransportStats stats;
+  private final SortedMap<NodeId, PeerLink> links = new ConcurrentSkipListMap<>();
+  private final Map<NodeId, PeerDialer> dialers = new TreeMap<>(); // guarded by this
+  private volatile SortedMap<NodeId, Endpoint> addresses;
+  private List<Member> latest = List.of(); // guarded by this
+  private boolean started; // guarded by this
+  private boolean closed; // guarded by this
+
+  /** Starts with the configured members, until the replica reports a different membership. */
+  PeerRegistry(PeerConfig config, ChannelPool channels, PeerInbox inbox, TransportStats stats) {
+    this.channels = channels;
+    this.config = config;
+    this.inbox = inbox;
+    this.stats = stats;
+    this.addresses = config.members();
+    config.members().forEach(this::add);
+  }
+
+  private synchronized void add(NodeId node, Endpoint endpoint) {
+    if (closed || node.equals(config.self())) {
+      return;
+    }
+    PeerLink link = links.computeIfAbsent(node, peer -> new PeerLink(peer, stats));
+    boolean first = config.self().compareTo(node) < 0;
+    PeerDialer dialer = new PeerDialer(config, link, endpoint, inbox, stats, this, channels, first);
+    PeerDialer before = dialers.put(node, dialer);
+    if (before != null) {
+      before.close();
+    }
+    if (started) {
+      dialer.dialAtOnce();
+    }
+  }
+
+  synchronized void start() {
+    started = true;
+    dialers.values().forEach(PeerDialer::start);
+    dialAnnouncedMembers();
+  }
+
+  /** Updates the membership, connecting to new members and disconnecting from removed ones. */
+  synchronized void members(List<Member> members) {
+    latest = List.copyOf(members);
+    updateAddresses(members);
+    dialAnnouncedMembers();
+  }
+
+  /**
+   * Dials the unconnected members whose address the group has announced, instead of waiting for
+   * them to dial. They may not know this replica even if it is in their configuration: S3 replicas
+   * forget a member that shuts down, and on its return it would replace a leader it cannot hear.
+   */
+  private void dialAnnouncedMembers() {
+    for (Member member : latest) {
+      PeerDialer dialer = dialers.get(member.node());
+      if (dialer != null && !member.address().isEmpty()) {
+        dialer.skipRetryDelay();
+      }
+    }
+  }
+
+  private void updateAddresses(List<Member> members) {
+    SortedMap<NodeId, Endpoint> before = addresses;
+    SortedMap<NodeId, Endpoint> now = new TreeMap<>();
+    for (Member member : members) {
+      Endpoint endpoint = address(member, before);
+      if (endpoint != null) {
+        now.put(member.node(), endpoint);
+      }
+    }
+    if (now.equals(before)) {
+      return;
+    }
+    addresses = Collections.unmodifiableSortedMap(now);
+    for (NodeId node : List.copyOf(links.keySet())) {
+      if (members.stream().noneMatch(member -> member.node().equals(node))) {
+        drop(node);
+      }
+    }
+    now.forEach((node, endpoint) -> {
+      if (!endpoint.equals(before.get(node)) || !links.containsKey(node)) {
+        add(node, endpoint);
+      }
+    });
+  }
+
+  private @Nullable Endpoint address(Member member, SortedMap<NodeId, Endpoint> before) {
+    if (!member.address().isEmpty()) {
+      try {
+        return Endpoint.parse(member.address());
+      } catch (IllegalArgumentException e) {
+        log.warn("ignoring the invalid address of {}: {}", member.node(), e.getMessage());
+      }
+    }
+    Endpoint configured = config.members().get(member.node());
+    return configured == null ? before.get(member.node()) : configured;
+  }
+
+  private void drop(NodeId node) {
+    PeerDialer dialer = dialers.remove(node);
+    if (dialer != null) {
+      dialer.close();
+    }
+    PeerLink link = links.remove(node);
+    if (link != null) {
+      link.close();
+    }
+  }
+
+  /** Returns the link to a peer, or null if the peer is unknown. */
+  @Nullable PeerLink link(NodeId node) {
+    return links.get(node);
+  }
+
+  /** Returns the link to an accepted peer, creating it if the peer was unknown. */
+  PeerLink admit(NodeId node) {
+    return links.computeIfAbsent(node, peer -> new PeerLink(peer, stats));
+  }
+
+  SortedMap<NodeId, PeerLink> links() {
+    return links;
+  }
+
+  /** Returns the addresses of all members, including this replica. */
+  SortedMap<NodeId, Endpoint> addresses() {
+    return addresses;
+  }
+
+  /** Resumes dialing a peer after its inbound connection is lost. */
+  void lost(NodeId node) {
+    PeerDialer dialer;
+    synchronized (this) {
+      dialer = dialers.get(node);
+    }
+    if (dialer != null) {
+      dialer.resume();
+    }
+  }
+
+  /**
+   * Dials a member early after a caller with its name was rejected, to find out which process is at
+   * the member's address.
+   */
+  void refused(NodeId node) {
+    PeerDialer dialer;
+    synchronized (this) {
+      dialer = dialers.get(node);
+    }
+    if (dialer != null) {
+      dialer.skipRetryDelay();
+    }
+  }
+
+  void close() {
+    List<PeerDialer> ending;
+    synchronized (this) {
+      closed = true;
+      ending = List.copyOf(dialers.values());
+    }
+    ending.forEach(PeerDialer::close);
+    links.values().forEach(PeerLink::close);
+  }
+}

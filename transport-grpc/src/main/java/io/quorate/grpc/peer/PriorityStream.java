@@ -1,0 +1,120 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.peer;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.PeerFrame;
+import io.quorate.grpc.codec.QuorateMethods;
+
+/**
+ * A second stream on a peer connection, for priority messages that may overtake others. HTTP/2
+ * interleaves streams, so a heartbeat need not wait behind a multi-megabyte entry. The dialer opens
+ * the stream after the handshake, and it ends with the connection. Earlier releases reject it, in
+ * which case all messages use the main stream.
+ */
+final class PriorityStream {
+  private PriorityStream() {}
+
+  /** Opens the priority stream. Must be called on the connection's event loop. */
+  static void open(
+      ManagedChannel channel, GroupId group, PeerStream stream, NodeId peer, PeerInbox inbox) {
+    ClientCall<PeerFrame, PeerFrame> call =
+        channel.newCall(QuorateMethods.OVERTAKE, CallOptions.DEFAULT);
+    call.start(
+        new ClientCall.Listener<>() {
+          @Override
+          public void onHeaders(Metadata headers) { // the peer accepted the stream
+            stream.priorityStream(new PeerDialer.ClientCallAdapter(call));
+          }
+
+          @Override
+          public void onReady() {
+            stream.drain();
+          }
+
+          @Override
+          public void onMessage(PeerFrame frame) {
+            if (frame instanceof PeerFrame.Messages messages) {
+              inbox.deliver(peer, messages);
+              call.request(1);
+            } else {
+              call.cancel("unexpected frame type on the priority stream", null);
+            }
+          }
+
+          @Override
+          public void onClose(Status status, Metadata trailers) {
+            stream.priorityStream(null);
+          }
+        },
+        GroupHeader.of(group));
+    call.request(1);
+  }
+
+  /** Accepts the priority streams that peers open. */
+  static final class Acceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
+    private final PeerAcceptor acceptor;
+    private final PeerInbox inbox;
+
+    Acceptor(PeerAcceptor acceptor, PeerInbox inbox) {
+      this.acceptor = acceptor;
+      this.inbox = inbox;
+    }
+
+    @Override
+    public ServerCall.Listener<PeerFrame> startCall(
+        ServerCall<PeerFrame, PeerFrame> call, Metadata headers) {
+      PeerAcceptor.InboundStream mainStream = acceptor.mainStreamOf(call);
+      NodeId peer = mainStream == null ? null : mainStream.peer();
+      if (mainStream == null || peer == null) {
+        call.close(
+            Status.FAILED_PRECONDITION.withDescription("the handshake has not completed"),
+            new Metadata());
+        return new ServerCall.Listener<>() {};
+      }
+      PeerStream stream = mainStream.stream();
+      call.sendHeaders(new Metadata());
+      call.request(1);
+      stream.priorityStream(new PeerAcceptor.ServerCallAdapter(call));
+      return new ServerCall.Listener<>() {
+        @Override
+        public void onReady() {
+          stream.drain();
+        }
+
+        @Override
+        public void onMessage(PeerFrame frame) {
+          if (frame instanceof PeerFrame.Messages messages) {
+            inbox.deliver(peer, messages);
+            call.request(1);
+          } else {
+            call.close(
+                Status.INVALID_ARGUMENT.withDescription(
+                    "unexpected frame type on the priority stream"),
+                new Metadata());
+          }
+        }
+
+        @Override
+        public void onHalfClose() {
+          stream.priorityStream(null);
+          call.close(Status.OK, new Metadata());
+        }
+
+        @Override
+        public void onCancel() {
+          stream.priorityStream(null);
+        }
+      };
+    }
+  }
+}

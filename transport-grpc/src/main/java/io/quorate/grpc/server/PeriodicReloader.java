@@ -1,0 +1,49 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.server;
+
+import io.quorate.grpc.EventLoops;
+import java.time.Duration;
+import java.util.concurrent.ScheduledFuture;
+
+/** Periodically runs a file reload task, off the event loops, until closed. */
+final class PeriodicReloader implements AutoCloseable {
+  private final Runnable reload;
+  private final Duration interval;
+  private volatile boolean closed;
+
+  private PeriodicReloader(Runnable reload, Duration interval) {
+    this.reload = reload;
+    this.interval = interval;
+  }
+
+  static PeriodicReloader start(Runnable reload, Duration interval) {
+    PeriodicReloader reloader = new PeriodicReloader(reload, interval);
+    reloader.scheduleNext();
+    return reloader;
+  }
+
+  private void scheduleNext() {
+    ScheduledFuture<?> unused =
+        EventLoops.shared()
+            .schedule(
+                () -> Thread.ofVirtual().name("quorate-reload").start(this::reload),
+                interval.toNanos());
+  }
+
+  private void reload() {
+    if (closed) {
+      return;
+    }
+    try {
+      reload.run();
+    } finally {
+      scheduleNext();
+    }
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

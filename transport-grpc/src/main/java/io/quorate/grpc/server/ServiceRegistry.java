@@ -1,0 +1,31 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.server;
+
+import io.grpc.BindableService;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.ServerServiceDefinition;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/** The gRPC services of one group. Services may be added while the port is listening. */
+final class ServiceRegistry {
+  private final Map<String, ServerMethodDefinition<?, ?>> methods = new ConcurrentHashMap<>();
+
+  /** Registers a service, replacing any methods with the same names. */
+  void add(ServerServiceDefinition service) {
+    for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
+      methods.put(method.getMethodDescriptor().getFullMethodName(), method);
+    }
+  }
+
+  void add(BindableService service) {
+    add(service.bindService());
+  }
+
+  /** Returns a method's definition, or null if it is not registered. */
+  @Nullable ServerMethodDefinition<?, ?> method(String name) {
+    return methods.get(name);
+  }
+}

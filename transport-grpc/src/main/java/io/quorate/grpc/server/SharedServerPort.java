@@ -1,0 +1,275 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.server;
+
+import io.grpc.HandlerRegistry;
+import io.grpc.InsecureServerCredentials;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextServerCredentials;
+import io.quorate.api.GroupId;
+import io.quorate.grpc.ChannelPool;
+import io.quorate.grpc.Channels;
+import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.EventLoops;
+import io.quorate.grpc.ServerTls;
+import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.codec.GroupHeader;
+import io.quorate.grpc.codec.QuorateMethods;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A listening port. Replicas of different groups that are configured with the same address share
+ * the port and its connections. Calls are routed by their group header, and a call without one goes
+ * to the first group by name.
+ */
+final class SharedServerPort {
+  private static final int KEEP_ALIVE_SECONDS = 2;
+  private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
+  private static final long CLOSE_GRACE_MILLIS = 500;
+
+  /** The open ports of this process, which other groups may join. Guarded by itself. */
+  private static final Map<Endpoint, SharedServerPort> OPEN = new HashMap<>();
+
+  private final Endpoint listen;
+  private final @Nullable TlsFiles files;
+  private final int messageBytesMax;
+  private final @Nullable ServerTls tls;
+  private final Server server;
+  private final ChannelPool channels;
+  private final ConcurrentSkipListMap<String, ServiceRegistry> groups;
+  private final @Nullable PeriodicReloader reloader;
+  private boolean closed; // guarded by OPEN
+
+  private SharedServerPort(
+      ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
+    listen = config.listen();
+    files = config.tls();
+    messageBytesMax = config.limits().messageBytesMax();
+    tls = files == null ? null : new ServerTls(files);
+    channels = new ChannelPool(files, messageBytesMax);
+    groups = new ConcurrentSkipListMap<>(Map.of(config.group().value(), services));
+    server = start(config, tls, new GroupRouter(groups));
+    reloader = tls == null ? null : PeriodicReloader.start(tls::renew, tlsReloadInterval);
+  }
+
+  /**
+   * Binds the port for a group, or joins it if another group has already bound it.
+   *
+   * @throws ServerBindException if the address is in use or is not local
+   * @throws IllegalArgumentException if the TLS files cannot be read
+   */
+  static SharedServerPort open(
+      ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
+    synchronized (OPEN) {
+      SharedServerPort known = OPEN.get(config.listen());
+      if (known != null && !known.groups.containsKey(config.group().value())) {
+        known.join(config, services);
+        return known;
+      }
+      SharedServerPort port = new SharedServerPort(config, services, tlsReloadInterval);
+      OPEN.put(port.endpoint(), port);
+      return port;
+    }
+  }
+
+  private void join(ServerConfig config, ServiceRegistry services) {
+    if (!Objects.equals(files, config.tls())
+        || messageBytesMax != config.limits().messageBytesMax()) {
+      throw new ServerBindException(
+          "cannot listen on "
+              + listen
+              + ": group "
+              + groups.firstKey()
+              + " in this process uses the port with a different quorate.tls or"
+              + " quorate.grpc.message. Give group "
+              + config.group()
+              + " the same settings or another port",
+          null);
+    }
+    groups.put(config.group().value(), services);
+  }
+
+  /**
+   * Removes a group, and releases the port if it was the last one. Blocks for up to about one
+   * second.
+   */
+  void leave(GroupId group) {
+    synchronized (OPEN) {
+      groups.remove(group.value());
+      if (!groups.isEmpty() || closed) {
+        return;
+      }
+      closed = true;
+      OPEN.remove(endpoint(), this);
+    }
+    if (reloader != null) {
+      reloader.close();
+    }
+    server.shutdown();
+    try {
+      if (!server.awaitTermination(CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS)) {
+        server.shutdownNow();
+        boolean unused = server.awaitTermination(CLOSE_GRACE_MILLIS, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      server.shutdownNow();
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns the bound address, with the actual port if the configured one is 0. */
+  Endpoint endpoint() {
+    return new Endpoint(listen.host(), server.getPort());
+  }
+
+  /** Returns the server's TLS context, or null for plaintext. */
+  @Nullable ServerTls tls() {
+    return tls;
+  }
+
+  /** Returns the outbound connection pool shared by all groups on this port. */
+  ChannelPool channels() {
+    return channels;
+  }
+
+  private static Server start(
+      ServerConfig config, @Nullable ServerTls tls, HandlerRegistry services) {
+    EventLoops loops = EventLoops.shared();
+    NettyServerBuilder builder =
+        NettyServerBuilder.forAddress(
+                address(config),
+                tls == null
+                    ? InsecureServerCredentials.create()
+                    : NettySslContextServerCredentials.create(tls))
+            .bossEventLoopGroup(loops.group())
+            .workerEventLoopGroup(loops.group())
+            .channelType(loops.serverChannelType())
+            .directExecutor()
+            .fallbackHandlerRegistry(services)
+            .maxInboundMessageSize(config.limits().messageBytesMax())
+            .initialFlowControlWindow(Channels.FLOW_CONTROL_WINDOW_BYTES)
+            .permitKeepAliveTime(1, TimeUnit.SECONDS)
+            .permitKeepAliveWithoutCalls(true)
+            .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
+            .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    loops.options().forEach(builder::withChildOption);
+    Server server = builder.build();
+    try {
+      return server.start();
+    } catch (IOException e) {
+      server.shutdownNow();
+      String why = reason(e);
+      boolean taken = why.contains("in use");
+      throw new ServerBindException(
+          "cannot listen on "
+              + config.listen()
+              + ": "
+              + why
+              + (taken
+                  ? "; stop the process that uses the port (another replica?), or change the"
+                      + " address"
+                  : "; use an address of this machine and a free port. Correct the address")
+              + " of node "
+              + config.self()
+              + " in quorate.members",
+          e);
+    }
+  }
+
+  private static InetSocketAddress address(ServerConfig config) {
+    try {
+      return config.listen().resolve();
+    } catch (UnknownHostException e) {
+      throw new ServerBindException(
+          "cannot listen on "
+              + config.listen()
+              + ": the host is unknown; correct the address of node "
+              + config.self()
+              + " in quorate.members",
+          e);
+    }
+  }
+
+  private static String reason(IOException e) {
+    Throwable deepest = e;
+    while (deepest.getCause() != null) {
+      deepest = deepest.getCause();
+    }
+    String text = String.valueOf(deepest.getMessage());
+    // Strip the name of the system call, which native sockets add to the message.
+    int failed = text.indexOf("failed: ");
+    return failed < 0 ? text : text.substring(failed + "failed: ".length());
+  }
+
+  /** Routes each call to the group named in its header. */
+  private static final class GroupRouter extends HandlerRegistry {
+    private final ConcurrentSkipListMap<String, ServiceRegistry> groups;
+
+    GroupRouter(ConcurrentSkipListMap<String, ServiceRegistry> groups) {
+      this.groups = groups;
+    }
+
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
+        String name, @Nullable String authority) {
+      for (ServiceRegistry services : groups.values()) {
+        ServerMethodDefinition<?, ?> method = services.method(name);
+        if (method != null) {
+          return groups.size() == 1 ? method : routed(name, method);
+        }
+      }
+      // UNIMPLEMENTED would make the caller report a wrong address and back off for seconds.
+      if (groups.isEmpty() || name.equals(QuorateMethods.EXCHANGE.getFullMethodName())) {
+        return ServerMethodDefinition.create(
+            QuorateMethods.EXCHANGE.toBuilder().setFullMethodName(name).build(),
+            (call, headers) -> refused(call));
+      }
+      return null;
+    }
+
+    /**
+     * Wraps a method with routing. All groups have the same methods, so any group's descriptor
+     * works.
+     */
+    private <Q, R> ServerMethodDefinition<Q, R> routed(
+        String name, ServerMethodDefinition<Q, R> any) {
+      return ServerMethodDefinition.create(
+          any.getMethodDescriptor(),
+          (call, headers) -> {
+            ServerMethodDefinition<Q, R> method = wanted(name, any, headers);
+            return method == null
+                ? refused(call)
+                : method.getServerCallHandler().startCall(call, headers);
+          });
+    }
+
+    @SuppressWarnings("unchecked") // methods with the same name have the same types
+    private <Q, R> @Nullable ServerMethodDefinition<Q, R> wanted(
+        String name, ServerMethodDefinition<Q, R> any, Metadata headers) {
+      String group = GroupHeader.read(headers);
+      ServiceRegistry services = group == null ? null : groups.get(group);
+      // For an unknown group, any other group's handshake reports the mismatch.
+      return services == null ? any : (ServerMethodDefinition<Q, R>) services.method(name);
+    }
+
+    private static <Q, R> ServerCall.Listener<Q> refused(ServerCall<Q, R> call) {
+      call.close(
+          Status.UNAVAILABLE.withDescription("the replica is starting or closing"), new Metadata());
+      return new ServerCall.Listener<>() {};
+    }
+  }
+}

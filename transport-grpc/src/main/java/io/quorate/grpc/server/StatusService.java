@@ -1,0 +1,60 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.server;
+
+import io.grpc.stub.StreamObserver;
+import io.quorate.core.port.ReplicaDoor;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.codec.RefusalCodec;
+import io.quorate.grpc.codec.StatusReportCodec;
+import io.quorate.grpc.proto.MembersReply;
+import io.quorate.grpc.proto.MembersRequest;
+import io.quorate.grpc.proto.ReplicaGrpc;
+import io.quorate.grpc.proto.StatusReply;
+import io.quorate.grpc.proto.StatusRequest;
+import java.util.function.UnaryOperator;
+
+/** Serves status and membership requests. */
+final class StatusService extends ReplicaGrpc.ReplicaImplBase {
+  private final ServerConfig config;
+  private final ClientService clients;
+  private final UnaryOperator<ReplicaReport> completed;
+
+  /**
+   * Creates the service for one replica.
+   *
+   * @param completed adds transport information to a report
+   */
+  StatusService(
+      ServerConfig config, ClientService clients, UnaryOperator<ReplicaReport> completed) {
+    this.config = config;
+    this.clients = clients;
+    this.completed = completed;
+  }
+
+  @Override
+  public void status(StatusRequest request, StreamObserver<StatusReply> reply) {
+    ReplicaDoor handler = clients.handler();
+    if (handler == null) {
+      reply.onError(
+          RefusalCodec.status(
+              Refusal.of(RefusalCode.NOT_READY, "node " + config.self() + " is starting")));
+      return;
+    }
+    reply.onNext(StatusReportCodec.encode(completed.apply(handler.report())));
+    reply.onCompleted();
+  }
+
+  @Override
+  public void members(MembersRequest request, StreamObserver<MembersReply> reply) {
+    reply.onNext(
+        MembersReply.newBuilder()
+            .setGroup(config.group().value())
+            .setNode(config.self().value())
+            .addAllMembers(StatusReportCodec.encode(clients.members()))
+            .build());
+    reply.onCompleted();
+  }
+}

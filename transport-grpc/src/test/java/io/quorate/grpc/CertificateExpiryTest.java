@@ -1,0 +1,43 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import org.junit.jupiter.api.Test;
+
+final class CertificateExpiryTest {
+  private static final Instant END = Instant.parse("2026-12-29T08:00:00.5Z");
+  private static final CertificateExpiry EXPIRY =
+      new CertificateExpiry("the certificate tls/node.pem", END);
+
+  private static Instant before(Duration left) {
+    return END.minus(left);
+  }
+
+  @Test
+  void warnsThirtySevenAndOneDaysAhead() {
+    assertThat(EXPIRY.warningsDue(before(Duration.ofDays(31)))).isZero();
+    assertThat(EXPIRY.warningsDue(before(Duration.ofDays(30)))).isEqualTo(1);
+    assertThat(EXPIRY.warningsDue(before(Duration.ofDays(8)))).isEqualTo(1);
+    assertThat(EXPIRY.warningsDue(before(Duration.ofDays(7)))).isEqualTo(2);
+    assertThat(EXPIRY.warningsDue(before(Duration.ofHours(24)))).isEqualTo(3);
+    assertThat(EXPIRY.warningsDue(before(Duration.ZERO))).isEqualTo(4);
+    assertThat(EXPIRY.notice(before(Duration.ofDays(31)))).isEmpty();
+  }
+
+  @Test
+  void reportsRemainingTime() {
+    assertThat(EXPIRY.notice(before(Duration.ofHours(12 * 24 + 5))))
+        .contains("the certificate tls/node.pem expires in 12 days, at 2026-12-29T08:00:00Z");
+    assertThat(EXPIRY.message(before(Duration.ofHours(25)))).contains("expires in 1 day,");
+    assertThat(EXPIRY.message(before(Duration.ofHours(5)))).contains("expires in 5 hours,");
+    assertThat(EXPIRY.message(before(Duration.ofSeconds(3)))).contains("expires in 1 minute,");
+    assertThat(EXPIRY.message(END))
+        .isEqualTo(
+            "the certificate tls/node.pem expired at 2026-12-29T08:00:00Z. Renew it; no restart is"
+                + " needed");
+  }
+}

@@ -1,0 +1,186 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+
+/** Generates test certificates, by default for 127.0.0.1 and localhost. */
+public final class TestCertificates {
+  private static final String HOST = "SAN=ip:127.0.0.1,dns:localhost";
+
+  private final Path directory;
+
+  /** Creates a generator that writes to the given directory. */
+  public TestCertificates(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Creates a self-signed certificate, its key, and a trust file with the named certificates. */
+  public TlsFiles make(String name, boolean clientCertificates, String... trusted)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    Path store = directory.resolve(name + ".jks");
+    if (!Files.exists(store)) {
+      generate(name, store);
+    }
+    StringBuilder trust = new StringBuilder();
+    for (String other : trusted) {
+      Path certificate = directory.resolve(other + ".crt");
+      if (!Files.exists(certificate)) {
+        generate(other, directory.resolve(other + ".jks"));
+      }
+      trust.append(Files.readString(certificate));
+    }
+    Path authorities = Files.writeString(directory.resolve(name + ".trust"), trust);
+    return new TlsFiles(
+        directory.resolve(name + ".crt"),
+        directory.resolve(name + ".key"),
+        authorities,
+        clientCertificates);
+  }
+
+  /** Overwrites a certificate and its key in place, as renewal tools do. */
+  public static void renew(TlsFiles old, TlsFiles by) throws IOException {
+    Files.copy(by.certificate(), old.certificate(), StandardCopyOption.REPLACE_EXISTING);
+    Files.copy(by.key(), old.key(), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** Copies the TLS files to another directory. */
+  public static TlsFiles copy(TlsFiles files, Path directory) throws IOException {
+    TlsFiles copy =
+        new TlsFiles(
+            directory.resolve(files.certificate().getFileName()),
+            directory.resolve(files.key().getFileName()),
+            directory.resolve(files.trusted().getFileName()),
+            files.clientCertificates());
+    renew(copy, files);
+    Files.copy(files.trusted(), copy.trusted());
+    return copy;
+  }
+
+  /**
+   * Issues a certificate signed by the given CA, and returns TLS files that trust that CA.
+   *
+   * @param from the start of the validity period in keytool format, such as "-3d"
+   * @param days the length of the validity period
+   */
+  public TlsFiles issue(
+      String name, String authority, boolean clientCertificates, String from, int days)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    Path store = directory.resolve(authority + ".jks");
+    if (!Files.exists(store)) {
+      generate(authority, store);
+    }
+    String validity = Integer.toString(days);
+    keytool(
+        store,
+        name,
+        name,
+        "-ext",
+        HOST,
+        "-signer",
+        "test",
+        "-startdate",
+        from,
+        "-validity",
+        validity);
+    export(store, name, name);
+    return new TlsFiles(
+        directory.resolve(name + ".crt"),
+        directory.resolve(name + ".key"),
+        directory.resolve(authority + ".crt"),
+        clientCertificates);
+  }
+
+  /** Issues a client certificate, which has a name but no host. */
+  public TlsFiles issueTo(String name, String authority)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    Path store = directory.resolve(authority + ".jks");
+    if (!Files.exists(store)) {
+      generate(authority, store);
+    }
+    keytool(store, name, name, "-signer", "test", "-ext", "SAN=uri:urn:" + name);
+    export(store, name, name);
+    return new TlsFiles(
+        directory.resolve(name + ".crt"),
+        directory.resolve(name + ".key"),
+        directory.resolve(authority + ".crt"),
+        false);
+  }
+
+  private void generate(String name, Path store)
+      throws IOException, GeneralSecurityException, InterruptedException {
+    keytool(store, "test", name, "-ext", HOST, "-ext", "bc:c=ca:true");
+    export(store, "test", name);
+  }
+
+  private static void keytool(Path store, String alias, String name, String... more)
+      throws IOException, InterruptedException {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    command.addAll(
+        List.of(
+            "-genkeypair",
+            "-J-XX:TieredStopAtLevel=1",
+            "-J-XX:+UseSerialGC",
+            "-alias",
+            alias,
+            "-keyalg",
+            "EC",
+            "-groupname",
+            "secp256r1",
+            "-dname",
+            "CN=" + name,
+            "-storetype",
+            "JKS", // PKCS12 spends most of the run on deriving keys from the password
+            "-keypass",
+            "changeit",
+            "-storepass",
+            "changeit",
+            "-keystore",
+            store.toString()));
+    command.addAll(List.of(more));
+    Process keytool =
+        new ProcessBuilder(command)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    if (keytool.waitFor() != 0) {
+      throw new IOException("keytool failed: " + command);
+    }
+  }
+
+  private void export(Path store, String alias, String name)
+      throws IOException, GeneralSecurityException {
+    KeyStore keys = KeyStore.getInstance("JKS");
+    try (InputStream in = Files.newInputStream(store)) {
+      keys.load(in, "changeit".toCharArray());
+    }
+    write(
+        directory.resolve(name + ".key"),
+        "PRIVATE KEY",
+        keys.getKey(alias, "changeit".toCharArray()).getEncoded());
+    write(directory.resolve(name + ".crt"), "CERTIFICATE", keys.getCertificate(alias).getEncoded());
+  }
+
+  private static void write(Path file, String what, byte[] der) throws IOException {
+    Base64.Encoder lines = Base64.getMimeEncoder(64, new byte[] {'\n'});
+    Files.writeString(
+        file,
+        "-----BEGIN "
+            + what
+            + "-----\n"
+            + lines.encodeToString(der)
+            + "\n-----END "
+            + what
+            + "-----\n");
+  }
+}

@@ -1,0 +1,47 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.net.spi.InetAddressResolver;
+import java.net.spi.InetAddressResolver.LookupPolicy;
+import java.net.spi.InetAddressResolverProvider;
+import java.security.Security;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** A host name resolver that adds test-defined names to those of the system resolver. */
+public final class TestHostResolver extends InetAddressResolverProvider {
+  private static final Map<String, InetAddress> NAMES = new ConcurrentHashMap<>();
+
+  /** Maps a host name to an IP address, replacing any previous mapping. */
+  public static void put(String name, String address) throws UnknownHostException {
+    NAMES.put(name, InetAddress.getByName(address));
+  }
+
+  @Override
+  public InetAddressResolver get(Configuration configuration) {
+    Security.setProperty("networkaddress.cache.ttl", "0"); // tests remap host names
+    InetAddressResolver system = configuration.builtinResolver();
+    return new InetAddressResolver() {
+      @Override
+      public Stream<InetAddress> lookupByName(String host, LookupPolicy policy)
+          throws UnknownHostException {
+        InetAddress known = NAMES.get(host);
+        return known == null ? system.lookupByName(host, policy) : Stream.of(known);
+      }
+
+      @Override
+      public String lookupByAddress(byte[] address) throws UnknownHostException {
+        return system.lookupByAddress(address);
+      }
+    };
+  }
+
+  @Override
+  public String name() {
+    return "test resolver";
+  }
+}

@@ -1,0 +1,78 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.codec;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.quorate.api.NodeId;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class RefusalCodecTest {
+
+  @ParameterizedTest
+  @EnumSource
+  void roundTripsThroughNumber(RefusalCode code) {
+    assertThat(RefusalCodec.code(RefusalCodec.number(code))).isEqualTo(code);
+    assertThat(RefusalCodec.number(code)).isEqualTo(code.number());
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void roundTripsThroughRecord(RefusalCode code) {
+    Refusal leader = new Refusal(code, NodeId.of("n2"), "because of Öl");
+    Refusal plain = Refusal.of(code, "");
+    RecordBatch records = new RecordBatch(16);
+    RefusalCodec.append(records, 5, leader);
+    RefusalCodec.append(records, 6, plain);
+    assertThat(records.advance()).isTrue();
+    assertThat(records.type()).isEqualTo(RecordBatch.RecordType.REFUSED);
+    assertThat(records.tag()).isEqualTo(5);
+    assertThat(RefusalCodec.read(records)).isEqualTo(leader);
+    assertThat(records.advance()).isTrue();
+    assertThat(RefusalCodec.read(records)).isEqualTo(plain);
+    assertThat(records.advance()).isFalse();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void roundTripsThroughStatus(RefusalCode code) {
+    Refusal refusal = new Refusal(code, NodeId.of("n2"), "why");
+    StatusRuntimeException status = RefusalCodec.status(refusal);
+    assertThat(status.getStatus().isOk()).isFalse();
+    assertThat(RefusalCodec.of(status.getStatus(), status.getTrailers())).isEqualTo(refusal);
+  }
+
+  @Test
+  void numbersAreUnique() {
+    Set<Integer> numbers = new HashSet<>();
+    for (RefusalCode code : RefusalCode.values()) {
+      assertThat(numbers.add(RefusalCodec.number(code))).isTrue();
+    }
+  }
+
+  @Test
+  void unknownCodeIsIndeterminate() {
+    assertThat(RefusalCodec.code(99)).isEqualTo(RefusalCode.INDETERMINATE);
+    Refusal foreign = RefusalCodec.of(Status.DEADLINE_EXCEEDED, new Metadata());
+    assertThat(foreign.code()).isEqualTo(RefusalCode.INDETERMINATE);
+    assertThat(foreign.text()).contains("DEADLINE_EXCEEDED");
+    assertThat(RefusalCodec.fromTrailers(Status.UNAVAILABLE, null)).isNull();
+  }
+
+  @Test
+  void truncatesLongText() {
+    RecordBatch records = new RecordBatch(16);
+    RefusalCodec.append(records, 1, Refusal.of(RefusalCode.HALTED, "x".repeat(100_000)));
+    records.advance();
+    assertThat(RefusalCodec.read(records).text()).hasSize(4_096);
+  }
+}

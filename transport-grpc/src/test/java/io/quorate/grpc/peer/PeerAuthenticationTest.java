@@ -1,0 +1,177 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.peer;
+
+import static io.quorate.grpc.peer.TransportCluster.A;
+import static io.quorate.grpc.peer.TransportCluster.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Admission;
+import io.quorate.core.greeting.Greeting;
+import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Member;
+import io.quorate.core.group.Part;
+import io.quorate.grpc.TestCertificates;
+import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.access.AccessControl;
+import io.quorate.grpc.access.AccessLevel;
+import io.quorate.grpc.access.AccessRules;
+import io.quorate.grpc.peer.TransportCluster.TestReplica;
+import io.quorate.sim.contract.Await;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a client certificate signed by the group's CA cannot impersonate a replica. */
+final class PeerAuthenticationTest {
+  private static TlsFiles node;
+  private static TlsFiles client;
+  private static TlsFiles named;
+
+  @BeforeAll
+  static void makeCertificates(@TempDir Path directory) throws Exception {
+    TestCertificates certificates = new TestCertificates(directory);
+    node = certificates.issue("node", "authority", false, "-1d", 90);
+    client = certificates.issueTo("ann", "authority");
+    named = certificates.issueTo("a", "authority");
+  }
+
+  private static PeerConfig with(PeerConfig config, TlsFiles tls, boolean namedPeers) {
+    return with(config, tls, new AccessRules(Map.of(), Map.of(), AccessLevel.NONE, namedPeers));
+  }
+
+  private static PeerConfig with(PeerConfig config, TlsFiles tls, AccessRules rules) {
+    return new PeerConfig(
+        config.group(),
+        config.self(),
+        config.incarnation(),
+        config.configurationHash(),
+        config.settingsHash(),
+        config.members(),
+        tls,
+        new AccessControl(() -> rules),
+        config.limits());
+  }
+
+  /**
+   * Connects replica A to B with the given certificate. An empty {@code refusal} expects success.
+   */
+  private static void connect(TlsFiles ofA, boolean namedPeers, String refusal) {
+    try (TransportCluster group = new TransportCluster()) {
+      group.bind(A, 0, ofA);
+      group.bind(B, 0, node);
+      TestReplica a = group.end(with(group.config(A), ofA, namedPeers));
+      TestReplica b = group.end(with(group.config(B), node, namedPeers));
+      b.start();
+      a.start();
+      if (refusal.isEmpty()) {
+        a.awaitConnected(B);
+        return;
+      }
+      Await.until(
+          "replica a reports the rejection", () -> a.transport.peerProblems().containsKey(B));
+      assertThat(a.transport.peerProblems().get(B).text()).isEqualTo(refusal);
+      assertThat(b.transport.connected(A)).isFalse();
+    }
+  }
+
+  @Test
+  void aCertificateThatNamesNeitherTheReplicaNorItsHostIsRefused() {
+    connect(
+        client,
+        true,
+        "b rejected this node: the peer claims to be a, but its certificate is for ann, urn:ann."
+            + " Use a certificate for a or 127.0.0.1, or set quorate.access.peers = any");
+  }
+
+  @Test
+  void anUnknownPeerIsRefusedUntilAKnownMemberConfirmsIt() {
+    NodeId ann = NodeId.of("ann");
+    try (TransportCluster group = new TransportCluster()) {
+      group.bind(A, 0, node);
+      group.bind(B, 0, node);
+      TestReplica a = group.end(with(group.config(A), node, true));
+      TestReplica b = group.end(with(group.config(B), node, true));
+      group.bind(ann, 0, client);
+      TestReplica unknown = group.end(with(group.config(ann), client, true));
+      Admission later = new Admission(900, Admission.Word.MEMBER, 0);
+      unknown.handshakeState = new Greeting(Starts.NONE, false, 0, null, later);
+      a.start();
+      b.start();
+      unknown.start();
+      Await.until(
+          "replica b has rejected the peer", () -> unknown.transport.peerProblems().containsKey(B));
+      assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
+      assertThat(b.transport.connected(ann)).isFalse();
+
+      // Only replica A learns of the new member; B lags.
+      List<Member> all = new ArrayList<>();
+      group.members.forEach((id, at) -> all.add(new Member(id, Part.VOTER, at.toString(), null)));
+      a.transport.members(all);
+
+      b.awaitConnected(ann);
+    }
+  }
+
+  /** The members are A, B and "ann". A is down, and B has missed the change that added "ann". */
+  @Test
+  void aNewMemberThatMayOperateNeedsNoConfirmation() {
+    NodeId ann = NodeId.of("ann");
+    try (TransportCluster group = new TransportCluster()) {
+      group.bind(A, 0, node);
+      group.bind(B, 0, node);
+      List<Member> old = new ArrayList<>();
+      group.members.forEach((id, at) -> old.add(new Member(id, Part.VOTER, at.toString(), null)));
+      group.servers.get(A).close();
+      group.bind(ann, 0, client);
+      AccessRules rules =
+          new AccessRules(Map.of(), Map.of("ann", AccessLevel.OPERATE), AccessLevel.NONE, true);
+      TestReplica b = group.end(with(group.config(B), node, rules));
+      b.transport.members(old);
+      TestReplica added = group.end(with(group.config(ann), client, true));
+      Admission later = new Admission(900, Admission.Word.MEMBER, 0);
+      added.handshakeState = new Greeting(Starts.NONE, false, 0, null, later);
+      b.start();
+      added.start();
+
+      Await.until(
+          "replica b has accepted or rejected the peer",
+          () -> added.transport.connected(B) || added.transport.peerProblems().containsKey(B));
+
+      assertThat(added.transport.peerProblems()).doesNotContainKey(B);
+    }
+  }
+
+  @Test
+  void aSecondProcessWithTheNameOfAConnectedPeerIsRefusedBeforeItsClaimsAreRead() {
+    try (TransportCluster group = new TransportCluster(A, B)) {
+      TestReplica original = group.started(A);
+      TestReplica b = group.started(B);
+      original.awaitConnected(B);
+      TestReplica clone = group.started(A);
+
+      Await.until(
+          "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));
+
+      assertThat(clone.transport.peerProblems().get(B).text())
+          .contains("another process with the name a is connected to b");
+      assertThat(b.handshakes).containsExactly(A);
+    }
+  }
+
+  @Test
+  void acceptsCertificateWithNodeNameOrHost() {
+    connect(node, true, "");
+    connect(named, true, "");
+  }
+
+  @Test
+  void acceptsAnySignedCertificateWithoutNameCheck() {
+    connect(client, false, "");
+  }
+}

@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.peer;
+
+import io.quorate.grpc.Endpoint;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A TCP proxy that forwards only as many bytes to a replica as the test allows. */
+final class ThrottlingProxy implements AutoCloseable {
+  private static final int PIECE_BYTES = 4 << 10;
+
+  final AtomicLong forwardedBytes = new AtomicLong();
+  private final Semaphore pieces = new Semaphore(0);
+  private final ServerSocket listener = new ServerSocket();
+  private final Endpoint to;
+
+  ThrottlingProxy(Endpoint to) throws IOException {
+    this.to = to;
+    listener.setReceiveBufferSize(64 << 10);
+    listener.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), 0));
+    Thread.ofVirtual().start(this::accept);
+  }
+
+  Endpoint endpoint() {
+    return new Endpoint("127.0.0.1", listener.getLocalPort());
+  }
+
+  /** Allows approximately this many more bytes to be forwarded. */
+  void allow(long bytes) {
+    pieces.release((int) (bytes / PIECE_BYTES));
+  }
+
+  private void accept() {
+    try {
+      while (true) {
+        Socket near = listener.accept();
+        Socket far = new Socket(to.host(), to.port());
+        Thread.ofVirtual().start(() -> pass(near, far, true));
+        Thread.ofVirtual().start(() -> pass(far, near, false));
+      }
+    } catch (IOException e) {
+      pieces.release(1 << 20); // the proxy was closed, so unblock the forwarding threads
+    }
+  }
+
+  private void pass(Socket from, Socket into, boolean slowly) {
+    byte[] piece = new byte[PIECE_BYTES];
+    try (from;
+        into) {
+      InputStream in = from.getInputStream();
+      OutputStream out = into.getOutputStream();
+      for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
+        if (slowly) {
+          pieces.acquireUninterruptibly();
+          forwardedBytes.addAndGet(read);
+        }
+        out.write(piece, 0, read);
+      }
+    } catch (IOException e) {
+      // One socket was closed. The try block closes the other.
+    }
+  }
+
+  @Override
+  public void close() throws IOException {
+    listener.close();
+  }
+}

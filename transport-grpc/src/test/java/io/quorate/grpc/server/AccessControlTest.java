@@ -1,0 +1,275 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.grpc.BearerToken;
+import io.quorate.grpc.EchoRequestHandler;
+import io.quorate.grpc.Endpoint;
+import io.quorate.grpc.TestCertificates;
+import io.quorate.grpc.TlsFiles;
+import io.quorate.grpc.access.AccessControl;
+import io.quorate.grpc.access.AccessLevel;
+import io.quorate.grpc.access.AccessRules;
+import io.quorate.grpc.client.ClientConfig;
+import io.quorate.grpc.client.GrpcGateway;
+import io.quorate.grpc.client.GrpcStatusClient;
+import io.quorate.sim.contract.Await;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests access control on a real server, with tokens, certificates and anonymous clients. */
+final class AccessControlTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+  private static final GroupId ORDERS = GroupId.of("orders");
+
+  private static TlsFiles node;
+  private static TlsFiles ann;
+  private static TlsFiles late;
+
+  @TempDir private Path directory;
+
+  @BeforeAll
+  static void makeCertificates(@TempDir Path common) throws Exception {
+    TestCertificates certificates = new TestCertificates(common);
+    node = certificates.issue("node", "authority", false, "-1d", 90);
+    late = certificates.issue("late", "authority", false, "-3d", 1);
+    ann = certificates.issueTo("ann", "authority");
+  }
+
+  private static AccessRules rules(Map<String, String> tokens, Map<String, AccessLevel> rights) {
+    Map<String, String> byHash = new HashMap<>();
+    tokens.forEach((token, name) -> byHash.put(BearerToken.hashes(token).get(0), name));
+    return new AccessRules(byHash, rights, AccessLevel.NONE, true);
+  }
+
+  private static GrpcServer serve(AccessControl access, @Nullable TlsFiles tls) {
+    SortedMap<NodeId, Endpoint> members = new TreeMap<>();
+    members.put(NodeId.of("n1"), new Endpoint("127.0.0.1", 7101));
+    GrpcServer server =
+        GrpcServer.bind(
+            new ServerConfig(
+                ORDERS,
+                NodeId.of("n1"),
+                new Endpoint("127.0.0.1", 0),
+                members,
+                tls,
+                access,
+                ServerConfig.Limits.DEFAULT),
+            Duration.ofMillis(20));
+    server.serveClients(new EchoRequestHandler());
+    return server;
+  }
+
+  private BearerToken token(String token) throws IOException {
+    Path file = directory.resolve("token");
+    Files.writeString(file, token + "\n");
+    return new BearerToken(file, false);
+  }
+
+  /** Makes a call and returns its refusal, or null if it succeeded. */
+  private static @Nullable Refusal outcome(GrpcGateway gateway, Call call) {
+    CompletableFuture<Refusal> refused = new CompletableFuture<>();
+    CompletableFuture<Object> ended = new CompletableFuture<>();
+    call.make(
+        gateway,
+        new Gateway.ReplySink() {
+          @Override
+          public void done(long tag, long index, long epoch, byte[] result) {
+            ended.complete(result);
+          }
+
+          @Override
+          public void refused(long tag, Refusal refusal) {
+            refused.complete(refusal);
+            ended.complete(refusal);
+          }
+
+          @Override
+          public void flush() {}
+        });
+    gateway.flush();
+    Object unused = Await.value(ended);
+    return refused.getNow(null);
+  }
+
+  private interface Call {
+    void make(Gateway gateway, Gateway.ReplySink sink);
+  }
+
+  private static final Call READ =
+      (gateway, sink) -> gateway.read(ReadConsistency.LINEARIZABLE, new byte[1], sink, 1);
+  private static final Call EVENTS =
+      (gateway, sink) -> gateway.ask(Gateway.Subject.EVENTS, new byte[1], sink, 1);
+  private static final Call WRITE =
+      (gateway, sink) -> gateway.submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, sink, 1);
+  private static final Call TRANSFER =
+      (gateway, sink) -> gateway.admin(new AdminCommand.TransferLeadership(null), sink, 1);
+  private static final Call BACKUP =
+      (gateway, sink) -> gateway.ask(Gateway.Subject.SNAPSHOTS, new byte[1], sink, 1);
+
+  /** Tries each kind of call and returns the highest access level granted to the client. */
+  private static AccessLevel allowed(
+      GrpcServer server, @Nullable TlsFiles tls, @Nullable BearerToken token) {
+    ClientConfig config = new ClientConfig(ORDERS, tls, token, ClientConfig.Limits.DEFAULT);
+    try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
+      boolean reads = outcome(gateway, READ) == null;
+      boolean writes = outcome(gateway, WRITE) == null;
+      boolean operates = outcome(gateway, TRANSFER) == null;
+      assertThat(outcome(gateway, EVENTS) == null).as("events").isEqualTo(reads);
+      assertThat(outcome(gateway, BACKUP) == null).as("backups").isEqualTo(operates);
+      boolean status =
+          new GrpcStatusClient(tls, ORDERS, token)
+              .report(server.endpoint(), TIMEOUT)
+              .handle((report, failure) -> failure == null)
+              .join();
+      assertThat(status).as("status").isEqualTo(reads);
+      return operates
+          ? AccessLevel.OPERATE
+          : writes ? AccessLevel.WRITE : reads ? AccessLevel.READ : AccessLevel.NONE;
+    }
+  }
+
+  @Test
+  void tokenGrantsItsLevelAndLowerOnes() throws Exception {
+    AccessRules rules =
+        rules(
+            Map.of("r-1", "dashboard", "w-1", "shop", "o-1", "ann", "x-1", "nobody"),
+            Map.of(
+                "dashboard",
+                AccessLevel.READ,
+                "shop",
+                AccessLevel.WRITE,
+                "ann",
+                AccessLevel.OPERATE));
+    try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
+      assertThat(allowed(server, null, token("r-1"))).isEqualTo(AccessLevel.READ);
+      assertThat(allowed(server, null, token("w-1"))).isEqualTo(AccessLevel.WRITE);
+      assertThat(allowed(server, null, token("o-1"))).isEqualTo(AccessLevel.OPERATE);
+      assertThat(allowed(server, null, token("x-1")))
+          .as("token without rights")
+          .isEqualTo(AccessLevel.NONE);
+      assertThat(allowed(server, null, token("guess"))).as("unknown").isEqualTo(AccessLevel.NONE);
+      assertThat(allowed(server, null, null)).as("no token").isEqualTo(AccessLevel.NONE);
+    }
+  }
+
+  @Test
+  void refusalNamesCallerOperationAndSetting() throws Exception {
+    AccessRules rules = rules(Map.of("r-1", "dashboard"), Map.of("dashboard", AccessLevel.READ));
+    try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
+      assertThat(refusal(server, token("r-1"), WRITE))
+          .isEqualTo(
+              "dashboard may not write to group orders. Add this name to quorate.access.write");
+      assertThat(refusal(server, token("r-1"), TRANSFER))
+          .isEqualTo(
+              "dashboard may not operate group orders. Add this name to quorate.access.operate");
+      assertThat(refusal(server, token("guess"), READ))
+          .isEqualTo(
+              "a client with an unknown token may not read from group orders. Add the token's"
+                  + " SHA-256 hash to quorate.access.tokens");
+      assertThat(refusal(server, null, WRITE))
+          .startsWith("a client without a token may not write to group orders. Pass a token");
+    }
+  }
+
+  private static String refusal(GrpcServer server, @Nullable BearerToken token, Call call) {
+    ClientConfig config = new ClientConfig(ORDERS, null, token, ClientConfig.Limits.DEFAULT);
+    try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
+      Refusal refusal = outcome(gateway, call);
+      assertThat(refusal).isNotNull();
+      assertThat(refusal.code())
+          .as("a refusal code that all releases support")
+          .isEqualTo(RefusalCode.UNSUPPORTED);
+      assertThat(refusal.code().outcome()).isEqualTo(Outcome.NOT_APPLIED);
+      return refusal.text();
+    }
+  }
+
+  @Test
+  void revocationAppliesToOpenConnections() throws Exception {
+    AccessRules first = rules(Map.of("w-1", "shop"), Map.of("shop", AccessLevel.WRITE));
+    AtomicReference<AccessRules> settings = new AtomicReference<>(first);
+    try (GrpcServer server = serve(new AccessControl(settings::get), null);
+        GrpcGateway gateway =
+            GrpcGateway.connect(
+                new ClientConfig(ORDERS, null, token("w-1"), ClientConfig.Limits.DEFAULT),
+                server.endpoint())) {
+      assertThat(outcome(gateway, WRITE)).isNull();
+      settings.set(rules(Map.of("w-2", "shop"), Map.of("shop", AccessLevel.WRITE)));
+      Await.until("the old token is rejected", () -> outcome(gateway, WRITE) != null);
+      assertThat(gateway.connected()).isTrue();
+      settings.set(first);
+      Await.until("the old token is accepted again", () -> outcome(gateway, WRITE) == null);
+    }
+  }
+
+  @Test
+  void aCertificateIsKnownByItsNamesAndAReplicaByItsHost() {
+    for (String name : new String[] {"ann", "urn:ann"}) {
+      AccessRules rules = rules(Map.of(), Map.of(name, AccessLevel.WRITE));
+      try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
+        assertThat(allowed(server, ann, null)).as(name).isEqualTo(AccessLevel.WRITE);
+        assertThat(allowed(server, node, null)).as("a replica").isEqualTo(AccessLevel.OPERATE);
+      }
+    }
+    AccessRules others = rules(Map.of(), Map.of("ben", AccessLevel.WRITE));
+    try (GrpcServer server = serve(new AccessControl(() -> others), node)) {
+      assertThat(allowed(server, ann, null)).isEqualTo(AccessLevel.NONE);
+    }
+  }
+
+  @Test
+  void rejectsExpiredCertificate() {
+    AccessRules rules = rules(Map.of(), Map.of("late", AccessLevel.OPERATE));
+    try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
+      assertThat(
+              Await.failure(
+                  new GrpcStatusClient(late, null, null).report(server.endpoint(), TIMEOUT)))
+          .hasMessageContaining("late.crt expired at 20");
+    }
+  }
+
+  @Test
+  void aTokenIsEnoughWithTlsForAClientWithoutACertificate() throws Exception {
+    AccessRules rules = rules(Map.of("w-1", "shop"), Map.of("shop", AccessLevel.WRITE));
+    TlsFiles trusting = new TlsFiles(Path.of(""), Path.of(""), node.trusted(), false);
+    try (GrpcServer server = serve(new AccessControl(() -> rules), node)) {
+      assertThat(allowed(server, trusting, token("w-1"))).isEqualTo(AccessLevel.WRITE);
+      assertThat(allowed(server, trusting, null)).isEqualTo(AccessLevel.NONE);
+    }
+  }
+
+  @Test
+  void appliesDefaultAccessLevel() {
+    AccessRules rules = new AccessRules(Map.of(), Map.of(), AccessLevel.READ, true);
+    try (GrpcServer server = serve(new AccessControl(() -> rules), null)) {
+      assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.READ);
+    }
+    try (GrpcServer server = serve(AccessControl.open(), null)) {
+      assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.OPERATE);
+    }
+  }
+}
