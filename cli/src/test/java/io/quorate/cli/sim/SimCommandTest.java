@@ -195,7 +195,7 @@ class SimCommandTest {
 
     assertThat(again.code()).isEqualTo(1);
     assertThat(again.out()).contains(text.lines().findFirst().orElseThrow().substring(10));
-    assertThat(again.out()).doesNotContain("smaller");
+    assertThat(again.out()).doesNotContain("  minimized: ");
   }
 
   @Test
