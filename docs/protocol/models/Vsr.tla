@@ -210,7 +210,7 @@ Damage(n, op) ==
   /\ damaged' = [damaged EXCEPT ![n] = @ \cup {op}]
   /\ UNCHANGED <<view, lastNormal, status, log, here, durable, commit, messages, decided, restarts>>
 
-Mend(n) ==
+Repair(n) ==
   \E op \in damaged[n], other \in Node \ {n} :
     /\ HasOp(other, op, log[n][op])
     /\ damaged' = [damaged EXCEPT ![n] = @ \ {op}]
@@ -221,7 +221,7 @@ Mend(n) ==
 Next ==
   \E n \in Node :
     \/ Fetch(n) \/ Lead(n) \/ OnSubmitted(n) \/ OnPrepare(n) \/ OnCommit(n) \/ OnPersisted(n)
-    \/ Enter(n) \/ Restart(n) \/ Mend(n)
+    \/ Enter(n) \/ Restart(n) \/ Repair(n)
     \/ \E v \in 1..MaxView : OnStartView(n, v)
     \/ view[n] > 0 /\ \E given \in SUBSET offers[view[n]] : Choose(n, given)
     \/ \E op \in 1..MaxLog : AdvanceCommit(n, op) \/ Damage(n, op)

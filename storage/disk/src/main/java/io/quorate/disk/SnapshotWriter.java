@@ -23,7 +23,9 @@ import java.util.List;
 final class SnapshotWriter extends OutputStream {
   private static final int BLOCKS_PER_SYNC = 8;
 
-  /** A snapshot must leave {@code 1 / PART_KEPT} of the reserved disk space free for the log. */
+  /**
+   * A snapshot must leave {@code 1 / RESERVE_DIVISOR} of the reserved disk space free for the log.
+   */
   private static final int RESERVE_DIVISOR = 4;
 
   private final Path path;

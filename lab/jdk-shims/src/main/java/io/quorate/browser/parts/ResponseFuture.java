@@ -40,8 +40,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Registers a callback for the result or failure. */
-  public void onOutcome(BiConsumer<@Nullable T, @Nullable Throwable> told) {
-    CompletableFuture<T> unused = whenComplete(told);
+  public void onOutcome(BiConsumer<@Nullable T, @Nullable Throwable> listener) {
+    CompletableFuture<T> unused = whenComplete(listener);
   }
 
   /** Returns true if this future is complete. */
