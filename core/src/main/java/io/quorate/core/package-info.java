@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Internal: Replica runtime shared by the backends, and the ports. */
+/** Internal: The replica runtime that all backends share, and its I/O interfaces. */
 @NullMarked
 package io.quorate.core;
 

@@ -69,7 +69,7 @@ public final class Applier {
   private final StateMachineInvoker calls;
   private final ResultHistory history = new ResultHistory();
 
-  /** Null if results are not verified. */
+  /** Hashes command results, or null if result verification is disabled. */
   private final @Nullable ResultHasher hasher;
 
   private final EventRing events = new EventRing();
@@ -148,7 +148,7 @@ public final class Applier {
     return appliedIndex;
   }
 
-  /** Returns the earliest consensus time of the next entry. */
+  /** Returns the minimum consensus time that the next entry may have. */
   public long timeFloorNanos() {
     return timeFloorNanos;
   }
@@ -200,12 +200,12 @@ public final class Applier {
     return sessions().version();
   }
 
-  /** Returns the hashes of the results; it stays empty if results are not verified. */
+  /** Returns the history of result hashes, which stays empty if result verification is disabled. */
   public ResultHistory history() {
     return history;
   }
 
-  /** Returns the confirmed results that the last entry carried; null if it carried none. */
+  /** Returns the confirmed results that the last entry carried, or null if it carried none. */
   public @Nullable ResultRecord loggedResults() {
     return commands.loggedResults;
   }
@@ -218,7 +218,10 @@ public final class Applier {
     return calls.running();
   }
 
-  /** Runs another call into the state machine, which {@link #running} reports like a query. */
+  /**
+   * Runs a state machine call that is neither a command nor a query. {@link #running} reports the
+   * call as a query, so that the watchdog can detect if it hangs.
+   */
   public void runWatched(Runnable call) {
     calls.runWatched(call);
   }
@@ -249,7 +252,7 @@ public final class Applier {
       hasher.begin(entry);
     }
     if (entry.firstIndex() != appliedIndex + 1) {
-      // A forced recovery cut the history here. Watchers may have seen events that are now undone.
+      // A forced recovery discarded later history. Watchers may have seen events that are now lost.
       events.restart(entry.firstIndex() - 1);
     }
     commands.apply(entry, replies, listener);

@@ -19,7 +19,7 @@ public record ApplyOptions(
   public static final ApplyOptions DEFAULT =
       new ApplyOptions(true, true, Duration.ofSeconds(30), List.of());
 
-  /** Copies the list. */
+  /** Makes an immutable copy of the list. */
   public ApplyOptions {
     skipped = List.copyOf(skipped);
   }

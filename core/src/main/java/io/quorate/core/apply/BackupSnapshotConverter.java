@@ -18,8 +18,8 @@ public final class BackupSnapshotConverter {
   private BackupSnapshotConverter() {}
 
   /**
-   * Copies a snapshot with a new header. The group id in it becomes an earlier id: the new group
-   * gets its own, and still accepts the sessions in the snapshot.
+   * Copies a snapshot with a new header. The snapshot's group id is kept as a former id, so that
+   * the new group gets its own id and still accepts the sessions in the snapshot.
    *
    * @throws CorruptSnapshot if the snapshot is damaged
    */

@@ -47,7 +47,10 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
     return header.lastIndex();
   }
 
-  /** Returns the draft for {@link SnapshotStore#save}, which lacks the size and checksum. */
+  /**
+   * Returns the snapshot reference to pass to {@link SnapshotStore#save}. Its size and checksum are
+   * not set yet.
+   */
   public SnapshotRef draft(String id) {
     return header.draft(id);
   }
@@ -100,7 +103,7 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
       try {
         state.close();
       } catch (RuntimeException ignored) {
-        return; // The snapshot is already complete or abandoned.
+        return; // Ignore the failure, because the snapshot is already complete or abandoned.
       }
     }
   }

@@ -37,12 +37,12 @@ final class CommandExecutor {
   private final @Nullable ResultHasher hasher;
   private final Slab.Cursor cursor = new Slab.Cursor();
 
-  // The applier reads the fields that are not private.
+  // The Applier reads the package-private fields directly.
   SessionTable sessions;
   Outbox outbox;
   long deduplicated;
 
-  // These describe the entry that is being applied, or was applied last.
+  // State of the current or most recently applied entry.
   boolean checkpoint;
   boolean onlyInternal;
   @Nullable ResultRecord loggedResults;
@@ -50,7 +50,7 @@ final class CommandExecutor {
   private @Nullable ExecutionListener listener;
   private long epoch;
 
-  // These describe the current command.
+  // State of the current command.
   private int ordinal;
   private long index;
   private long timeNanos;

@@ -17,7 +17,10 @@ public record CommandId(long index, int checksum) {
     return new CommandId(index, Checksums.crc32c(payload));
   }
 
-  /** Parses what {@link #toString} returns; throws {@link IllegalArgumentException} otherwise. */
+  /**
+   * Parses the output of {@link #toString}. Throws {@link IllegalArgumentException} if the text is
+   * malformed.
+   */
   public static CommandId parse(String text) {
     if (!text.matches("[1-9][0-9]{0,17}-[0-9a-fA-F]{" + CHECKSUM_DIGITS + "}")) {
       throw new IllegalArgumentException(

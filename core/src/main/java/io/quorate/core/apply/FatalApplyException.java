@@ -5,8 +5,8 @@ package io.quorate.core.apply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown when this replica's state machine cannot go on with the log. The replica must stop; its
- * files are intact. The message gives the command, the cause and the fix.
+ * Thrown when the state machine cannot apply the next entry. The replica must stop, but its files
+ * are intact. The message gives the command, the cause and the fix.
  */
 public final class FatalApplyException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -14,7 +14,7 @@ public final class FatalApplyException extends RuntimeException {
   /**
    * Creates the exception.
    *
-   * @param cause what the state machine threw; null if it threw nothing
+   * @param cause the exception thrown by the state machine, or null if there is none
    */
   public FatalApplyException(String message, @Nullable Throwable cause) {
     super(message + ". See docs/upgrading.md", cause);

@@ -15,8 +15,8 @@ import java.util.Locale;
 /**
  * A command in the log, for messages and tools.
  *
- * @param session 0 if it has none
- * @param payload do not modify
+ * @param session the session id, or 0 if the command has no session
+ * @param payload the command's bytes, which must not be modified
  */
 public record LoggedCommand(
     long index, CommandKind kind, long session, long sequence, byte[] payload) {
@@ -27,7 +27,7 @@ public record LoggedCommand(
         index, cursor.kind(), cursor.session(), cursor.sequence(), cursor.payload());
   }
 
-  /** Returns the command of an entry that has this index. */
+  /** Returns the command with the given index from an entry. */
   public static LoggedCommand in(Entry entry, long index) {
     Slab.Cursor cursor = new Slab.Cursor().reset(entry);
     for (long at = entry.firstIndex(); at <= index; at++) {
@@ -54,7 +54,10 @@ public record LoggedCommand(
         : kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  /** Returns the simple name of the command's class if the machine can decode it, else its kind. */
+  /**
+   * Returns the simple class name of the decoded command, or the record kind if the state machine
+   * cannot decode commands.
+   */
   public String type(StateMachine machine) {
     StateMachine own = machine instanceof DeterminismAudit audit ? audit.audited() : machine;
     if (!kind.isUserCommand() || !(own instanceof TypedStateMachine<?, ?, ?> typed)) {
@@ -62,7 +65,8 @@ public record LoggedCommand(
     }
     try {
       return typed.commands().decode(payload.clone()).getClass().getSimpleName();
-    } catch (RuntimeException | Error e) { // decoding may be what crashed
+    } catch (RuntimeException | Error e) {
+      // The decoder itself may have caused the crash that is being reported.
       return "unknown";
     }
   }

@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Hashes the outcomes of one entry's commands, and adds them to the history. */
 final class ResultHasher {
-  /** Stands for any exception: their texts can differ between JVMs. */
+  /**
+   * The outcome hashed for every failed command. Exception messages are not hashed, because they
+   * can differ between JVMs.
+   */
   private static final long FAILURE = -1;
 
   private final ResultHistory history;
@@ -37,18 +40,18 @@ final class ResultHasher {
   /**
    * Adds the outcome of a command.
    *
-   * @param result null if it failed
+   * @param result the command's result, or null if the command failed
    */
   void add(long index, byte @Nullable [] result) {
     long outcome = result == null ? FAILURE : (long) result.length << 32 | checksum(result);
-    // Mixed with the index, so that two differences are unlikely to cancel out in the sum.
+    // Mix in the index, so that two mismatches are unlikely to cancel out in the sum.
     long mixed = (outcome + index * 0x9e3779b97f4a7c15L) * 0xbf58476d1ce4e5b9L;
     mixed = (mixed ^ (mixed >>> 31)) * 0x94d049bb133111ebL;
     hashes[(int) (index - firstIndex)] += (int) (mixed >>> 32);
   }
 
   /**
-   * Completes the entry.
+   * Adds the hashes of the entry's commands to the history.
    *
    * @param checkpoint whether all replicas take a snapshot here
    */
@@ -63,7 +66,8 @@ final class ResultHasher {
       return digest == null
           ? Digest.NONE
           : new Digest(entry.slot(), entry.lastIndex(), (int) checksum(digest));
-    } catch (Exception e) { // a digest is meant to find faults, not to stop all replicas
+    } catch (Exception e) {
+      // Skip this digest. An exception in digest() must not halt every replica.
       return Digest.NONE;
     }
   }

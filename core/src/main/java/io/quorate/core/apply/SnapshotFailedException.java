@@ -15,7 +15,7 @@ public final class SnapshotFailedException extends RuntimeException {
     super("the state machine " + stateMachine + " cannot save its state: " + cause, cause);
   }
 
-  /** Creates the exception for a snapshot that is withheld for this reason. */
+  /** Creates an exception that explains why no snapshot may be taken. */
   public SnapshotFailedException(String reason) {
     super(reason);
   }
@@ -26,7 +26,7 @@ public final class SnapshotFailedException extends RuntimeException {
     return exception;
   }
 
-  /** Returns true if the snapshot only waits for a manual upgrade, which is not a fault. */
+  /** Returns true if the snapshot is postponed until a manual upgrade, which is not a fault. */
   public boolean isPostponed() {
     return postponed;
   }

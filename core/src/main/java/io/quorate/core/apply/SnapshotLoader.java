@@ -57,7 +57,7 @@ final class SnapshotLoader {
     }
   }
 
-  /** Refuses a snapshot that was taken after the group activated a version that is too high. */
+  /** Rejects a snapshot whose active version is higher than the state machine supports. */
   static void verifyVersion(SessionTable restored, StateMachine stateMachine)
       throws SnapshotMismatchException {
     if (restored.version() > Math.max(VersionRows.INITIAL, stateMachine.version())) {
@@ -66,7 +66,7 @@ final class SnapshotLoader {
     }
   }
 
-  /** Returns the version in which a snapshot is written, or throws if none may be written. */
+  /** Returns the format version for a new snapshot, or throws if no snapshot may be written now. */
   static int snapshotVersion(StateMachine stateMachine, int active, boolean autoUpgrade) {
     int format;
     try {

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the user's state machine, and decides what its exceptions mean: a failure for the caller,
- * or the end of this replica. Confined to the apply loop, except for {@link #running}.
+ * Calls the user's state machine, and decides whether an exception fails only the call or halts the
+ * replica. Confined to the apply loop, except for {@link #running}.
  */
 final class StateMachineInvoker {
   private static final int TEXT_CHARS_MAX = 256;
@@ -38,7 +38,7 @@ final class StateMachineInvoker {
     return running.get();
   }
 
-  /** Returns why the last command has no result; null if it has one. */
+  /** Returns the error message of the last command, or null if the command succeeded. */
   @Nullable String failure() {
     return failure;
   }
@@ -48,7 +48,8 @@ final class StateMachineInvoker {
   }
 
   /**
-   * Applies a command. Afterwards {@link #failure} shows whether the returned bytes are its result.
+   * Applies a command. The returned bytes are a valid result only if {@link #failure} then returns
+   * null.
    *
    * @param record the log record that holds the command, or the timer or effect that triggers it
    * @throws FatalApplyException if the command cannot be decoded here, or ends in an {@link Error}
@@ -67,8 +68,10 @@ final class StateMachineInvoker {
       return result.length > resultBytesMax
           ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
           : result;
-    } catch (Exception e) { // other JVM languages can throw checked exceptions here
-      // Earlier releases logged commands unchecked. If those are garbage, all replicas fail them.
+    } catch (Exception e) {
+      // Catch Exception, because other JVM languages can throw checked exceptions here. Earlier
+      // releases logged commands without validation. If such a command is malformed, it fails on
+      // all replicas instead of halting them.
       if (record.wasValidated()) {
         requireDecodable(LoggedCommand.at(record, context.index()));
       }
@@ -119,7 +122,8 @@ final class StateMachineInvoker {
         throw new NullPointerException("the state machine returned null for a query");
       }
       return answer;
-    } catch (Throwable e) { // even an error is harmless, since a query changes nothing
+    } catch (Throwable e) {
+      // Even an Error fails only this query, because queries do not modify the state.
       throw new QueryFailedException(Refusal.of(RefusalCode.COMMAND_FAILED, textOf(e)), e);
     } finally {
       running.lazySet(0);
@@ -150,12 +154,15 @@ final class StateMachineInvoker {
         + " or later";
   }
 
-  /** Returns only class and message, truncated, because the text becomes replicated state. */
+  /**
+   * Returns the exception's class name and truncated message. The text is kept short because it
+   * becomes replicated state.
+   */
   static String textOf(Throwable e) {
     String text = e.getClass().getName();
     try {
       text += ": " + e.getMessage();
-    } catch (RuntimeException ignored) { // getMessage() is the user's code too
+    } catch (RuntimeException ignored) { // getMessage() is user code and can also throw.
       text += " without a message";
     }
     return text.length() <= TEXT_CHARS_MAX ? text : text.substring(0, TEXT_CHARS_MAX);

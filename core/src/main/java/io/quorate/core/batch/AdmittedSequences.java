@@ -41,7 +41,7 @@ final class AdmittedSequences {
         return true;
       }
       if (sequence <= through) {
-        // Below the range nothing is known: the command may have been admitted by another leader.
+        // A lower sequence number is not a known duplicate. Another leader may have admitted it.
         return sequence < rows[row + FROM];
       }
     }

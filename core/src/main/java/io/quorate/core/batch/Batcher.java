@@ -39,9 +39,9 @@ public final class Batcher {
   }
 
   /**
-   * Makes batches of at most these sizes; a larger single command gets a batch of its own.
+   * Creates a batcher with the given limits. A command above the size limit gets its own batch.
    *
-   * @param monotonicNanos read once for each batch
+   * @param monotonicNanos the monotonic clock, which is read once per batch
    */
   public Batcher(
       AdmissionLimiter admission,
@@ -67,7 +67,7 @@ public final class Batcher {
     return fits;
   }
 
-  /** Refuses all commands of a batch that was cut, and releases their bytes. */
+  /** Rejects all commands of a removed batch, and releases their reserved bytes. */
   public void refuse(Batch batch, Refusal why) {
     batch.refuseAll(why);
     admission.release(batch.sizeBytes());

@@ -11,24 +11,24 @@ import java.time.Duration;
  * @param section the prefix of the keys, such as {@code quorate.raft}
  */
 public record SettingChecks(String section) {
-  /** Requires a condition; {@code problem} continues a sentence that starts with the key. */
+  /** Checks a condition. The error message is the key followed by {@code problem}. */
   public void require(boolean holds, String key, String problem) {
     if (!holds) {
       throw new IllegalArgumentException(section + "." + key + " " + problem);
     }
   }
 
-  /** Requires a duration above zero. */
+  /** Checks that a duration is positive. */
   public void positive(Duration value, String key) {
     require(!value.isNegative() && !value.isZero(), key, "must be positive, was " + value);
   }
 
-  /** Requires an inclusive lower bound. */
+  /** Checks that a value is at least {@code min}. */
   public void atLeast(long value, long min, String key) {
     require(value >= min, key, "must be at least " + min + ", was " + value);
   }
 
-  /** Requires inclusive bounds. */
+  /** Checks that a value is between {@code min} and {@code max}, inclusive. */
   public void between(long value, long min, long max, String key) {
     require(
         value >= min && value <= max,
@@ -36,7 +36,10 @@ public record SettingChecks(String section) {
         "must be between " + min + " and " + max + ", was " + value);
   }
 
-  /** Requires a duration from zero to {@code max}, which is a whole number of seconds. */
+  /**
+   * Checks that a duration is between zero and {@code max}, which must be a whole number of
+   * seconds.
+   */
   public void upTo(Duration value, Duration max, String key) {
     require(
         !value.isNegative() && value.compareTo(max) <= 0,
@@ -44,7 +47,7 @@ public record SettingChecks(String section) {
         "must be between 0 and " + max.toSeconds() + " s, was " + value);
   }
 
-  /** Requires a clock drift that leaves at least half of a lease. */
+  /** Checks that the clock drift allowance shortens a lease by at most half. */
   public void clockDrift(double fraction) {
     require(
         fraction >= 0 && fraction <= 0.5,

@@ -42,13 +42,13 @@ final class ClientErrors {
     };
   }
 
-  /** Returns the error for a refused retry of a command that an earlier attempt may apply. */
+  /** Returns the error for a rejected retry when an earlier attempt may still be applied. */
   static ConsensusException afterOpenAttempt(Refusal refusal) {
     return new Indeterminate(
         "one attempt got no response and may be applied; another was rejected: " + refusal.text());
   }
 
-  /** Returns the error for a refused command that its ticket can still apply. */
+  /** Returns the error for a rejected command that can still be resubmitted with its ticket. */
   static ConsensusException withTicket(Refusal refusal) {
     return new Indeterminate(
         "the command may still be applied through its ticket: " + refusal.text());

@@ -34,12 +34,15 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client's half of a session. It sends the commands of its {@link SendWindow}, acts on the
- * replies, and resends the unanswered ones in order when the {@link ResendTimer} is due. Answers
- * are completed and gateways flushed after leaving the critical section.
+ * The client side of a session. It sends the commands in its {@link SendWindow}, handles replies,
+ * and resends unanswered commands in order when the {@link ResendTimer} fires. Futures are
+ * completed and gateways are flushed outside the lock.
  */
 final class ClientSession implements Session {
-  /** One transmission of the window to one replica. Only the current one can cause a resend. */
+  /**
+   * An attempt to send the pending commands to one replica. Only the current attempt can trigger a
+   * resend.
+   */
   private final class Attempt implements ReplySink {
     private final NodeId node;
     private final Gateway gateway;
@@ -65,7 +68,7 @@ final class ClientSession implements Session {
 
   private final LogClient client;
 
-  /** Null if the session was resumed by its id. */
+  /** The request that opened the session, or null if the session was resumed by id. */
   private final @Nullable OpenSession opening;
 
   private final long id;
@@ -200,7 +203,7 @@ final class ClientSession implements Session {
     call.ticketed = true;
     CompletableFuture<Receipt> answer = submit(call, now);
     if (answer != call.answer) {
-      return answer; // It was rejected before it got a sequence number.
+      return answer; // The command was rejected before it was assigned a sequence number.
     }
     boolean kept = false;
     try {
@@ -217,7 +220,9 @@ final class ClientSession implements Session {
         opened, id, call.sequence, Math.min(window.low(), call.sequence), call.command);
   }
 
-  /** Sends a command whose ticket was stored, or gives up its number if storing failed. */
+  /**
+   * Sends a command after its ticket is stored, or abandons its sequence number if storing failed.
+   */
   private void release(SessionCall call, boolean wanted) {
     synchronized (this) {
       call.held = false;
@@ -231,7 +236,7 @@ final class ClientSession implements Session {
     flush();
   }
 
-  /** Returns why the session accepts no more commands, or null if it does. */
+  /** Returns the error for new commands, or null if the session is still open. */
   private @Nullable ConsensusException closedError() {
     Refusal gone = expired;
     if (gone != null) {
@@ -240,7 +245,10 @@ final class ClientSession implements Session {
     return closed ? new Closed("session " + id + " is closed") : null;
   }
 
-  /** A resumed session is traced only by the replicas, since only they know its nonce. */
+  /**
+   * Starts tracing a call. A resumed session is not traced on the client, because only the replicas
+   * know its nonce.
+   */
   private void trace(SessionCall call) {
     Object caller = call.caller;
     CommandTracer tracer = options.tracer();
@@ -268,7 +276,7 @@ final class ClientSession implements Session {
   private @Nullable Attempt sendWaiting(long nowNanos) {
     Attempt sentTo = null;
     SessionCall call;
-    // A resend may be scheduled by an immediate refusal, which later calls would get too.
+    // Stop if a synchronous refusal schedules a resend, because later calls would be refused too.
     while (!timer.isScheduled() && (call = window.nextToSend()) != null) {
       lastActivityNanos = nowNanos;
       sentTo = currentAttempt();
@@ -293,7 +301,8 @@ final class ClientSession implements Session {
           command.length,
           to,
           sequence);
-    } catch (RuntimeException | Error e) { // such as out of memory; the number is already taken
+    } catch (RuntimeException | Error e) {
+      // For example, out of memory. The sequence number is already assigned, so retry the command.
       onRefused(
           to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
@@ -320,7 +329,7 @@ final class ClientSession implements Session {
     synchronized (this) {
       call = window.get(sequence);
       if (call == null || call.answered) {
-        return; // a repeated answer: the command was sent more than once
+        return; // Ignore a duplicate response to a command that was sent more than once.
       }
       sentTo = retire(call);
     }
@@ -374,10 +383,10 @@ final class ClientSession implements Session {
   }
 
   /**
-   * Handles a refusal that this replica would repeat. Limits and access rules can differ between
-   * replicas, so while another attempt is open the others are asked for the result. After one
-   * refusal per replica the command is given up, because it would block its session for ever. Later
-   * commands acknowledge its number, which lets the group step over it.
+   * Handles a permanent refusal from one replica. Limits and access rules can differ between
+   * replicas, so the client tries the other replicas if an earlier attempt may have been applied.
+   * After one refusal per replica, the command is abandoned so that it cannot block the session
+   * forever. Later commands acknowledge its sequence number, which lets the group skip it.
    */
   private void onRejected(Attempt from, long sequence, Refusal refusal) {
     int replicas = client.route().nodes().size();
@@ -404,7 +413,7 @@ final class ClientSession implements Session {
     }
   }
 
-  /** Sends the window to another replica. */
+  /** Resends the pending commands to another replica. */
   private void failOver(Attempt from, Refusal refusal) {
     boolean current;
     synchronized (this) {
@@ -460,7 +469,7 @@ final class ClientSession implements Session {
         if (client.route().current().equals(current.node)) {
           silentNode = current.node;
         } else {
-          timer.schedule(nanos); // another leader was found
+          timer.schedule(nanos); // Another leader was found.
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {
@@ -474,7 +483,8 @@ final class ClientSession implements Session {
       long deadline = window.collectOverdue(nanos, late, unnumbered);
       if (lastActivityNanos + keepAliveNanos <= nanos) {
         lastActivityNanos = nanos;
-        keepAlive = keepAliveCall.isDone(); // one in flight is retried until it is answered
+        // Skip the keep-alive if the previous one is still being retried.
+        keepAlive = keepAliveCall.isDone();
       }
       due = timer.nextTurn(nanos, hadCalls, Math.min(deadline, lastActivityNanos + keepAliveNanos));
     }
@@ -513,13 +523,13 @@ final class ClientSession implements Session {
                     : known);
         sentTo = retire(call);
       } else {
-        // It stays in the window and is retried, so that the session learns its outcome.
+        // The command stays in the window and is retried, so that the session learns its outcome.
         failure =
             call.verdict(
                 RefusalCode.INDETERMINATE,
                 "timed out waiting for a response; the command is still being retried");
         call.late = true;
-        call.command = call.command.clone(); // the caller may use the array again
+        call.command = call.command.clone(); // The caller may reuse its array after the timeout.
       }
     }
     complete(call, sentTo, null, failure);

@@ -182,7 +182,8 @@ final class EventWatch implements Watch {
       byte[] query = new EventPage.Query(next, attemptNanos / 2).encode();
       gateway.ask(Gateway.Subject.EVENTS, query, request, 0);
       gateway.flush();
-    } catch (RuntimeException | Error e) { // For example, out of memory.
+    } catch (RuntimeException | Error e) {
+      // Sending can fail locally, for example if the JVM is out of memory.
       request.refused(0, Refusal.of(RefusalCode.NOT_READY, "failed to send the request: " + e));
     }
     return request.deadlineNanos;

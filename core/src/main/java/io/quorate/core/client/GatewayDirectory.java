@@ -34,11 +34,11 @@ public interface GatewayDirectory extends AutoCloseable {
   default void lookAround() {}
 
   /**
-   * Keeps the list of replicas current, even if the client is idle or only watches: once all the
-   * replicas that it knows are replaced, there is none left to ask. Returns at once.
+   * Refreshes the list of replicas without blocking, even if the client is idle or only watches.
+   * Otherwise the client would lose the group once all replicas that it knows have been replaced.
    *
-   * @return nanoseconds until it must be called again, or {@link Long#MAX_VALUE} if a call with the
-   *     client's next activity is soon enough
+   * @return nanoseconds until it must be called again, or {@link Long#MAX_VALUE} if the next call
+   *     can wait until the client is active again
    */
   default long followMembers() {
     return Long.MAX_VALUE;

@@ -62,7 +62,7 @@ final class LeaderTracker {
    */
   synchronized boolean failOver(NodeId contacted, @Nullable NodeId hint) {
     if (!contacted.equals(current)) {
-      return true; // Another call has already switched.
+      return true; // Another call has already switched to a different replica.
     }
     List<NodeId> nodes = directory.nodes();
     if (hint == null) {

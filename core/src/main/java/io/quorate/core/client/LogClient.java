@@ -103,7 +103,7 @@ public final class LogClient implements ReplicatedLog, Actor {
   /**
    * Starts a client.
    *
-   * @param directory the client takes ownership and closes it
+   * @param directory the directory of replicas, which the client owns and closes
    * @param random the source of nonces and jitter; nonces must be unique across clients
    */
   public static LogClient start(
@@ -235,7 +235,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   private void resubmit(TicketRetry repetition, long nanos, ResponseFuture<Receipt> answer) {
     if (answer.isOver()) {
-      return; // cancelled
+      return; // The caller has cancelled the call.
     }
     CompletableFuture<Receipt> unused =
         call(
@@ -406,7 +406,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     return answer;
   }
 
-  /** Returns why the client accepts no more calls, or null if it does. */
+  /** Returns why the client rejects new calls, or null if it is still open. */
   private @Nullable String closedReason() {
     return closed ? "the client is closed" : failed;
   }
@@ -476,7 +476,8 @@ public final class LogClient implements ReplicatedLog, Actor {
   private static long turn(ClientSession session, Now now) {
     try {
       return session.turn(now);
-    } catch (Throwable e) { // For example, out of memory.
+    } catch (Throwable e) {
+      // Abort only this session on an unexpected failure, such as running out of memory.
       session.abort("the session failed: " + e);
       return Long.MAX_VALUE;
     }
@@ -500,7 +501,8 @@ public final class LogClient implements ReplicatedLog, Actor {
         next = Math.min(next, Math.min(patrol, open.peek().deadlineNanos()));
       }
     }
-    for (RetryingCall<?> call : late) { // Outside the lock, because callbacks may run here.
+    // Expire calls outside the lock, because their callbacks may run on this thread.
+    for (RetryingCall<?> call : late) {
       boolean unused = call.expire(now.monotonicNanos());
     }
     return next;

@@ -2,12 +2,15 @@
 
 package io.quorate.core.client;
 
-/** Decides when a session sends its window again. Guarded by the session's lock. */
+/** Decides when a session resends its pending commands. Guarded by the session's lock. */
 final class ResendTimer {
   private static final long NEVER = Long.MAX_VALUE;
   private static final int DOUBLINGS_MAX = 2;
 
-  /** The throughput of a slow link or disk; the bytes in flight extend the timeout at this rate. */
+  /**
+   * The assumed throughput of a slow link or disk. The timeout is extended by the time needed to
+   * transfer the in-flight bytes at this rate.
+   */
   private static final long SLOW_BYTES_PER_SECOND = 4L << 20;
 
   private final SendWindow window;
@@ -41,7 +44,10 @@ final class ResendTimer {
     doublings = 0;
   }
 
-  /** Called before a call is added. Returns true if the next turn would be too late for it. */
+  /**
+   * Updates the timer before a call is added. Returns true if the client must be woken, because its
+   * next scheduled turn is too late for the call.
+   */
   boolean onSubmit(long nowNanos, long deadlineNanos) {
     boolean idle = window.size() == 0;
     if (idle) {
@@ -65,7 +71,7 @@ final class ResendTimer {
     return timedOut;
   }
 
-  /** Returns true once when a scheduled resend is due. */
+  /** Clears the scheduled resend and returns true if the resend is due. */
   boolean takeResend(long nowNanos) {
     boolean due = resendNanos <= nowNanos;
     if (due) {
@@ -75,7 +81,7 @@ final class ResendTimer {
     return due;
   }
 
-  /** Plans the session's next turn, which is no later than {@code latestNanos}. */
+  /** Returns the time of the session's next turn, which is no later than {@code latestNanos}. */
   long nextTurn(long nowNanos, boolean hadCalls, long latestNanos) {
     long due = Math.min(latestNanos, resendNanos);
     if (hadCalls && !isScheduled()) {
@@ -98,7 +104,10 @@ final class ResendTimer {
     return attemptNanos / 4;
   }
 
-  /** Doubles with each timeout, so that an overloaded replica is not flooded with resends. */
+  /**
+   * Returns the attempt timeout. It doubles after each timeout, so that an overloaded replica is
+   * not flooded with resends.
+   */
   private long timeoutNanos() {
     return (attemptNanos + window.sentBytes() * 1_000_000_000 / SLOW_BYTES_PER_SECOND) << doublings;
   }

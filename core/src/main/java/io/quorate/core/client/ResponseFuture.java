@@ -80,7 +80,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     } else if (outcome.complete(result)) {
       dispatch();
     } else if (unclaimed != null && outcome.state() != State.SUCCESS) {
-      unclaimed.accept(result); // the call timed out, or was cancelled
+      unclaimed.accept(result); // The call timed out, or was cancelled.
     }
   }
 
@@ -112,7 +112,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     }
     try {
       callbacks.execute(this::deliver);
-    } catch (RuntimeException | OutOfMemoryError refused) { // the caller's executor is shut down
+    } catch (RuntimeException | OutOfMemoryError refused) { // The caller's executor is shut down.
       CallbackExecutor.INSTANCE.execute(this::deliver);
     }
   }
@@ -146,7 +146,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   private void endWait(CompletableFuture<T> answer) {
-    deliver(); // Before the decrement, to avoid a needless executor task.
+    deliver(); // Deliver before decrementing the waiter count, to avoid a needless executor task.
     WAITING.getAndAdd(this, -1);
     if (answer.isDone() && !isDone()) {
       deliver();

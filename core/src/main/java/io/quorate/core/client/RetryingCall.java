@@ -58,7 +58,9 @@ final class RetryingCall<T> implements ReplySink {
   private @Nullable NodeId target;
   private boolean ended;
 
-  /** Set together with the verdict of {@link #abort}, so that no attempt starts after it. */
+  /**
+   * Whether {@link #abort} has decided the call's outcome. No further attempt may start after that.
+   */
   private boolean aborted;
 
   private boolean inFlight;
@@ -114,7 +116,8 @@ final class RetryingCall<T> implements ReplySink {
       Gateway gateway = client.route().gateway(node);
       request.send(gateway, this, number);
       gateway.flush();
-    } catch (RuntimeException | Error e) { // For example, out of memory.
+    } catch (RuntimeException | Error e) {
+      // Sending can fail locally, for example if the JVM is out of memory.
       refused(number, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
   }
@@ -268,7 +271,7 @@ final class RetryingCall<T> implements ReplySink {
   private static boolean retryable(RefusalCode code) {
     return requiresFailover(code)
         || code == RefusalCode.OVERLOADED
-        || code == RefusalCode.OUT_OF_ORDER // Its predecessors may also be resubmitted.
+        || code == RefusalCode.OUT_OF_ORDER // Earlier commands may also be resubmitted.
         || code == RefusalCode.WINDOW_FULL;
   }
 }

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
  * The unanswered commands of a session by sequence number. Guarded by the session's lock.
  *
  * <p>Invariants: {@code low ≤ next ≤ low + capacity}; every number in {@code [low, next)} has a
- * call in the ring, answered or not; the call at {@code low} is not answered. Anything that can
- * fail through the caller's fault must therefore fail before a number is taken.
+ * call in the ring, answered or not; the call at {@code low} is not answered. The caller's input
+ * must therefore be validated before a sequence number is assigned.
  */
 final class SendWindow {
   /**
-   * Limits the bytes in flight, except for a single larger command. More would wait at the replica,
-   * be refused there, and be resent with everything that follows.
+   * The maximum number of bytes in flight, which only a single large command may exceed. A replica
+   * would queue or reject further commands, and each rejection resends all later commands.
    */
   static final long SENT_BYTES_MAX = 8L << 20;
 
@@ -27,13 +27,15 @@ final class SendWindow {
   private final Consumer<SessionCall> onNumbered;
   private final @Nullable SessionCall[] ring = new @Nullable SessionCall[1024];
 
-  /** Calls that have no number yet, because the window is full. All have the same timeout. */
+  /**
+   * Calls that have no sequence number yet because the window is full. All have the same timeout.
+   */
   private final ArrayDeque<SessionCall> overflow = new ArrayDeque<>();
 
   private long low;
   private long next;
 
-  // The first number that the current attempt has not sent, and its unanswered bytes.
+  // The next sequence number to send in the current attempt, and the bytes that are in flight.
   private long unsent;
   private long sentBytes;
 
@@ -61,7 +63,7 @@ final class SendWindow {
     return sequence < low || sequence >= next ? null : at(sequence);
   }
 
-  /** Numbers a call. The window must not be full. */
+  /** Assigns the next sequence number to a call. The window must not be full. */
   void add(SessionCall call) {
     call.sequence = next;
     ring[index(next++)] = call;
@@ -78,7 +80,8 @@ final class SendWindow {
     for (unsent = Math.max(unsent, low); unsent < next; unsent++) {
       SessionCall call = at(unsent);
       if (call.held || call.isGap()) {
-        return null; // calls after a gap would be refused until all before it are answered
+        // The replica would reject calls after a gap until all calls before the gap are answered.
+        return null;
       }
       if (!call.answered) {
         return sentBytes > 0 && sentBytes + call.command.length > SENT_BYTES_MAX ? null : call;
@@ -104,8 +107,8 @@ final class SendWindow {
   }
 
   /**
-   * Prepares to send all calls again. A cancelled call that no replica can have is dropped, and
-   * later commands skip its number. One that a replica may have must be sent until it is answered.
+   * Prepares to resend all calls. A cancelled call is dropped if no replica can have accepted it,
+   * and later commands skip its sequence number. Otherwise the call is resent until it is answered.
    */
   void rewind() {
     for (long each = low; each < next; each++) {
@@ -163,7 +166,7 @@ final class SendWindow {
     }
     while (!overflow.isEmpty() && size() < capacity) {
       SessionCall call = overflow.remove();
-      if (!call.answer.isOver()) { // otherwise it was cancelled
+      if (!call.answer.isOver()) { // Skip cancelled calls.
         add(call);
       }
     }

@@ -21,30 +21,33 @@ final class SessionCall {
   final ResponseFuture<Receipt> answer;
   final long deadlineNanos;
 
-  /** The tracer's context of the caller; null if there is no tracer. */
+  /** The caller's trace context, or null if tracing is disabled. */
   final @Nullable Object caller;
 
-  /** Attempts that were not definitely refused. While there are any, the outcome is unknown. */
+  /**
+   * The number of attempts that were not definitely refused. While it is positive, the outcome is
+   * unknown.
+   */
   int openSends;
 
   boolean answered;
 
-  /** Whether it counts towards the bytes in flight of the current attempt. */
+  /** Whether the command counts towards the in-flight bytes of the current attempt. */
   boolean counted;
 
-  /** Whether the caller got a timeout, while the session still retries the command. */
+  /** Whether the call has timed out for the caller while the session still retries the command. */
   boolean late;
 
-  /** Whether it and all later commands wait until the caller has stored its ticket. */
+  /** Whether this command and all later ones are held until the caller has stored the ticket. */
   boolean held;
 
-  /** Whether a ticket was issued, with which another client can submit it at any time. */
+  /** Whether a ticket was issued, which lets another client submit the command at any time. */
   boolean ticketed;
 
-  /** Whether the session stopped sending it without learning that it was applied. */
+  /** Whether the session stopped retrying the command without learning its outcome. */
   boolean abandoned;
 
-  /** Permanent refusals that did not end the call because its outcome was unknown. */
+  /** The number of permanent refusals received while the command's outcome was still unknown. */
   int rejections;
 
   long sequence;
@@ -58,7 +61,7 @@ final class SessionCall {
     this.caller = tracer == null ? null : tracer.caller();
   }
 
-  /** Returns true if it was given up, so that the group has to skip its number. */
+  /** Returns true if the command was abandoned, so that the group must skip its sequence number. */
   boolean isGap() {
     return abandoned || (answered && openSends == 0);
   }
@@ -78,7 +81,7 @@ final class SessionCall {
         : ClientErrors.withTicket(refusal);
   }
 
-  /** Returns the error for a call that cannot wait any longer. */
+  /** Returns the error for a call that has timed out or is being aborted. */
   ConsensusException verdict(RefusalCode ofUnsent, String why) {
     Refusal refusal = last;
     return ClientErrors.ofCommand(

@@ -127,7 +127,7 @@ public final class EntryLog {
     return lastIndex + 1;
   }
 
-  /** Returns the earliest consensus time of the next entry. */
+  /** Returns the minimum consensus time that the next entry may have. */
   public long timeFloorNanos() {
     return timeFloorNanos;
   }
@@ -137,7 +137,7 @@ public final class EntryLog {
     return tail.lastHash();
   }
 
-  /** Returns true if the log or its base has the slot. */
+  /** Returns true if the slot is in the log or is the base slot. */
   public boolean has(long slot) {
     return epochs.has(slot);
   }
@@ -319,8 +319,9 @@ public final class EntryLog {
   }
 
   /**
-   * Drops the entries that a snapshot covers. If one is an unreadable configuration, the snapshot's
-   * configuration replaces it. Rule: Take the members from what replaces their entry.
+   * Drops the entries that a snapshot covers. If they include an unreadable configuration entry,
+   * the snapshot's configuration replaces it. Rule: Take the members from what replaces their
+   * entry.
    */
   public void compactThrough(SnapshotRef snapshot) {
     if (membersUnreadThrough(snapshot.slot())) {
@@ -388,7 +389,7 @@ public final class EntryLog {
     return false;
   }
 
-  /** Sends a message once everything that this step changes is durable. */
+  /** Sends a message once all changes of the current step are durable. */
   public void release(Outgoing message) {
     releases.add(message);
   }
@@ -473,7 +474,7 @@ public final class EntryLog {
     return newestSnapshot;
   }
 
-  /** Records a complete snapshot, unless a newer one is known. The entries stay as they are. */
+  /** Records a complete snapshot, unless a newer one is known. Does not compact the log. */
   public void offer(SnapshotRef snapshot) {
     if (newestSnapshot == null || snapshot.slot() >= newestSnapshot.slot()) {
       newestSnapshot = snapshot;

@@ -30,7 +30,9 @@ public final class EventRing {
 
   private static final Origin NONE = new Origin(0, Integer.MAX_VALUE);
 
-  /** Event number n is at n modulo the length, which is a power of two. */
+  /**
+   * The retained events, indexed by event number modulo the array length, which is a power of two.
+   */
   private @Nullable Event[] events = {};
 
   private long first;
@@ -84,7 +86,7 @@ public final class EventRing {
     return (int) (number & (events.length - 1));
   }
 
-  /** Drops all events: the state is that of a snapshot now, or a recovery has cut the history. */
+  /** Drops all events after a snapshot is installed or a forced recovery discards history. */
   public void restart(long appliedIndex) {
     Arrays.fill(events, null);
     first = next;
@@ -93,7 +95,7 @@ public final class EventRing {
     changes++;
   }
 
-  /** Returns a counter that changes whenever the content does. */
+  /** Returns a counter that changes whenever events are added or dropped. */
   long changes() {
     return changes;
   }

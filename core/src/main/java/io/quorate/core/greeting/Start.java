@@ -3,7 +3,7 @@
 package io.quorate.core.greeting;
 
 /**
- * Identifies one start of a replica.
+ * Identifies one startup of a replica.
  *
  * @param generation the generation of its data directory; see {@link Starts}
  * @param number the count of starts on that directory, beginning at 1

@@ -19,7 +19,7 @@ public record Starts(long generation, long first, List<Long> ids) {
   /** The empty history. */
   public static final Starts NONE = new Starts(0, 1, List.of());
 
-  /** Copies the list. */
+  /** Makes an immutable copy of the list. */
   public Starts {
     ids = List.copyOf(ids);
   }

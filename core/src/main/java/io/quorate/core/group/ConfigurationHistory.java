@@ -67,7 +67,7 @@ public final class ConfigurationHistory {
     while (at > 0 && steps.get(at - 1).slot > entry.slot()) {
       at--;
     }
-    if (at > 0 && steps.get(at - 1).slot < entry.slot()) { // Otherwise it is already recorded.
+    if (at > 0 && steps.get(at - 1).slot < entry.slot()) { // Skip a slot that is already recorded.
       steps.add(at, new Step(entry.slot(), Configuration.decode(entry.body())));
     }
   }

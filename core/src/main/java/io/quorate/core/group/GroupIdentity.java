@@ -6,18 +6,18 @@ import java.util.HexFormat;
 
 /**
  * The group id: a random number that distinguishes groups with the same name. A group gets it from
- * its first leader and keeps it for life. A group that is restored from a backup gets a new one.
+ * its first leader and never changes it. A group that is restored from a backup gets a new one.
  *
  * @param value 0 if the id is not known; otherwise at least {@link #MIN}
  */
 public record GroupIdentity(long value) {
-  /** The smallest id. The 62 bits below it are random. */
+  /** The smallest valid id. The low 62 bits of an id are random. */
   public static final long MIN = 1L << 62;
 
-  /** Stands for the id of a group that has none yet, or whose replica does not report it. */
+  /** The placeholder for a group that has no id yet, or whose replica does not report the id. */
   public static final GroupIdentity UNKNOWN = new GroupIdentity(0);
 
-  /** The key of the id among the details of a replica's status. */
+  /** The key under which a replica's status details report the group id. */
   public static final String DETAIL = "group_id";
 
   /** Creates an id from 64 random bits. */

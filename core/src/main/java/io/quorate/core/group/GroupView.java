@@ -17,7 +17,7 @@ public record GroupView(long slot, Configuration configuration) {
     return new ByteWriter().putLong(slot).putRaw(configuration.encode()).toBytes();
   }
 
-  /** Reads what {@link #encode} wrote. */
+  /** Decodes the result of {@link #encode}. */
   public static GroupView decode(byte[] bytes) {
     return new GroupView(
         Bytes.getLong(bytes, 0), Configuration.decode(Arrays.copyOfRange(bytes, 8, bytes.length)));

@@ -189,7 +189,7 @@ public final class MembershipChangeRules {
       NodeId gone = member.inPlaceOf();
       if (member.part() == Part.JOINING && caughtUp.test(member.node())) {
         if (gone != null && isLastToStay(current, gone, outgoing)) {
-          continue; // Deferred, because one current voter must stay to lead this step.
+          continue; // Defer this promotion, because one current voter must remain to lead the step.
         }
         entering.add(member.node());
         if (gone != null && current.isVoter(gone)) {

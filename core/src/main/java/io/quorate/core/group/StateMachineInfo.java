@@ -9,6 +9,6 @@ package io.quorate.core.group;
  * @param verifiesResults whether it compares results with its peers
  */
 public record StateMachineInfo(int version, boolean verifiesResults) {
-  /** The announcement of a peer that makes none. */
+  /** The value for a peer that does not describe its state machine. */
   public static final StateMachineInfo NONE = new StateMachineInfo(0, false);
 }

@@ -23,7 +23,7 @@ public final class ByteReader<E extends Exception> {
    */
   public record Errors<X extends Exception>(
       Function<String, X> exception, String truncated, IntFunction<String> trailing) {
-    /** Returns the usual messages for a subject such as "the snapshot header". */
+    /** Returns the default error messages for the named input, such as "the snapshot header". */
     public static <X extends Exception> Errors<X> of(
         String subject, Function<String, X> exception) {
       return new Errors<>(
@@ -35,7 +35,7 @@ public final class ByteReader<E extends Exception> {
   private final Errors<E> errors;
   private int position;
 
-  /** Starts at the beginning of the array, which is not copied. */
+  /** Creates a reader at the start of the array. The array is not copied. */
   public ByteReader(byte[] bytes, Errors<E> errors) {
     this.bytes = bytes;
     this.errors = errors;
@@ -46,22 +46,22 @@ public final class ByteReader<E extends Exception> {
     return bytes[skip(1)] & 0xff;
   }
 
-  /** Reads four bytes. */
+  /** Reads a 32-bit integer. */
   public int getInt() throws E {
     return Bytes.getInt(bytes, skip(Integer.BYTES));
   }
 
-  /** Reads eight bytes. */
+  /** Reads a 64-bit integer. */
   public long getLong() throws E {
     return Bytes.getLong(bytes, skip(Long.BYTES));
   }
 
-  /** Reads 16 bytes. */
+  /** Reads a 16-byte UUID. */
   public UUID getUuid() throws E {
     return new UUID(getLong(), getLong());
   }
 
-  /** Reads 16 bytes. */
+  /** Reads a 16-byte chain hash. */
   public ChainHash getHash() throws E {
     return new ChainHash(getLong(), getLong());
   }
@@ -72,22 +72,22 @@ public final class ByteReader<E extends Exception> {
     return Arrays.copyOfRange(bytes, from, position);
   }
 
-  /** Reads an array with a four-byte length. */
+  /** Reads a byte array with a four-byte length prefix. */
   public byte[] getBytes() throws E {
     return getRaw(getInt());
   }
 
-  /** Reads a text with a four-byte length. */
+  /** Reads a string with a four-byte length prefix. */
   public String getText() throws E {
     return text(getInt());
   }
 
-  /** Reads a text with a two-byte, big-endian length. */
+  /** Reads a string with a two-byte, big-endian length prefix. */
   public String getShortText() throws E {
     return text(getByte() << 8 | getByte());
   }
 
-  /** Reads a text with a one-byte length. */
+  /** Reads a string with a one-byte length prefix. */
   public String getName() throws E {
     return text(getByte());
   }

@@ -17,7 +17,7 @@ public final class ByteWriter {
     this(64);
   }
 
-  /** Creates a writer that takes {@code capacity} bytes before it must grow. */
+  /** Creates a writer with the given initial capacity in bytes. */
   public ByteWriter(int capacity) {
     bytes = new byte[capacity];
   }
@@ -29,26 +29,26 @@ public final class ByteWriter {
     return this;
   }
 
-  /** Appends four bytes. */
+  /** Appends a 32-bit integer. */
   public ByteWriter putInt(int value) {
     int at = reserve(Integer.BYTES);
     Bytes.putInt(bytes, at, value);
     return this;
   }
 
-  /** Appends eight bytes. */
+  /** Appends a 64-bit integer. */
   public ByteWriter putLong(long value) {
     int at = reserve(Long.BYTES);
     Bytes.putLong(bytes, at, value);
     return this;
   }
 
-  /** Appends 16 bytes, the more significant half first. */
+  /** Appends a 16-byte UUID, most significant half first. */
   public ByteWriter putUuid(UUID value) {
     return putLong(value.getMostSignificantBits()).putLong(value.getLeastSignificantBits());
   }
 
-  /** Appends 16 bytes. */
+  /** Appends a 16-byte chain hash. */
   public ByteWriter putHash(ChainHash value) {
     return putLong(value.high()).putLong(value.low());
   }
@@ -93,12 +93,18 @@ public final class ByteWriter {
     return length;
   }
 
-  /** Returns the bytes written. A full buffer needs no copy, because another write replaces it. */
+  /**
+   * Returns the bytes written. A full buffer is returned without copying, because the next write
+   * would allocate a new buffer.
+   */
   public byte[] toBytes() {
     return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
-  /** Returns the offset of a new field. May replace {@link #bytes}, so read that afterwards. */
+  /**
+   * Reserves space for a field and returns its offset. This may reallocate {@link #bytes}, so read
+   * the array only after the call.
+   */
   private int reserve(int count) {
     int at = length;
     length += count;

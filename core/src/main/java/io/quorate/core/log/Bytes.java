@@ -6,7 +6,7 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 
-/** Fixed-width little-endian numbers in byte arrays: the one byte order of every Quorate format. */
+/** Reads and writes fixed-width integers in byte arrays. Quorate's formats are little-endian. */
 public final class Bytes {
   private static final VarHandle INT =
       MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
@@ -15,22 +15,22 @@ public final class Bytes {
 
   private Bytes() {}
 
-  /** Reads four bytes. */
+  /** Reads a 32-bit integer at the offset. */
   public static int getInt(byte[] bytes, int offset) {
     return (int) INT.get(bytes, offset);
   }
 
-  /** Writes four bytes. */
+  /** Writes a 32-bit integer at the offset. */
   public static void putInt(byte[] bytes, int offset, int value) {
     INT.set(bytes, offset, value);
   }
 
-  /** Reads eight bytes. */
+  /** Reads a 64-bit integer at the offset. */
   public static long getLong(byte[] bytes, int offset) {
     return (long) LONG.get(bytes, offset);
   }
 
-  /** Writes eight bytes. */
+  /** Writes a 64-bit integer at the offset. */
   public static void putLong(byte[] bytes, int offset, long value) {
     LONG.set(bytes, offset, value);
   }

@@ -6,14 +6,15 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 
 /**
- * H(slot): the first 128 bits of SHA-256 over an entry's header, which holds the hash of its body
- * and H(slot − 1). Equal hashes at one slot mean equal logs up to it.
+ * The hash of a log up to and including one slot, written H(slot). It is the first 128 bits of the
+ * SHA-256 of the entry's header, which contains the hash of the body and the previous chain hash.
+ * Two logs with the same hash at a slot are identical up to that slot.
  */
 public record ChainHash(long high, long low) {
   /** The size of an encoded hash. */
   public static final int BYTES = 16;
 
-  /** H(0), the parent hash of the first entry in a log. */
+  /** The parent hash of the first entry in a log. */
   public static final ChainHash ROOT = new ChainHash(0, 0);
 
   static ChainHash of(byte[] bytes, int offset, int length) {

@@ -22,8 +22,9 @@ public enum CommandKind {
    */
   EXPIRE_SESSIONS(6),
   /**
-   * Confirmed results of earlier commands, see {@code core.verify.ResultRecord}. Earlier releases
-   * logged the leader's digest with it; each side ignores the other's payload.
+   * Records confirmed results of earlier commands; see {@code core.verify.ResultRecord}. Earlier
+   * releases used this kind for the leader's digest. Old and new releases ignore each other's
+   * payloads.
    */
   DIGEST(7),
   /** Makes every replica take a snapshot after this entry. Proposed by the leader. */

@@ -217,17 +217,17 @@ public final class Entry {
     return Bytes.getLong(frame, TIME_AT);
   }
 
-  /** Returns the earliest consensus time of the next entry. */
+  /** Returns the minimum consensus time that the next entry may have. */
   public long timeFloorNanos() {
     return timeNanos() + Math.max(1, count());
   }
 
-  /** Returns H(slot − 1), the chain hash of the previous entry. */
+  /** Returns the chain hash of the previous entry. */
   public ChainHash parentHash() {
     return ChainHash.read(frame, PARENT_AT);
   }
 
-  /** Returns H(slot), which identifies this entry and all earlier ones. */
+  /** Returns the chain hash, which identifies this entry and all earlier ones. */
   public ChainHash hash() {
     return ChainHash.read(frame, HASH_AT);
   }

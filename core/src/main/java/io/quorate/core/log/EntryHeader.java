@@ -59,17 +59,17 @@ public final class EntryHeader {
     return Bytes.getLong(bytes, Entry.FIRST_INDEX_AT) + count();
   }
 
-  /** Returns the earliest consensus time of the next entry. */
+  /** Returns the minimum consensus time that the next entry may have. */
   public long timeFloorNanos() {
     return Bytes.getLong(bytes, Entry.TIME_AT) + Math.max(1, count());
   }
 
-  /** Returns H(slot − 1), the chain hash of the previous entry. */
+  /** Returns the chain hash of the previous entry. */
   public ChainHash parentHash() {
     return ChainHash.read(bytes, Entry.PARENT_AT);
   }
 
-  /** Returns H(slot), which identifies the entry and all earlier ones. */
+  /** Returns the chain hash, which identifies the entry and all earlier ones. */
   public ChainHash hash() {
     return ChainHash.read(bytes, Entry.HASH_AT);
   }

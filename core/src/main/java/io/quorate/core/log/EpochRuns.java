@@ -79,7 +79,7 @@ public final class EpochRuns {
     lastSlot = slot;
   }
 
-  /** Returns true if the log or its base has the slot. */
+  /** Returns true if the slot is in the log or is the base slot. */
   public boolean has(long slot) {
     return slot >= baseSlot && slot <= lastSlot;
   }

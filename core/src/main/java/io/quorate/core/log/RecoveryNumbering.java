@@ -7,20 +7,20 @@ package io.quorate.core.log;
  *
  * <p>Indexes, epochs and session ids (which are indexes) are fencing tokens. The group that was
  * lost has issued tokens that the surviving data does not contain, and so may other groups that
- * were recovered from the same or from other data. All they have in common is time. So both kinds
- * of numbers continue above a <em>floor</em>: the time of the recovery in microseconds since 1970,
- * in whole seconds. A jump relative to the data would not do: after two recoveries, the restore of
- * an older backup would go back.
+ * were recovered from the same or from other data. These groups share only the wall clock. Indexes
+ * and epochs therefore continue above a <em>floor</em>: the time of the recovery in microseconds
+ * since 1970, in whole seconds. Adding a fixed offset to the surviving numbers is not enough: after
+ * two recoveries, restoring an older backup would reuse tokens.
  *
  * <p>The floor is above all earlier tokens unless a group has, since its last recovery, averaged
  * more than a million commands or, with VSR, one change of voters per second. It stays below 2^53,
  * and thus exact in JSON and Prometheus, until the year 2255.
  */
 public final class RecoveryNumbering {
-  /** How many indexes, and how many epochs, belong to one second. */
+  /** The number of indexes and epochs reserved for each second of wall clock time. */
   public static final long PER_SECOND = 1_000_000;
 
-  /** The last second whose numbers are below 2^53. */
+  /** The last second since 1970 whose indexes and epochs are below 2^53. */
   public static final long SECOND_MAX = (1L << 53) / PER_SECOND - 1;
 
   private static final long MARGIN_SECONDS_MAX = 86_400;
@@ -37,8 +37,9 @@ public final class RecoveryNumbering {
    * @param index the last index in the data
    */
   public static long floor(long nowSecond, long writtenSecond, long epoch, long index) {
-    // An earlier recovery with a wrong clock has put the group ahead of the time. Only the lead
-    // that was left when the data was written is known, so later data gives a lower floor.
+    // An earlier recovery with a wrong clock may have put the epochs ahead of the wall clock. Only
+    // the offset that remained when the data was written is known, so later data gives a lower
+    // floor.
     long lead = Math.max(0, epoch / PER_SECOND - writtenSecond);
     long clock = nowSecond + lead;
     long reached = Math.max(writtenSecond + lead, index / PER_SECOND);
@@ -51,7 +52,7 @@ public final class RecoveryNumbering {
     return (reached + margin) * PER_SECOND;
   }
 
-  /** Returns true if going from one index to the next is the jump that a recovery makes. */
+  /** Returns true if the gap between two consecutive indexes matches a disaster recovery. */
   public static boolean isJump(long lastIndex, long nextIndex) {
     long floor = nextIndex - 1;
     return floor > lastIndex && floor % PER_SECOND == 0;

@@ -11,7 +11,8 @@ import java.util.Objects;
  * @param id the name of its files, built from the slot, epoch and a nonce; unique within the group
  * @param slot the last included slot
  * @param epoch the epoch of the entry at {@code slot}
- * @param hash H(slot), to which the rest of the log must link
+ * @param hash the chain hash up to and including {@code slot}, to which the rest of the log must
+ *     link
  * @param lastIndex the index of the last included command
  * @param timeFloorNanos the earliest consensus time of the next entry
  * @param configuration the body of the last included configuration entry, or empty if there is none

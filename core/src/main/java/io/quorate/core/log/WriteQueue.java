@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Tracks the writes in flight, in order, with the last slot that each makes durable. */
 public final class WriteQueue {
-  /** How long after the last write the commit marker is written on its own. */
+  /** The idle time after which the commit marker is persisted in a separate write. */
   private static final long COMMIT_MARKER_DELAY_NANOS = 50_000_000;
 
   private static final class PendingWrite {
@@ -50,7 +50,8 @@ public final class WriteQueue {
     }
     DurableWrite next =
         new DurableWrite(lastToken, hardState, repair, truncateFrom, base, append, committed);
-    if (!next.isNote()) { // Nothing waits for a commit marker.
+    // A write of only the commit marker is not tracked, because no caller waits for it.
+    if (!next.isNote()) {
       pending.addLast(new PendingWrite(lastToken, lastSlot, nowNanos));
     }
     commitMarker = committed;
@@ -63,7 +64,10 @@ public final class WriteQueue {
     commitMarker = committed;
   }
 
-  /** Returns true if the commit marker needs a write of its own. Normally other writes carry it. */
+  /**
+   * Returns true if the commit marker needs a separate write. Normally it is piggybacked on other
+   * writes.
+   */
   public boolean isCommitMarkerDue(long committed, long nowNanos) {
     return committed > commitMarker
         && pending.isEmpty()

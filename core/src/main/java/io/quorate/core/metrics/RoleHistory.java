@@ -57,7 +57,8 @@ public final class RoleHistory {
       return;
     }
     if (last >= 1 && leader == null && isSame(moments.get(last - 1).change(), change)) {
-      moments.remove(last); // Repeated elections must not evict the cause of the outage.
+      // Do not let repeated elections push the cause of the outage out of the history.
+      moments.remove(last);
       return;
     }
     add(new Moment(wallMillis, change));

@@ -43,7 +43,7 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
         }
       }
     } catch (NumberFormatException e) {
-      // Reported below.
+      // Fall through to the exception below.
     }
     throw new IllegalArgumentException(
         "invalid effect id \""

@@ -138,7 +138,10 @@ public final class Outbox {
     };
   }
 
-  /** Returns true if this attempt is the next to count. Two leaders may report the same attempt. */
+  /**
+   * Returns true if this is the effect's next unrecorded attempt. Two leaders may report the same
+   * attempt.
+   */
   private static boolean isNext(WaitingEffect effect, int attempt) {
     return !effect.dead() && attempt == effect.failures() + 1;
   }

@@ -4,7 +4,7 @@ package io.quorate.core.outbox;
 
 import io.quorate.api.statemachine.QueryContext;
 
-/** A read of timers and effects instead of the user's state machine. */
+/** A query that reads timers and side effects instead of the user's state machine. */
 @FunctionalInterface
 public interface OutboxQuery {
   /** Runs the query. The apply loop calls this between entries. */

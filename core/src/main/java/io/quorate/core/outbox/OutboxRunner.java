@@ -46,7 +46,7 @@ public final class OutboxRunner implements Actor {
   }
 
   private sealed interface Completion {
-    /** An attempt ended. */
+    /** Signals that an attempt to execute an effect has finished. */
     record AttemptEnded(Origin origin, long epoch, Settlement settlement) implements Completion {}
 
     /** The outcome of an attempt was applied, or must be resubmitted. */
@@ -205,7 +205,8 @@ public final class OutboxRunner implements Actor {
         .forEach((type, options) -> {
           int ofType = attempted.getOrDefault(type, 0);
           if (ofType < options.atOnce()) {
-            wanted.put(type, options.atOnce() + ofType); // Effects in progress are still due.
+            // Raise the limit, because the query also returns the effects that are in progress.
+            wanted.put(type, options.atOnce() + ofType);
           }
         });
     moreAtNanos = Long.MAX_VALUE;
@@ -226,8 +227,8 @@ public final class OutboxRunner implements Actor {
   }
 
   /**
-   * Returns true if this replica leads in the epoch. A read confirms that epoch only if this holds
-   * both before and after it.
+   * Returns true if this replica is the leader in the given epoch. A read confirms the epoch only
+   * if this is true both before and after the read.
    */
   private boolean leads(long leaderEpoch) {
     RoleChange current = role.get();
@@ -313,7 +314,7 @@ public final class OutboxRunner implements Actor {
     }
   }
 
-  /** Receives whether a call succeeded. */
+  /** A callback that is told whether a call succeeded. */
   private interface Listener {
     void ended(boolean withResult);
   }

@@ -57,7 +57,7 @@ public interface Backend {
   final class CannotRecover extends Exception {
     private static final long serialVersionUID = 1L;
 
-    /** Returns the refusal for a survivor whose log may be incomplete or outdated. */
+    /** Returns the exception for a surviving replica whose log may be incomplete or outdated. */
     public static CannotRecover whileRecovering(NodeId self) {
       return new CannotRecover(
           self

@@ -58,8 +58,8 @@ public interface CommandTracer {
    */
   record Led(long takenNanos, long proposedNanos) {
     /**
-     * Keeps the times in order. A turn reads the clock once, and may propose a batch opened after
-     * that.
+     * Ensures that the proposal time is not before the arrival time. The replica loop reads the
+     * clock once per turn, and may propose a batch that was opened after that reading.
      */
     public Led {
       proposedNanos = Math.max(takenNanos, proposedNanos);

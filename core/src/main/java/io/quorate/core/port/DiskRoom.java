@@ -15,7 +15,8 @@ public record DiskRoom(Level level, String text) {
     /** All writes are allowed. */
     ENOUGH,
     /**
-     * Only the reserve is left. It is used for writes that free space or keep the group running.
+     * Only the reserved space is left. It is used for writes that free space or keep the group
+     * running.
      */
     SCARCE,
     /** The reserve is almost exhausted. Only hard state, such as votes, may be written. */

@@ -34,7 +34,7 @@ public final class ObjectCounters {
     return values;
   }
 
-  /** Returns the first part of a counter's name. */
+  /** Returns the request type as it appears in counter names. */
   public static String kind(ObjectRequest request) {
     return switch (request) {
       case ObjectRequest.Get get -> "get";
@@ -46,7 +46,7 @@ public final class ObjectCounters {
     };
   }
 
-  /** Returns the second part of a counter's name. */
+  /** Returns the outcome as it appears in counter names. */
   public static String outcome(ObjectResult result) {
     return switch (result) {
       case ObjectResult.Stored stored -> "stored";

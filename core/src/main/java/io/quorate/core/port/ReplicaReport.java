@@ -44,16 +44,16 @@ public record ReplicaReport(
     List<RoleHistory.Moment> roles)
     implements ReplicaSummary {
 
-  /** The detail that is present while a running replica refuses clients, and gives the reason. */
+  /** The key of the status detail that explains why a running replica rejects clients. */
   public static final String SUSPENDED = "suspended";
 
-  /** The counter with the highest version that the replica's state machine supports. */
+  /** The name of the counter for the highest version that the state machine supports. */
   public static final String VERSION = "state_machine_version";
 
-  /** The counter with the version that is active at the replica's applied index. */
+  /** The name of the counter for the version that is active at the applied index. */
   public static final String ACTIVE_VERSION = "active_version";
 
-  /** The counter with the index up to which a majority has the same results. */
+  /** The name of the counter for the last index whose results a majority has confirmed. */
   public static final String VERIFIED_INDEX = "verified_index";
 
   /** Creates a report without role history. */

@@ -67,7 +67,7 @@ public interface SnapshotStore extends AutoCloseable {
    */
   void prune(int keep, List<SnapshotRef> pinned);
 
-  /** As {@link #prune(int, List)}, with nothing pinned. */
+  /** Like {@link #prune(int, List)}, with no pinned snapshots. */
   default void prune(int keep) {
     prune(keep, List.of());
   }

@@ -35,7 +35,7 @@ public sealed interface Event {
   record Submitted(Proposal proposal) implements Event {}
 
   /**
-   * Requests all reads of one turn that have the same consistency, which is never {@link
+   * A batch of reads with the same consistency level has arrived. The level is never {@link
    * ReadConsistency.Local}. The core responds with {@link Effects#answer} or {@link
    * Effects#rejectRead}.
    */
@@ -84,8 +84,9 @@ public sealed interface Event {
   record ObjectDone(long requestId, ObjectResult result) implements Event {}
 
   /**
-   * The free disk space crossed the reserve that is kept for the protocol's own writes. While space
-   * is low, the runtime rejects commands and the protocol prefers a leader that has space.
+   * Free disk space fell below, or rose above, the amount reserved for the protocol's own writes.
+   * While space is low, the runtime rejects commands and the protocol prefers a leader that has
+   * space.
    */
   record Room(boolean enough) implements Event {}
 

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The outcome of one attempt at an {@link ObjectRequest}. */
 public sealed interface ObjectResult {
-  /** Returns true if the attempt failed for a reason that may not affect the next one. */
+  /** Returns true if the failure is transient, so that a retry may succeed. */
   default boolean isTransient() {
     return this instanceof Unclear || this instanceof Throttled || this instanceof Conflict;
   }

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
  */
 public record Seat(
     GroupId group, NodeId self, List<NodeId> members, String address, RandomGenerator random) {
-  /** Creates a seat without an advertised address. */
+  /** Creates an instance without an advertised address. */
   public Seat(GroupId group, NodeId self, List<NodeId> members, RandomGenerator random) {
     this(group, self, members, "", random);
   }

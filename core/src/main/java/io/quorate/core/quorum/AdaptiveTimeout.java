@@ -73,7 +73,7 @@ public final class AdaptiveTimeout {
   }
 
   /**
-   * Returns true if this replica handled the timer due at {@code dueNanos} too late to trust it.
+   * Returns true if the timer due at {@code dueNanos} fired too late to indicate a peer failure.
    * The expected messages may have arrived and still be unread.
    */
   public boolean isTimerLate(long dueNanos, Now now) {

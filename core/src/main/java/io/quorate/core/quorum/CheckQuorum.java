@@ -21,7 +21,10 @@ final class CheckQuorum {
     this.heardNanos = now.monotonicNanos();
   }
 
-  /** Ignores silence up to this time, because the group was idle. See {@link Quiescence}. */
+  /**
+   * Excludes the period up to the given time from the timeout, because the group was idle. See
+   * {@link Quiescence}.
+   */
   void ignoreSilenceUntil(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {
       heardNanos = untilNanos;

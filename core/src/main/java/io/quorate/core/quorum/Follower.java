@@ -27,7 +27,7 @@ public abstract class Follower {
   /** Returns the last slot up to which the follower's log is durable and matches the leader's. */
   public abstract long match();
 
-  /** Returns one word for status reports, given the leader's last slot. */
+  /** Returns the follower's replication state as one word for status reports. */
   protected abstract String status(long lastSlot);
 
   /** Returns false while the follower's acknowledgements do not count towards a commit. */
@@ -65,7 +65,7 @@ public abstract class Follower {
     return transfer == null ? null : transfer.snapshot();
   }
 
-  /** Starts to send a snapshot, in place of any that is in flight. */
+  /** Starts sending a snapshot, replacing any transfer in progress. */
   public final void startSnapshot(SnapshotRef snapshot, int chunkBytes, Now now, Effects out) {
     transfer = new SnapshotTransfer(node, snapshot, chunkBytes, now, out);
     catchUp.begin(snapshot.slot());
@@ -76,14 +76,20 @@ public abstract class Follower {
     transfer = null;
   }
 
-  /** Classifies a chunk from disk. It may belong to a finished transfer or an earlier epoch. */
+  /**
+   * Handles a completed chunk read, and returns whether the chunk is ready to send, unexpected or
+   * no longer available. The chunk may belong to a finished transfer or an earlier epoch.
+   */
   public final SnapshotTransfer.ChunkStatus onChunkRead(Event.SnapshotChunk chunk, Now now) {
     return transfer == null || !transfer.snapshot().equals(chunk.snapshot())
         ? SnapshotTransfer.ChunkStatus.NOT_AWAITED
         : transfer.onRead(chunk.offset(), chunk.bytes(), now);
   }
 
-  /** Reads the chunk that the follower has asked for, or traces that the message is ignored. */
+  /**
+   * Handles a snapshot acknowledgement by reading the requested chunk. An unexpected
+   * acknowledgement is traced and ignored.
+   */
   public final void onSnapshotAck(
       String messageName, String snapshotId, long nextOffset, Now now, Effects out) {
     heard(now);

@@ -16,7 +16,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The followers of one leadership: their liveness, their disks and the log that they still need.
+ * Tracks a leader's followers: their liveness, their free disk space and the entries that they
+ * still need.
  *
  * @param <F> the protocol's record of a follower
  */
@@ -46,7 +47,9 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
     this.fullDisks = new FullDiskTracker(self);
   }
 
-  /** Tracks exactly the other members of a configuration, and returns those that are new. */
+  /**
+   * Adds and removes followers to match the configuration. Returns the followers that were added.
+   */
   public List<NodeId> update(Configuration members, Function<NodeId, F> create) {
     followers.removeIf(follower -> !members.has(follower.node()));
     List<NodeId> added = new ArrayList<>();
@@ -59,7 +62,7 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
     return added;
   }
 
-  /** Returns the list of followers itself, in which new ones come last. Callers may reorder it. */
+  /** Returns the internal list of followers, with new followers last. Callers may reorder it. */
   public List<F> all() {
     return followers;
   }
@@ -106,13 +109,18 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
         < timeoutNanos;
   }
 
-  /** Returns the last round that a voter has echoed. The leader counts with its own last round. */
+  /**
+   * Returns the last heartbeat round that a voter has acknowledged, or {@code ownRound} for the
+   * leader.
+   */
   public long roundOf(NodeId voter, long ownRound) {
     F follower = find(voter);
     return follower != null ? follower.round() : voter.equals(self) ? ownRound : 0;
   }
 
-  /** Returns true if every live follower has the whole log and has echoed the round. */
+  /**
+   * Returns true if every live follower has the whole log and has acknowledged the heartbeat round.
+   */
   boolean areCurrent(long round, Now now) {
     for (F follower : followers) {
       boolean current = follower.match() == log.last() && follower.round() == round;
@@ -149,7 +157,10 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
         holds -> protocol.quorumReached(voter -> holds.test(voter) ? 1 : 0) == 1);
   }
 
-  /** Returns true if a follower gets no entries: its disk is full and the others can commit. */
+  /**
+   * Returns true if replication to a follower is paused, because its disk is full and the other
+   * voters can commit without it.
+   */
   public boolean isPaused(F follower) {
     return fullDisks.shouldPause(follower.node());
   }
@@ -166,7 +177,10 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
         .toList();
   }
 
-  /** Returns the live successor with the longest log. One with a full disk is the last choice. */
+  /**
+   * Returns the live candidate for leadership transfer with the longest log. Followers with a full
+   * disk are chosen last.
+   */
   @Nullable NodeId bestSuccessor(Now now) {
     NodeId best = null;
     for (NodeId node : protocol.successors()) {
@@ -214,14 +228,17 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
     return pinned;
   }
 
-  /** Sends snapshot chunks again that were not acknowledged in time. */
+  /** Resends the snapshot chunks that were not acknowledged in time. */
   public void retrySnapshots(Now now, Effects out) {
     for (F follower : followers) {
       follower.retrySnapshot(timeoutNanos, now, out);
     }
   }
 
-  /** Ends transfers to dead followers, which would pin the log. One that returns must ask again. */
+  /**
+   * Aborts snapshot transfers to unresponsive followers, because the transfers would block
+   * compaction. A follower that comes back must request a snapshot again.
+   */
   public void abandonSnapshots(Now now) {
     for (F follower : followers) {
       if (now.monotonicNanos() - follower.contactNanos() > SNAPSHOT_TIMEOUTS * timeoutNanos) {

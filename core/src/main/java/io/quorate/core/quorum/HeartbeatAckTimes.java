@@ -5,23 +5,27 @@ package io.quorate.core.quorum;
 import java.util.Arrays;
 
 /**
- * Records when a follower echoed each round. A message that names an echo was sent after it, so the
- * follower can bound the message's age with its own clock, however long it was in flight.
+ * Records when a follower acknowledged each heartbeat round. A message from the leader that refers
+ * to an acknowledgement was sent after that acknowledgement. The follower can therefore bound the
+ * message's age with its own clock, regardless of network delay.
  */
 public final class HeartbeatAckTimes {
   private static final int HISTORY_SIZE = 128;
 
-  /** Too old to be fresh, but an age can still be subtracted without overflow. */
+  /** A timestamp in the distant past that can be used in subtractions without overflow. */
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private final long[] rounds = new long[HISTORY_SIZE];
   private final long[] nanos = new long[HISTORY_SIZE];
   private long epoch;
 
-  /** This round is not recorded, because the replica may have echoed it before a restart. */
+  /**
+   * The first round seen in this epoch. Its time is not recorded, because the replica may have
+   * acknowledged it before a restart.
+   */
   private long firstRound;
 
-  /** Records the first echo of a round. */
+  /** Records the first acknowledgement of a heartbeat round. */
   public void echo(long ofEpoch, long round, long nowNanos) {
     forget(ofEpoch);
     int at = (int) (round % HISTORY_SIZE);
@@ -34,7 +38,10 @@ public final class HeartbeatAckTimes {
     }
   }
 
-  /** Returns a local time before which the leader cannot have received the echo. */
+  /**
+   * Returns the earliest local time at which the leader can have received the round's
+   * acknowledgement.
+   */
   public long notBeforeNanos(long ofEpoch, long round) {
     int at = (int) (round % HISTORY_SIZE);
     return ofEpoch == epoch && round > 0 && rounds[at] == round ? nanos[at] : NEVER;

@@ -8,8 +8,8 @@ import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 
 /**
- * Schedules the heartbeat rounds of one leadership. A round starts after each interval, later if
- * the group is idle, and at once if a read needs one.
+ * Schedules a leader's heartbeat rounds. Rounds start at the heartbeat interval, less often if the
+ * group is idle, and immediately if a read needs confirmation.
  */
 public final class Heartbeats {
   private final LeaderProtocol protocol;
@@ -51,14 +51,20 @@ public final class Heartbeats {
     return rounds.confirmedAgeNanos(now.monotonicNanos());
   }
 
-  /** Starts a round, which announces an idle pause unless {@code pauseNanos} is 0. */
+  /**
+   * Starts a heartbeat round. A non-zero {@code pauseNanos} announces that the next heartbeat is
+   * delayed because the group is idle.
+   */
   public void startRound(long pauseNanos, Now now, Effects out) {
     rounds.begin(followers.commit(), now.monotonicNanos());
     protocol.sendHeartbeats(pauseNanos, now, out);
     confirmRounds(now, out);
   }
 
-  /** Answers the reads whose round a quorum has echoed. Call this after each echo. */
+  /**
+   * Answers the reads whose heartbeat round a quorum has acknowledged. Call this after each
+   * acknowledgement.
+   */
   public void confirmRounds(Now now, Effects out) {
     rounds.confirm(confirmedRound(), out);
     startRoundForReads(now, out);
@@ -96,7 +102,7 @@ public final class Heartbeats {
     startRoundForReads(now, out);
   }
 
-  /** Returns true if no quorum was heard for too long. Call this once per tick. */
+  /** Returns true if no quorum has responded within the timeout. Call this once per tick. */
   public boolean hasLostQuorum(Now now) {
     long heardNanos =
         protocol.quorumReached(voter -> {
@@ -107,7 +113,10 @@ public final class Heartbeats {
     return checkQuorum.hasTimedOut(heardNanos, deadlineNanos, now);
   }
 
-  /** Sets the next deadline, and returns the pause. A pause needs all live followers up to date. */
+  /**
+   * Schedules the next heartbeat, and returns its extra delay if the group is idle. The heartbeat
+   * is delayed only if all live followers are up to date.
+   */
   long schedule(boolean leaderIdle, Now now) {
     boolean idle =
         leaderIdle
@@ -119,7 +128,7 @@ public final class Heartbeats {
     return pauseNanos;
   }
 
-  /** Ends an idle pause. */
+  /** Resumes regular heartbeats after the group has been idle. */
   void wake(Now now) {
     quiescence.end(now);
     deadlineNanos = Math.min(deadlineNanos, now.monotonicNanos() + intervalNanos);

@@ -17,8 +17,8 @@ public final class InFlightWindow {
   private long bytes;
 
   /**
-   * A backlog above this size, or above a quarter of the byte limit, delays later messages on a
-   * slow link.
+   * The backlog size that delays later messages on a slow link. A quarter of the byte limit is used
+   * instead if that is smaller.
    */
   private static final long CONGESTION_BYTES = 64 << 10;
 

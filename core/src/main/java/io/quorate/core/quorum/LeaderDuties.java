@@ -37,7 +37,7 @@ public final class LeaderDuties<F extends Follower> {
   private @Nullable String resignation;
 
   /**
-   * Starts without followers. This does not call the protocol.
+   * Creates an instance without followers. The constructor does not call the protocol.
    *
    * @param transferRule the protocol's name for leadership transfer in traces
    */
@@ -63,12 +63,12 @@ public final class LeaderDuties<F extends Follower> {
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }
 
-  /** Returns the followers of this leadership. */
+  /** Returns the leader's follower tracker. */
   public Followers<F> followers() {
     return followers;
   }
 
-  /** Returns the heartbeats of this leadership. */
+  /** Returns the leader's heartbeat scheduler. */
   public Heartbeats heartbeats() {
     return heartbeats;
   }
@@ -95,7 +95,10 @@ public final class LeaderDuties<F extends Follower> {
     }
   }
 
-  /** Counts an entry for back-pressure. Call this for every entry that the leader appends. */
+  /**
+   * Adds an entry to the uncommitted bytes that trigger back-pressure. Call this for every entry
+   * that the leader appends.
+   */
   public void onAppended(Entry entry) {
     uncommittedBytes += entry.sizeBytes();
   }
@@ -222,7 +225,7 @@ public final class LeaderDuties<F extends Follower> {
     return resignation == null && now.monotonicNanos() >= heartbeats.deadlineNanos();
   }
 
-  /** Schedules the heartbeat after the one that is due, and returns the idle pause to announce. */
+  /** Schedules the next heartbeat, and returns the extra delay to announce if the group is idle. */
   public long scheduleHeartbeat(Now now) {
     boolean idle = log.commit() == log.last() && isReady() && members.next(now) == null;
     return heartbeats.schedule(idle, now);
@@ -238,7 +241,10 @@ public final class LeaderDuties<F extends Follower> {
     return resignation;
   }
 
-  /** Answers all waiting requests. Proposed entries may or may not survive. */
+  /**
+   * Answers all waiting requests when the leader steps down. Proposed entries may or may not be
+   * committed later.
+   */
   void end(Effects out) {
     rounds.refuseAll(Refusal.notLeader(null), out);
     members.end(out);

@@ -13,9 +13,7 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The steps of a leader that depend on its protocol. {@link LeaderDuties} decides when they run.
- */
+/** The protocol-specific operations of a leader. {@link LeaderDuties} decides when they run. */
 public interface LeaderProtocol {
   /** Returns the largest value that a commit quorum has reached, given the value of each voter. */
   long quorumReached(ToLongFunction<NodeId> valueOf);
@@ -36,7 +34,9 @@ public interface LeaderProtocol {
   /** Notifies a follower that its read may be served from any state that has applied the slot. */
   void answerRead(NodeId follower, long requestId, long slot, Effects out);
 
-  /** Returns the followers that may take over. Among equally good ones, the first is chosen. */
+  /**
+   * Returns the followers that are eligible for leadership transfer. Ties are broken by list order.
+   */
   List<NodeId> successors();
 
   /** Asks a successor that has the whole log to take over. */

@@ -11,7 +11,7 @@ package io.quorate.core.quorum;
  * @param leaseNanos how long no other replica can lead after a confirmed round; 0 without leases
  * @param idlePauseNanos the extra time between the heartbeats of an idle group; 0 for none
  * @param batchesInFlightMax the number of uncommitted entries at which back-pressure starts
- * @param uncommittedBytesMax their size at which back-pressure starts
+ * @param uncommittedBytesMax the total size of uncommitted entries at which back-pressure starts
  */
 public record LeaderSettings(
     long heartbeatNanos,

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeadershipTransfer {
   /**
-   * The request id of a transfer that the leader starts because of its own disk. No operator is
-   * waiting.
+   * The request id of a transfer that the leader starts because its disk is full or stalled. No
+   * operator is waiting for a response.
    */
   static final long AUTOMATIC = -1;
 

@@ -2,11 +2,13 @@
 
 package io.quorate.core.quorum;
 
-/** Numbers the reads from the log on disk, so that each result can be matched to its request. */
+/**
+ * Generates ids for reads of the on-disk log, so that each result can be matched to its request.
+ */
 public final class LoadIdGenerator {
   private long last;
 
-  /** Starts at 1, so that 0 can mean "no load". */
+  /** Creates a generator whose ids start at 1, so that 0 can mean "no load". */
   public LoadIdGenerator() {}
 
   /** Returns an unused id. */

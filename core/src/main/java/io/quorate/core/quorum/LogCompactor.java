@@ -33,7 +33,9 @@ public final class LogCompactor {
     return hash != null;
   }
 
-  /** Reads the entry at the cut. This replaces an earlier load. */
+  /**
+   * Starts reading the last entry to be compacted, to obtain its hash. Supersedes any earlier read.
+   */
   public void load(long cut, long id, Effects out) {
     loadId = id;
     loadingCut = cut;
@@ -45,7 +47,10 @@ public final class LogCompactor {
     return loadId != 0;
   }
 
-  /** Finishes the compaction. Returns false if the load had another purpose. */
+  /**
+   * Finishes the compaction once the entry has been read. Returns false if this compactor did not
+   * request the read.
+   */
   public boolean onLoaded(long id, List<Entry> entries) {
     if (id != loadId) {
       return false;

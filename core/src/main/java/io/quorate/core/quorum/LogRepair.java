@@ -40,7 +40,7 @@ public final class LogRepair {
   private @Nullable NodeId successor;
 
   /**
-   * Creates an idle repair.
+   * Creates an instance with no repair in progress.
    *
    * @param rule the protocol's name for repair in traces
    * @param timeoutNanos how long to wait for one voter's reply
@@ -72,7 +72,10 @@ public final class LogRepair {
     return true;
   }
 
-  /** Asks the next voter if a request is due. Returns true if one was sent. */
+  /**
+   * Requests the damaged entries from the next voter if a request is due. Returns true if a request
+   * was sent.
+   */
   public boolean tick(Now now, Effects out) {
     if (now.monotonicNanos() < deadlineNanos) {
       return false;
@@ -93,7 +96,7 @@ public final class LogRepair {
     return true;
   }
 
-  /** Takes the entries of a reply, and returns those that replaced a damaged one. */
+  /** Handles a repair response, and returns the entries that replaced damaged ones. */
   public List<Entry> onEntries(List<Entry> entries, Now now, Effects out) {
     List<Entry> repaired = new ArrayList<>();
     for (Entry entry : entries) {
@@ -103,7 +106,8 @@ public final class LogRepair {
     }
     if (!repaired.isEmpty()) {
       out.trace(new Trace.Noted(rule, "repaired " + repaired.size() + " damaged entries"));
-      turn--; // The same voter may have more.
+      // Ask the same voter again immediately, because it may have more of the damaged entries.
+      turn--;
       deadlineNanos = now.monotonicNanos();
     }
     return repaired;
@@ -111,7 +115,8 @@ public final class LogRepair {
 
   /**
    * Requests a snapshot for a needed slot that {@code holder} has compacted. Only leaders send
-   * snapshots, so a leader must yield. Rule: Let another lead who has what is needed.
+   * snapshots, so a leader must first transfer leadership. Rule: Let another lead who has what is
+   * needed.
    */
   public void requestSnapshot(NodeId holder, long slot, Effects out) {
     NodeId leader = state.leader();
@@ -122,7 +127,10 @@ public final class LogRepair {
     }
   }
 
-  /** Returns the replica to which the leader should yield, once, or null if there is none. */
+  /**
+   * Returns and clears the replica to which leadership should be transferred, or null if there is
+   * none.
+   */
   public @Nullable NodeId takeSuccessor() {
     NodeId next = successor;
     successor = null;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms reads with the heartbeat rounds of one leader in one epoch (Raft dissertation §6.4). A
- * round that a majority echoes proves that this replica was still the leader when the round
+ * round that a majority acknowledges proves that this replica was still the leader when the round
  * started. All reads that had arrived by then are served at the commit slot of that time. Only one
  * round carries reads at a time. Rule: Serve a read by a later round.
  *
@@ -125,7 +125,8 @@ final class ReadIndexTracker {
   }
 
   /**
-   * Records that a majority has echoed round {@code reached}, and answers the reads waiting for it.
+   * Records that a majority has acknowledged round {@code reached}, and answers the reads waiting
+   * for it.
    */
   void confirm(long reached, Effects out) {
     Check.that(

@@ -35,7 +35,7 @@ public interface ReplicaLog {
   /** Writes the changes of this step, together with the messages that wait for them. */
   void flush(Now now, Effects out);
 
-  /** Returns the end of the log that is in memory. */
+  /** Returns the in-memory tail of the log. */
   default LogView window() {
     return entries().window();
   }
@@ -50,7 +50,7 @@ public interface ReplicaLog {
     return entries().last();
   }
 
-  /** Returns the last slot up to which this replica's copy counts for a commit. */
+  /** Returns the last slot up to which this replica counts towards a commit quorum. */
   default long durable() {
     return entries().durable();
   }
@@ -65,7 +65,7 @@ public interface ReplicaLog {
     return entries().commit();
   }
 
-  /** Returns the earliest consensus time of the next entry. */
+  /** Returns the minimum consensus time that the next entry may have. */
   default long timeFloorNanos() {
     return entries().timeFloorNanos();
   }
@@ -85,7 +85,7 @@ public interface ReplicaLog {
     return entries().membersUnread();
   }
 
-  /** Returns true if the log or its base has the slot. */
+  /** Returns true if the slot is in the log or is the base slot. */
   default boolean has(long slot) {
     return entries().has(slot);
   }
@@ -135,12 +135,14 @@ public interface ReplicaLog {
     entries().release(message);
   }
 
-  /** Records that writes up to the token are durable. Returns true if one was a repair. */
+  /**
+   * Records that writes up to the token are durable. Returns true if any of them repaired an entry.
+   */
   default boolean persisted(long token) {
     return entries().persisted(token);
   }
 
-  /** Shrinks the window. Entries stay until they are durable and committed. */
+  /** Evicts old entries from memory. Entries stay until they are durable and committed. */
   default void evict() {
     entries().evict();
   }
@@ -178,7 +180,7 @@ public interface ReplicaLog {
     return entry;
   }
 
-  /** Seals an entry without commands in the same way. */
+  /** Creates the next entry of the current epoch without commands. Does not append it. */
   default Entry seal(EntryKind kind, byte[] body, long timeNanos) {
     return Entry.control(
         kind, last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash(), body);

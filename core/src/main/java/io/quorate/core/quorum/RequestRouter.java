@@ -21,8 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the runtime's requests to one replica. While the replica leads, they go to its {@link
- * LeaderDuties}. Otherwise reads are forwarded, and the rest is refused with the leader's name.
+ * Routes the runtime's requests for one replica. On the leader, they go to {@link LeaderDuties}. On
+ * other replicas, reads are forwarded to the leader and other requests are rejected with a leader
+ * hint.
  */
 public final class RequestRouter {
   private final String backend;
@@ -34,7 +35,7 @@ public final class RequestRouter {
   private @Nullable Configuration announced;
 
   /**
-   * Starts as a follower.
+   * Creates a router for a replica that is not yet the leader.
    *
    * @param backend the name of the protocol's configuration section
    */
@@ -51,13 +52,15 @@ public final class RequestRouter {
     this.reads = reads;
   }
 
-  /** Routes requests to a new leadership, and refuses the reads that were forwarded. */
+  /**
+   * Starts routing requests to this replica's leader state, and rejects pending forwarded reads.
+   */
   public void lead(LeaderDuties<?> duties, Effects out) {
     reads.refuseAll(out);
     leader = duties;
   }
 
-  /** Ends the leadership, if there is one, and answers the requests that wait for it. */
+  /** Discards the leader state, if any, and answers its pending requests. */
   public void stepDown(Effects out) {
     if (leader != null) {
       leader.end(out);
@@ -65,7 +68,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Ends a leader's idle pause, unless the input only completes earlier work. */
+  /** Resumes regular heartbeats on an idle leader, unless the input only completes earlier work. */
   public void wake(Event event, Predicate<ProtocolMessage> isAcknowledgement, Now now) {
     if (leader == null) {
       return;
@@ -107,7 +110,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Answers forwarded reads with the leader's reply, or traces that the message is ignored. */
+  /** Completes forwarded reads with the leader's reply. An outdated reply is traced and ignored. */
   public void onReadReply(
       NodeId from, String messageName, long requestId, long slot, Now now, Effects out) {
     if (!reads.onReply(from, requestId, slot, now, out)) {
@@ -155,7 +158,7 @@ public final class RequestRouter {
   }
 
   /** Reports the members to the runtime if they have changed. */
-  @SuppressWarnings("ReferenceEquality") // This runs in every step, and a repetition is harmless.
+  @SuppressWarnings("ReferenceEquality") // Runs in every step; a duplicate report is harmless.
   public void announceMembers(Configuration members, Effects out) {
     if (members != announced) {
       announced = members;

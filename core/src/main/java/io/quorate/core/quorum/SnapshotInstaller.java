@@ -13,7 +13,10 @@ import java.util.function.BiConsumer;
 
 /** Receives a snapshot from the leader and restarts the log after it (Raft paper §7). */
 public final class SnapshotInstaller {
-  /** A log that a snapshot alone can replace. VSR's cannot: it also needs the log of the view. */
+  /**
+   * A log that can be reset from a snapshot alone. VSR does not use this interface, because it also
+   * needs the log of the current view.
+   */
   public interface Log extends ReplicaLog {
     /** Returns true if an entry of another epoch is known to be committed at the slot. */
     boolean contradicts(long slot, long epoch);

@@ -50,7 +50,10 @@ public final class SnapshotTransfer {
     NEXT
   }
 
-  /** Classifies a chunk that was read from disk. */
+  /**
+   * Handles a completed chunk read. Returns whether the chunk is ready to send, unexpected or no
+   * longer available.
+   */
   public ChunkStatus onRead(long readOffset, byte[] bytes, Now now) {
     if (!reading || readOffset != offset) {
       return ChunkStatus.NOT_AWAITED;

@@ -7,7 +7,10 @@ import io.quorate.api.Role;
 import io.quorate.core.check.Check;
 import org.jspecify.annotations.Nullable;
 
-/** The state that a replica of any protocol loses in a restart. Each protocol adds its phases. */
+/**
+ * The in-memory replica state that all protocols share, which is lost on restart. Each protocol
+ * adds its own phases.
+ */
 public abstract class VolatileState {
   /** A time so far back that every timeout since then has expired. */
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -19,7 +22,7 @@ public abstract class VolatileState {
   private long freshNanos = NEVER;
   private boolean diskFull;
 
-  /** Starts without a leader. */
+  /** Creates the state with no known leader. */
   protected VolatileState(NodeId self) {
     this.self = self;
   }
@@ -47,7 +50,10 @@ public abstract class VolatileState {
     return reason;
   }
 
-  /** Records a change of phase. The leader is this replica if and only if the phase leads. */
+  /**
+   * Records a phase change. {@code nextLeader} must be this replica if and only if {@code leading}
+   * is true.
+   */
   protected final void changePhase(boolean leading, @Nullable NodeId nextLeader, String why) {
     Check.that(
         leading == self.equals(nextLeader),
@@ -58,7 +64,9 @@ public abstract class VolatileState {
     reason = why;
   }
 
-  /** Returns true if the leader was heard within {@code nanos}, or if this replica leads. */
+  /**
+   * Returns true if this replica is the leader or has heard from the leader within {@code nanos}.
+   */
   public final boolean heardLeaderWithin(long nanos, long nowNanos) {
     return leads() || nowNanos - leaderContactNanos < nanos;
   }
@@ -73,7 +81,10 @@ public abstract class VolatileState {
     leaderContactNanos = NEVER;
   }
 
-  /** Records that this replica knows all commits that a confirmed leader had made by that time. */
+  /**
+   * Records that this replica's commit slot was up to date with a confirmed leader at the given
+   * time.
+   */
   public final void freshAt(long nanos) {
     freshNanos = Math.max(freshNanos, nanos);
   }
@@ -83,7 +94,10 @@ public abstract class VolatileState {
     return nowNanos - freshNanos;
   }
 
-  /** Returns true if the disk has space for little more than votes. */
+  /**
+   * Returns true if the disk is so full that its remaining space is reserved for essential writes,
+   * such as votes.
+   */
   public final boolean diskFull() {
     return diskFull;
   }

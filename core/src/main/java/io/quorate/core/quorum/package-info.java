@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The parts of a replica that Raft, VSR and Paxos share, because no paper prescribes
- * them. They are pure and know no message of any protocol.
+ * Internal: The replica components that Raft, VSR and Paxos share. They perform no I/O and do not
+ * depend on any protocol's messages.
  *
  * <p>Starting points: {@link io.quorate.core.quorum.LeaderDuties} and {@link
  * io.quorate.core.quorum.RequestRouter}.

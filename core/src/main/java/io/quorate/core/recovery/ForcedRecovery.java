@@ -25,8 +25,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the log of a last survivor into that of a group of one. The whole log is committed, and
- * indexes and epochs continue above the {@linkplain RecoveryNumbering floor}.
+ * Converts the log of the last surviving replica into the log of a single-member group. The whole
+ * log is committed, and indexes and epochs continue above the {@linkplain RecoveryNumbering floor}.
  *
  * <p>The entries after the last known commit are kept, because they may have been acknowledged. But
  * the lost majority may also have replaced them, and given their indexes to other commands. So the
@@ -81,9 +81,9 @@ public final class ForcedRecovery {
   }
 
   /**
-   * Reads the survivor's files without changing them.
+   * Plans the recovery by reading the surviving replica's files. Does not modify them.
    *
-   * @param log not recovered yet
+   * @param log the log store, on which {@code recover} must not have been called yet
    * @param nowSecond see {@link RecoveryNumbering#floor}
    * @throws Backend.CannotRecover if this replica cannot continue alone, or does not need to
    */
@@ -122,9 +122,9 @@ public final class ForcedRecovery {
   }
 
   /**
-   * Returns true if this replica is already the only voter. The members file alone cannot show
-   * that: it is ahead of the log after an interrupted recovery, and behind it while a second voter
-   * is being added.
+   * Returns true if this replica is already the only voter. The members file alone is not
+   * sufficient, because it is ahead of the log after an interrupted recovery, and behind it while a
+   * second voter is being added.
    */
   private static boolean isAlone(NodeId self, Membership membership, DurableState found) {
     List<NodeId> only = List.of(self);
@@ -135,8 +135,8 @@ public final class ForcedRecovery {
   }
 
   /**
-   * Returns the snapshot that replaces the whole log; null if there is none. That happens when a
-   * replica dies after it has received a snapshot, and before it has dropped its log.
+   * Returns the snapshot that supersedes the whole log, or null if there is none. Such a snapshot
+   * exists if the replica crashed after receiving it but before discarding the log.
    */
   private static @Nullable SnapshotRef replacement(DurableState found) {
     SnapshotRef snapshot = found.snapshot();
@@ -215,11 +215,12 @@ public final class ForcedRecovery {
   /**
    * Makes the survivor the only member. If this is interrupted, it can be planned and run again.
    *
-   * @param lineage random and not 0; the former members are rejected because they do not have it
+   * @param lineage a random non-zero id of the recovered group, used to fence former members
    */
   public void execute(long lineage) {
     Entry configuration = alone.configuration();
-    // This comes first: without the entries the replica finds no majority, which is safe.
+    // Update the members file first. After a crash before the log write, the replica cannot reach a
+    // majority, which is safe.
     membership.forceSingleMember(configuration, lineage);
     log.write(
         List.of(

@@ -24,9 +24,9 @@ import java.util.List;
  * The initial state of a group that is restored from a backup: the backup's snapshot under the new
  * group's name, without the old members, and with the last index moved up to the floor.
  *
- * @param group name of the new group
- * @param restore number of the restore, the same for all members
- * @param floor indexes and epochs continue above it, see {@link RecoveryNumbering}
+ * @param group the name of the new group
+ * @param restore the restore number, which is the same for all members
+ * @param floor the number above which indexes and epochs continue; see {@link RecoveryNumbering}
  */
 public record RestoreBootstrap(GroupId group, long restore, long floor) {
 
@@ -61,14 +61,14 @@ public record RestoreBootstrap(GroupId group, long restore, long floor) {
         new byte[0]);
   }
 
-  /** Makes an empty log begin after the saved snapshot. */
+  /** Initializes an empty log that starts after the saved snapshot. */
   public static void writeLog(LogStore log, SnapshotRef saved, byte[] hardState) {
     long token = log.recover(null, 1).head().slot() + 1;
     log.write(List.of(new DurableWrite(token, hardState, 0, saved.base(), List.of())));
   }
 
   /**
-   * Writes a member's record of the others. The record depends on the floor, so members that were
+   * Writes the members file of one replica. Its content depends on the floor, so members that were
    * prepared by releases with different numbering reject each other instead of diverging.
    *
    * @param backupSha256 checksum of the backup's content

@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default executor of callbacks. One virtual thread runs a whole batch of tasks, and a task
- * that blocks still delays no other.
+ * The default executor for callbacks. One virtual thread runs a whole batch of tasks, but a
+ * blocking task does not delay the other tasks.
  *
  * <p>Invariant: outside {@link #collect}, while a task is queued, a standby thread has been started
  * and has not taken a task yet. The scheduler runs it as soon as a carrier is free, which is at the
@@ -23,7 +23,10 @@ public final class CallbackExecutor implements Executor {
 
   private static final String THREAD_NAME = "quorate-callback";
 
-  /** Virtual threads are not preempted, so each makes way for the application's after a batch. */
+  /**
+   * The maximum number of tasks per batch. Virtual threads are not preempted, so this limit keeps
+   * them from starving the application's threads.
+   */
   private static final int BATCH_TASKS_MAX = 256;
 
   /** Not null while a thread is inside {@link #collect}. */
@@ -67,7 +70,7 @@ public final class CallbackExecutor implements Executor {
       try {
         threads.newThread(this::runBatch).start();
       } catch (OutOfMemoryError e) {
-        standby.set(false); // The next task tries again.
+        standby.set(false); // The next submitted task tries to start a thread again.
         throw e;
       }
     }
@@ -79,7 +82,8 @@ public final class CallbackExecutor implements Executor {
     for (int i = 0; i < BATCH_TASKS_MAX && (task = tasks.poll()) != null; i++) {
       ensureStandby();
       task.run();
-      boolean unused = Thread.interrupted(); // One task's interrupt must not reach the next.
+      // Clear the interrupt flag, so that it does not affect the next task.
+      boolean unused = Thread.interrupted();
     }
   }
 }

@@ -186,7 +186,7 @@ public final class ThreadHost implements ActorHost {
       try {
         for (int given = 0; ; given++) {
           if (closed || given == limit) {
-            handed = true; // The dedicated thread continues or exits.
+            handed = true; // Hand over to the dedicated thread, which runs the next turn or exits.
             wakeThread();
             return !closed;
           }
@@ -210,7 +210,7 @@ public final class ThreadHost implements ActorHost {
         closed = true;
         try {
           onFailure.onFailure(failure);
-        } finally { // Otherwise close() would wait forever.
+        } finally { // Wake the dedicated thread, or close() would wait forever.
           handed = true;
           wakeThread();
         }

@@ -19,7 +19,7 @@ public final class ExpireSessions {
     return payload;
   }
 
-  /** Decodes a payload; throws {@link IllegalArgumentException} on anything malformed. */
+  /** Decodes a payload; throws {@link IllegalArgumentException} if the input is malformed. */
   public static long decode(byte[] payload) {
     if (payload.length != Long.BYTES) {
       throw new IllegalArgumentException(

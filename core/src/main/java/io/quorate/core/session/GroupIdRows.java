@@ -30,18 +30,21 @@ public record GroupIdRows(GroupIdentity current, List<GroupIdentity> ids, List<L
   static final Nonce CURRENT = new Nonce(RESERVED, 0);
   static final Nonce LAST = new Nonce(RESERVED, -1);
 
-  /** Copies the lists. */
+  /** Makes immutable copies of the lists. */
   public GroupIdRows {
     ids = List.copyOf(ids);
     sessions = List.copyOf(sessions);
   }
 
-  /** Returns the payload of the command that gives a group this id, unless it has one. */
+  /**
+   * Returns the payload of the command that assigns this group id. The command has no effect if the
+   * group already has an id.
+   */
   public static byte[] proposal(GroupIdentity id) {
     return new OpenSession(CURRENT, SessionOptions.Order.SUBMISSION, id.value()).encode();
   }
 
-  /** Returns true if a request to open a session names a reserved nonce. */
+  /** Returns true if a request to open a session uses a reserved nonce. */
   public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == OpenSession.BYTES
         && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;
@@ -49,7 +52,7 @@ public record GroupIdRows(GroupIdentity current, List<GroupIdentity> ids, List<L
 
   /**
    * Converts an encoded session for a group that is restored from a backup: the current id becomes
-   * an earlier one. All other rows are returned unchanged.
+   * a former id. All other rows are returned unchanged.
    *
    * @throws IllegalArgumentException if the row is malformed
    */

@@ -20,7 +20,7 @@ public final class KeepAlive {
     return payload;
   }
 
-  /** Decodes ids; throws {@link IllegalArgumentException} on anything malformed. */
+  /** Decodes ids; throws {@link IllegalArgumentException} if the input is malformed. */
   public static long[] decode(byte[] payload) {
     if (payload.length % Long.BYTES != 0) {
       throw new IllegalArgumentException(

@@ -108,7 +108,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
     return payload;
   }
 
-  /** Decodes a payload; throws {@link IllegalArgumentException} on anything malformed. */
+  /** Decodes a payload; throws {@link IllegalArgumentException} if the input is malformed. */
   public static OpenSession decode(byte[] payload) {
     if (payload.length != BYTES) {
       throw new IllegalArgumentException(

@@ -39,7 +39,7 @@ final class SessionCodec {
   /**
    * Encodes a session.
    *
-   * @param withTexts false leaves out the texts of failures, which may differ between JVMs
+   * @param withTexts whether to include failure messages, which may differ between JVMs
    */
   static byte[] encode(Session session, boolean withTexts) {
     ResultCache window = session.window;
@@ -65,7 +65,7 @@ final class SessionCodec {
     return out.toBytes();
   }
 
-  /** Decodes a session; throws {@link IllegalArgumentException} on anything malformed. */
+  /** Decodes a session; throws {@link IllegalArgumentException} if the input is malformed. */
   static Session decode(byte[] bytes, int generation) {
     require(bytes.length >= HEADER_BYTES, "the header is truncated");
     long acknowledgedBelow = Bytes.getLong(bytes, 48);

@@ -46,15 +46,15 @@ public final class SessionTable {
   public enum Verdict {
     /** The command is new. The caller must execute it and record the result. */
     EXECUTE,
-    /** Executed earlier; {@link #repeated()} has the result. */
+    /** The command was already executed, and {@link #repeated()} returns its result. */
     REPEATED_RESULT,
-    /** Failed earlier; {@link #repeated()} has the text. */
+    /** The command has already failed, and {@link #repeated()} returns its error message. */
     REPEATED_FAILURE,
-    /** Executed earlier, but the result did not fit in the cache. */
+    /** The command was already executed, but its result did not fit in the cache. */
     RESULT_DROPPED,
     /** The client has already acknowledged this sequence number. */
     STALE_SEQUENCE,
-    /** Its predecessor in an ordered session is missing. */
+    /** The previous command in an ordered session is missing. */
     OUT_OF_ORDER,
     /** The sequence number is too far ahead of the acknowledgement. */
     WINDOW_FULL,
@@ -72,7 +72,7 @@ public final class SessionTable {
   /** The time of the last leader's takeover. Earlier inactivity does not count. */
   private long graceNanos = Long.MIN_VALUE;
 
-  /** A lower bound of all deadlines; not part of the state. */
+  /** A lower bound for all session deadlines. It is not part of the replicated state. */
   private long earliestExpiryNanos = Long.MAX_VALUE;
 
   /** Rows of older generations belong to a {@link FrozenSessions} and are copied before a write. */
@@ -98,12 +98,14 @@ public final class SessionTable {
     return sessions.size() - identity.sessions().size() - versionRows;
   }
 
-  /** Returns the active version of the state machine, see {@link VersionRows}. */
+  /** Returns the active version of the state machine; see {@link VersionRows}. */
   public int version() {
     return version;
   }
 
-  /** Returns the rows that hold the group id; the same instance until they change. */
+  /**
+   * Returns the rows that hold the group id. The same instance is returned until the rows change.
+   */
   public GroupIdRows identity() {
     return identity;
   }
@@ -237,10 +239,14 @@ public final class SessionTable {
     return new String(repeated, StandardCharsets.UTF_8);
   }
 
-  /** Closes a session. Returns false if it does not exist or is a version row. */
+  /**
+   * Closes a session. Returns false if it does not exist or is a reserved row that records a state
+   * machine version.
+   */
   public boolean close(long session) {
     int position = sessions.find(session);
-    // A forced recovery closes all recently opened sessions; the version must not go back.
+    // Keep version rows. A forced recovery closes all recently opened sessions, but must not lower
+    // the active version.
     if (position < 0 || VersionRows.versionOf(sessions.at(position).nonce) > 0) {
       return false;
     }

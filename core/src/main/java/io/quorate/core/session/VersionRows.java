@@ -11,13 +11,13 @@ import io.quorate.core.log.Bytes;
  * them in snapshots without understanding them. See {@code docs/adr/0016-active-version.md}.
  */
 public final class VersionRows {
-  /** The version that is active in a group without such a row. */
+  /** The active version of a group that has never been upgraded. */
   public static final int INITIAL = 1;
 
   /** The high half of the nonces: "version:" in ASCII. */
   private static final long RESERVED = 0x76657273696f6e3aL;
 
-  /** 146 years. */
+  /** The timeout of a version row: about 146 years, so that the row never expires. */
   private static final long TTL_NANOS = 1L << 62;
 
   private VersionRows() {}
@@ -28,7 +28,7 @@ public final class VersionRows {
     return new OpenSession(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();
   }
 
-  /** Returns true if a request to open a session names a reserved nonce. */
+  /** Returns true if a request to open a session uses a reserved nonce. */
   public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == OpenSession.BYTES
         && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;

@@ -55,8 +55,8 @@ public final class SnapshotOutput {
   static final int FORMAT_PLAIN = 1;
 
   /**
-   * A separate version, so that releases without timers and side effects reject the snapshot
-   * instead of dropping them.
+   * The format version of snapshots with timers or side effects. Releases that do not support them
+   * reject the snapshot instead of dropping them.
    */
   static final int FORMAT_OUTBOX = 2;
 

@@ -21,7 +21,7 @@ public final class Backoff {
   private long ceilingNanos;
   private int failures;
 
-  /** Creates a backoff that has counted no failure. */
+  /** Creates a backoff with no recorded failures. */
   public Backoff(Duration min, Duration max, RandomGenerator random) {
     this.minNanos = min.toNanos();
     this.maxNanos = max.toNanos();
@@ -34,7 +34,10 @@ public final class Backoff {
     return minNanos + random.nextLong(Math.max(1, countFailure() - minNanos + 1));
   }
 
-  /** Like {@link #next}, but stays short for the length of an election, to find the winner soon. */
+  /**
+   * Like {@link #next}, but keeps the delay short while an election may be running, so that the new
+   * leader is found quickly.
+   */
   public long nextDuringElection() {
     long delay = next();
     if (failures <= ELECTION_RETRIES) {
@@ -44,7 +47,8 @@ public final class Backoff {
   }
 
   /**
-   * Counts a lost or failed connection, and returns a delay in the upper half of the ceiling.
+   * Records a lost or failed connection, and returns a random delay between half the current
+   * ceiling and the ceiling.
    *
    * @param lastedNanos how long the connection was usable; more than a second resets the backoff
    */
@@ -55,18 +59,21 @@ public final class Backoff {
     return jittered(countFailure());
   }
 
-  /** Returns a delay up to the ceiling of an attempt that the caller counts itself, from 1. */
+  /**
+   * Returns a random delay for the given attempt, starting at 1. Use this if the caller counts
+   * attempts itself.
+   */
   public long afterAttempt(int attempt) {
     int doublings = Math.min(Math.max(0, attempt - 1), Long.numberOfLeadingZeros(minNanos) - 2);
     return 1 + Math.floorMod(random.nextLong(), Math.min(maxNanos, minNanos << doublings));
   }
 
-  /** Returns a delay between half of {@code nanos} and all of it. */
+  /** Returns a random delay between {@code nanos / 2} and {@code nanos}. */
   public long jittered(long nanos) {
     return nanos - random.nextLong(nanos / 2 + 1);
   }
 
-  /** Forgets all failures. */
+  /** Resets the backoff to its minimum. */
   public void reset() {
     failures = 0;
     ceilingNanos = minNanos;

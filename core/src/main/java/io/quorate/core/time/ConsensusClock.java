@@ -14,7 +14,7 @@ import io.quorate.core.protocol.Now;
 public final class ConsensusClock {
   private final SlewingClock time;
 
-  /** Starts at the given clock reading. */
+  /** Creates a clock that starts at the given reading. */
   public ConsensusClock(Now now) {
     time = new SlewingClock(now.wallNanos(), now.monotonicNanos());
   }

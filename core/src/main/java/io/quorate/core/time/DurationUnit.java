@@ -8,9 +8,9 @@ import java.util.List;
 /**
  * A unit in which users write durations. No two names differ only in case.
  *
- * @param names accepted everywhere; the first one is printed
- * @param aliases accepted in configuration files and flags, but not in scenario files, where a word
- *     after a number can also be the next argument
+ * @param names the spellings that are accepted everywhere; the first is used for output
+ * @param aliases further spellings that are accepted in configuration files and flags, but not in
+ *     scenario files, where a word after a number can also be the next argument
  */
 public record DurationUnit(long nanos, List<String> names, List<String> aliases) {
   /** All units, from the largest to the smallest. */

@@ -5,10 +5,10 @@ package io.quorate.core.verify;
 import io.quorate.core.log.ChainHash;
 
 /**
- * The end of an applied log entry.
+ * The log position after an applied entry.
  *
  * @param hash the entry's chain hash, which identifies the whole log up to it
- * @param index of the last command
+ * @param index the index of the last command
  * @param digest the latest digest at or before this slot
  */
 public record AppliedPosition(long slot, long epoch, ChainHash hash, long index, Digest digest) {

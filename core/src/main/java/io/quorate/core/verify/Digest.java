@@ -6,13 +6,13 @@ package io.quorate.core.verify;
  * A hash of {@link io.quorate.api.statemachine.StateMachine#digest()} after a slot. Digests are
  * comparable only between equal versions of the code, since a version may change their algorithm.
  *
- * @param index of the last command that the state includes
+ * @param index the index of the last command that the state includes
  */
 public record Digest(long slot, long index, int value) {
   /** The number of slots between two digests. All replicas take them at the same slots. */
   public static final long EVERY_SLOTS = 256;
 
-  /** The absence of a digest. */
+  /** The placeholder for a missing digest. */
   public static final Digest NONE = new Digest(0, 0, 0);
 
   /** Returns false for {@link #NONE}. */

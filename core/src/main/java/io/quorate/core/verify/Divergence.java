@@ -3,11 +3,11 @@
 package io.quorate.core.verify;
 
 /**
- * The first place at which another run of the log differs from this one.
+ * The first mismatch between this replica's results and those of a peer or an earlier run.
  *
  * @param inDigest true if the digests differ, false if results do
- * @param after the results are equal up to this index
- * @param through they differ at or before this index
+ * @param after the last index up to which the results are known to match
+ * @param through the index at or before which the first mismatch occurs
  * @param theirs the other run's hash of that range, or its digest
  */
 public record Divergence(boolean inDigest, long after, long through, int theirs) {
@@ -20,8 +20,8 @@ public record Divergence(boolean inDigest, long after, long through, int theirs)
   }
 
   /**
-   * Returns true if two other replicas appear to agree with each other here. They may remember
-   * different samples, and then overlapping ranges are all that can be established.
+   * Returns true if two peers appear to have the same mismatch with this replica. If the peers
+   * retain different hash samples, this can check only that their ranges overlap.
    */
   boolean matches(Divergence other) {
     if (after == other.after && through == other.through) {
@@ -30,7 +30,7 @@ public record Divergence(boolean inDigest, long after, long through, int theirs)
     return inDigest == other.inDigest && after < other.through && other.after < through;
   }
 
-  /** Returns the subject of a sentence, such as "the result of command 17". */
+  /** Describes the mismatched value for error messages, such as "the result of command 17". */
   public String describe() {
     if (inDigest) {
       return "the state digest after command " + through;

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 public final class DivergenceMessages {
   private DivergenceMessages() {}
 
-  /** Explains why a replica stops that a majority disagrees with. */
+  /** Returns the message for a replica that halts because a majority has different results. */
   public static String of(MajorityCheck.Outvoted verdict) {
     return "this replica has diverged: "
         + verdict.difference().describe()
@@ -21,7 +21,7 @@ public final class DivergenceMessages {
   }
 
   /**
-   * Explains why a replica refuses clients while no majority has decided.
+   * Returns the message for a replica that rejects clients until a majority resolves a mismatch.
    *
    * @param answered whether this replica answered the command as the leader
    */
@@ -34,7 +34,10 @@ public final class DivergenceMessages {
         + "Start the missing voters, or see 'No majority agrees' in docs/upgrading.md";
   }
 
-  /** Explains why a replica stops whose replay differs from the first run. */
+  /**
+   * Returns the message for a replica that halts because replaying the log produced different
+   * results.
+   */
   public static String ofReplay(Divergence difference) {
     return "this code changes commands that were already answered: "
         + difference.describe()

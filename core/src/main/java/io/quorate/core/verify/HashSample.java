@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The rolling hash after one command. It is a sum whose start differs between processes, so only
- * the difference between two samples of one process can be compared.
+ * The rolling hash of results after one command. The hash is a sum whose initial value differs
+ * between processes, so replicas compare only the difference between two samples.
  */
 public record HashSample(long index, int sum) {
   private static final int BYTES = Long.BYTES + Integer.BYTES;

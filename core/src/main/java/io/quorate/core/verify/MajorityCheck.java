@@ -15,11 +15,12 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares this replica's results with those of the voters, in rounds. Each replica judges only
- * itself, so the leader has no special weight. A round covers the commands since the last confirmed
- * one, and stays open until a majority agrees with this replica or agrees on something else.
+ * Compares this replica's results with those of the voters, in rounds. Each replica checks only
+ * itself, so the leader has no special authority. A round covers the commands since the last
+ * confirmed index. It ends when a majority agrees, either with this replica or on a different
+ * result.
  *
- * <p>Pure: it has no threads, clock or IO. Confined to one thread.
+ * <p>This class uses no threads, clock or I/O. It is not thread-safe.
  */
 public final class MajorityCheck {
   private static final int SAMPLES_PER_RESPONSE = 32;
@@ -30,16 +31,16 @@ public final class MajorityCheck {
   /** No round is open: a majority agrees up to {@link #confirmedIndex()}. */
   public record Confirmed() implements Verdict {}
 
-  /** Answers that can complete a majority are expected soon. */
+  /** The round is waiting for responses that may complete a majority. */
   public record Waiting() implements Verdict {}
 
-  /** Too few voters are reachable and compare results. None of them differs. */
+  /** Too few reachable voters verify results to form a majority, and none of them disagrees. */
   public record NoMajority() implements Verdict {}
 
-  /** A voter differs, and no majority has decided. */
+  /** A voter has different results, and neither side has a majority yet. */
   public record Disputed(NodeId peer, Divergence difference) implements Verdict {}
 
-  /** A majority agrees on something else: this replica is wrong. */
+  /** A majority agrees on different results, so this replica has diverged. */
   public record Outvoted(List<NodeId> majority, Divergence difference) implements Verdict {}
 
   private final NodeId self;
@@ -48,7 +49,7 @@ public final class MajorityCheck {
   private final BiConsumer<NodeId, VerifyMessage> send;
   private final TreeMap<NodeId, PeerVerification> verifications = new TreeMap<>();
 
-  /** The latest request of each peer, until this replica has applied its slot. */
+  /** The latest request from each peer, held until this replica has applied the requested slot. */
   private final TreeMap<NodeId, Request> unanswered = new TreeMap<>();
 
   private long confirmedIndex;
@@ -57,7 +58,7 @@ public final class MajorityCheck {
   private long witnessedIndex;
   private boolean unresolvedDispute;
 
-  /** The end of the open round. */
+  /** The last position that the current round covers, or null if no round is in progress. */
   private @Nullable AppliedPosition target;
 
   private long deadlineNanos = Long.MAX_VALUE;
@@ -65,7 +66,7 @@ public final class MajorityCheck {
   /**
    * Creates the check of one replica.
    *
-   * @param version of its code
+   * @param version the highest version that the replica's state machine supports
    */
   public MajorityCheck(
       NodeId self, int version, ResultHistory history, BiConsumer<NodeId, VerifyMessage> send) {
@@ -80,24 +81,25 @@ public final class MajorityCheck {
     return confirmedIndex;
   }
 
-  /** Returns the end of the last round that a majority confirmed; null if there was none. */
+  /** Returns the end of the last round that a majority confirmed, or null if there was none. */
   public @Nullable AppliedPosition confirmed() {
     return confirmed;
   }
 
-  /**
-   * Returns the end of the last round that was confirmed with a peer, not by this replica alone.
-   */
+  /** Returns the last index that was confirmed together with at least one peer. */
   public long witnessedIndex() {
     return witnessedIndex;
   }
 
-  /** Returns true if a dispute has ever ended only because the other replicas left. */
+  /** Returns true if a mismatch was ever left unresolved because the disagreeing replicas left. */
   public boolean hadUnresolvedDispute() {
     return unresolvedDispute;
   }
 
-  /** Returns the record with which a replica remembers that it was outvoted in the open round. */
+  /**
+   * Returns the record to persist after a majority has disagreed with this replica in the current
+   * round.
+   */
   public ResultRecord recordOf(Outvoted verdict) {
     return ResultRecord.ofMajority(
         history, Objects.requireNonNull(target), version, verdict.difference());
@@ -109,8 +111,9 @@ public final class MajorityCheck {
   }
 
   /**
-   * Handles a new connection. The peer may have restarted, so it is asked again. Only its answer
-   * ends a dispute: otherwise a wrong replica could lead or save a snapshot in the meantime.
+   * Handles a new connection. The peer may have restarted, so its results are requested again. An
+   * earlier mismatch remains until the peer responds. Otherwise a diverged replica could lead or
+   * save a snapshot in the meantime.
    */
   public void connected(NodeId peer, boolean comparesResults) {
     unanswered.remove(peer);
@@ -120,7 +123,7 @@ public final class MajorityCheck {
     }
   }
 
-  /** Handles the end of a connection. */
+  /** Handles the disconnection of a peer. */
   public void disconnected(NodeId peer) {
     PeerVerification verification = verifications.get(peer);
     if (verification != null) {
@@ -135,7 +138,7 @@ public final class MajorityCheck {
     return Configuration.ofVoters(nodes);
   }
 
-  /** Handles a message of a peer. */
+  /** Handles a verification message from a peer. */
   public void receive(NodeId from, VerifyMessage message, long nowNanos) {
     PeerVerification verification = verifications.get(from);
     if (verification == null) {
@@ -181,8 +184,8 @@ public final class MajorityCheck {
   }
 
   /**
-   * Accepts results without a round: those in a snapshot, whose writer has verified them, and those
-   * that a replay has reproduced.
+   * Marks results as confirmed without asking peers. This applies to results covered by a snapshot,
+   * which its writer has verified, and to results that a replay has reproduced.
    */
   public void assumeCorrect(long replayedIndex) {
     long index = Math.max(replayedIndex, history.origin());
@@ -193,7 +196,7 @@ public final class MajorityCheck {
     }
   }
 
-  /** Opens a round over everything that has been applied so far. */
+  /** Starts a round that verifies all commands applied so far. */
   public void startRound() {
     target = history.last();
     verifications.values().forEach(PeerVerification::reset);
@@ -202,8 +205,8 @@ public final class MajorityCheck {
   /**
    * Sends the requests that are due, and counts the answers.
    *
-   * @param leads whether this replica leads; only then is it a majority on its own, because a
-   *     follower may not know all voters yet
+   * @param leads whether this replica is the leader; only a leader can form a majority alone,
+   *     because a follower may not know all voters yet
    */
   public Verdict evaluate(Configuration voters, boolean leads, long nowNanos) {
     deadlineNanos = Long.MAX_VALUE;
@@ -263,8 +266,8 @@ public final class MajorityCheck {
         differences.add(difference);
       }
     }
-    // A peer that lacks part of the range must not overtake one that has all of it, and outvotes
-    // it only on the part that it has.
+    // Count a peer that has only part of the range once no more responses are expected. Such a peer
+    // can overrule a disagreeing peer only within the part that it has.
     boolean countAbstentions = !awaited;
     if (voters.quorumHolds(
         node -> node.equals(self) || agrees(node, countAbstentions, differences))) {

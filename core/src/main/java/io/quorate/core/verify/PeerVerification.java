@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class PeerVerification {
   private static final long RETRY_NANOS = 250_000_000;
 
-  /** After this time without an answer, leadership and snapshots no longer wait for the peer. */
+  /** The response timeout, after which leadership and snapshots no longer wait for the peer. */
   static final long TIMEOUT_NANOS = 2_000_000_000;
 
   enum State {
@@ -19,11 +19,11 @@ final class PeerVerification {
     PENDING,
     /** The peer has the same results and digest. */
     AGREES,
-    /** No difference was found, but the peer does not remember the whole range. */
+    /** No mismatch was found, but the peer no longer has hashes for the whole range. */
     ABSTAINS,
-    /** The peer differs, and is being asked for the exact index. */
+    /** The peer has different results, and further requests are locating the first mismatch. */
     NARROWING,
-    /** The peer differs, and the range is as small as it gets. */
+    /** The peer has different results, and the mismatch cannot be located more precisely. */
     DIFFERS
   }
 
@@ -32,10 +32,13 @@ final class PeerVerification {
   private @Nullable Request request;
   private @Nullable Divergence difference;
 
-  /** The difference found over an earlier connection. It stands until the peer answers again. */
+  /**
+   * The mismatch found on an earlier connection. It remains in effect until the peer responds
+   * again.
+   */
   private @Nullable Divergence inherited;
 
-  // The parts of the round on which an abstaining peer agrees.
+  // The range in which a peer with incomplete history matches this replica.
   private long equalFrom;
   private long equalTo;
   private boolean equalDigest;
@@ -73,7 +76,7 @@ final class PeerVerification {
     return reachable && isOpen();
   }
 
-  /** Forgets the answer, for a new round. */
+  /** Discards the peer's response before a new round. */
   void reset() {
     state = State.PENDING;
     request = null;
@@ -102,13 +105,13 @@ final class PeerVerification {
     return isOpen() && request != null ? sendNanos : Long.MAX_VALUE;
   }
 
-  /** Returns true if this is the answer to the open request. */
+  /** Returns true if the response belongs to the pending request. */
   boolean expects(Response response) {
     return isOpen() && response.request().equals(request);
   }
 
   /**
-   * Takes the result of comparing an expected response.
+   * Records how the peer's response compares with the local results.
    *
    * @param own the digest that the request asked for
    * @param theirs the peer's digest at that slot, if it is comparable
@@ -134,7 +137,10 @@ final class PeerVerification {
     }
   }
 
-  /** Returns true if this abstaining peer agrees with this replica where another peer does not. */
+  /**
+   * Returns true if this peer, despite its incomplete history, confirms the local results where
+   * another peer reported a mismatch.
+   */
   boolean refutes(Divergence other) {
     return other.inDigest()
         ? equalDigest

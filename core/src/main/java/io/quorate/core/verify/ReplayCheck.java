@@ -7,9 +7,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares the replay after a restart with the results of the previous run. A difference counts
- * only at the end of the record, where the chain hash proves that both runs applied the same log.
- * Confined to the apply loop; the accessors are thread-safe.
+ * Compares the replay after a restart with the results of the previous run. A mismatch is final
+ * only once the replay reaches the last saved position, where the chain hash proves that both runs
+ * applied the same log. Confined to the apply loop; the accessors are thread-safe.
  */
 public final class ReplayCheck {
   private final ResultHistory history;
@@ -22,8 +22,8 @@ public final class ReplayCheck {
   /**
    * Starts a check.
    *
-   * @param record of the previous run; null if there is none
-   * @param version of the running code
+   * @param record the results saved by the previous run, or null if there are none
+   * @param version the highest version that the running state machine supports
    */
   public ReplayCheck(ResultHistory history, @Nullable ResultRecord record, int version) {
     this.history = history;
@@ -32,22 +32,25 @@ public final class ReplayCheck {
     afterSnapshot();
   }
 
-  /** Returns true until the replay has passed the end of the record. */
+  /** Returns true until the replay has passed the last saved result. */
   public boolean isPending() {
     return record != null;
   }
 
-  /** Returns the difference that the replay has shown so far; null if there is none. */
+  /** Returns the difference that the replay has shown so far, or null if there is none. */
   public @Nullable Divergence difference() {
     return difference;
   }
 
-  /** Returns the index up to which the replay has reproduced the record; 0 while it is pending. */
+  /**
+   * Returns the index up to which the replay has reproduced the saved results, or 0 while the check
+   * is pending.
+   */
   public long verifiedIndex() {
     return verifiedIndex;
   }
 
-  /** Ends the check if the state that was just restored is past the end of the record. */
+  /** Ends the check if the restored snapshot is newer than the saved results. */
   public void afterSnapshot() {
     ResultRecord expected = record;
     difference = null;
@@ -59,7 +62,9 @@ public final class ReplayCheck {
     }
   }
 
-  /** Ends the check if the next entry shows that the record is of a log that was lost. */
+  /**
+   * Ends the check if the next entry shows that the saved results belong to a log that was lost.
+   */
   public void before(Entry entry) {
     ResultRecord expected = record;
     if (expected == null) {
@@ -73,7 +78,7 @@ public final class ReplayCheck {
     }
   }
 
-  /** Ends the check, because the record is of another log. */
+  /** Ends the check because the saved results belong to a different log. */
   public void abandon() {
     difference = null;
     record = null;
@@ -99,7 +104,7 @@ public final class ReplayCheck {
       difference = expected.differenceFrom(history, version);
     }
     if (atEnd && difference == null) {
-      // The samples of an outvoted replica end at its first difference.
+      // If a majority disagreed with this replica, the saved samples end at the first mismatch.
       verifiedIndex = samples.isEmpty() ? 0 : samples.getLast().index();
       record = null;
     }

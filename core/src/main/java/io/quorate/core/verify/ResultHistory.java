@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * command and older ones more sparsely, in 1.1 MiB at most. Thread-safe.
  */
 public final class ResultHistory {
-  /** The number of recent commands whose sums are all kept. */
+  /** The number of recent commands for which every rolling hash value is kept. */
   public static final int RECENT_COMMANDS = 1 << 18;
 
   private static final int DIGESTS_MAX = 64;
@@ -27,8 +27,8 @@ public final class ResultHistory {
    * The outcome of a comparison.
    *
    * @param from the first index that both runs have a sum for; {@link Long#MAX_VALUE} if none
-   * @param to the results are equal from there up to this index
-   * @param difference null if none was found
+   * @param to the last index of the matching range that starts at {@code from}
+   * @param difference the first mismatch, or null if none was found
    */
   record Comparison(long from, long to, @Nullable Divergence difference) {}
 
@@ -38,7 +38,7 @@ public final class ResultHistory {
     new RollingHashBuffer(16, 1 << 12)
   };
 
-  /** The sums at the latest snapshots, because that is where a replay starts. */
+  /** The rolling hash at each recent snapshot, kept because a replay starts from a snapshot. */
   private final TreeMap<Long, Integer> pins = new TreeMap<>();
 
   private final ArrayDeque<Digest> digests = new ArrayDeque<>();
@@ -54,7 +54,7 @@ public final class ResultHistory {
     pins.put(0L, 0);
   }
 
-  /** Forgets everything, because the state was replaced by a snapshot that ends here. */
+  /** Clears the history after the state is replaced by a snapshot at the given position. */
   public synchronized void restart(AppliedPosition snapshot) {
     restartAt(snapshot.index());
     slot = snapshot.slot();
@@ -76,11 +76,11 @@ public final class ResultHistory {
   /**
    * Adds an applied entry.
    *
-   * @param hashes one for each of its commands; may be longer
+   * @param hashes the result hash of each command in the entry; extra elements are ignored
    */
   public synchronized void append(Entry entry, int[] hashes, Digest digest) {
     if (entry.firstIndex() != index + 1) {
-      restartAt(entry.firstIndex() - 1); // a forced recovery made the indexes jump
+      restartAt(entry.firstIndex() - 1); // A forced recovery left a gap in the indexes.
     }
     int[] sums = new int[entry.count()];
     for (int i = 0; i < sums.length; i++) {
@@ -102,7 +102,7 @@ public final class ResultHistory {
     }
   }
 
-  /** Keeps the current sum, because a snapshot is being taken. */
+  /** Retains the current rolling hash, because a snapshot is being taken at this index. */
   public synchronized void pin() {
     pins.put(index, sum);
     if (pins.size() > PINS_MAX) {
@@ -110,7 +110,7 @@ public final class ResultHistory {
     }
   }
 
-  /** Returns the end of the last entry. */
+  /** Returns the position after the last applied entry. */
   public synchronized AppliedPosition last() {
     return new AppliedPosition(
         slot, epoch, hash, index, digests.isEmpty() ? Digest.NONE : digests.getLast());
@@ -136,8 +136,9 @@ public final class ResultHistory {
   }
 
   /**
-   * Returns about {@code count} samples of a range, ascending. They are at multiples of a power of
-   * two, which other replicas are likely to have too. The bounds are rounded down if necessary.
+   * Returns about {@code count} hash samples from a range, in index order. Their indexes are
+   * multiples of a power of two, so other replicas are likely to have the same samples. The bounds
+   * are rounded down if necessary.
    */
   synchronized List<HashSample> sample(long from, long to, int count) {
     long first = Math.max(from, origin);
@@ -166,7 +167,7 @@ public final class ResultHistory {
     return samples;
   }
 
-  /** Finds the first difference after an index, using the samples that this history has too. */
+  /** Finds the first mismatch after an index, using the samples that both histories contain. */
   synchronized Comparison compare(List<HashSample> theirs, long after) {
     long from = Long.MAX_VALUE;
     HashSample previous = null;

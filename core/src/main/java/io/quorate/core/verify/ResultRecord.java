@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *     80         samples: index (8), sum (4)
  * </pre>
  *
- * @param version of the code that computed the results
+ * @param version the version of the state machine that computed the results
  */
 public record ResultRecord(int version, AppliedPosition end, List<HashSample> samples) {
   private static final long MAGIC = 0x31_73_74_6c_75_73_65_72L;
@@ -36,15 +36,19 @@ public record ResultRecord(int version, AppliedPosition end, List<HashSample> sa
   private static final int SAMPLES_AT = HASH_AT + ChainHash.BYTES;
   private static final int SAMPLES_MAX = 512;
 
-  /** Samples the commands that a restart could replay, up to {@code end}. */
+  /**
+   * Creates a record with hash samples of the commands up to {@code end} that a restart could
+   * replay.
+   */
   public static ResultRecord of(ResultHistory history, AppliedPosition end, int version) {
     return new ResultRecord(
         version, end, history.sample(history.oldestPin(), end.index(), SAMPLES_MAX));
   }
 
   /**
-   * Creates the record of an outvoted replica, which its replay must reproduce: its own results up
-   * to the first difference, and there the result or digest of the majority.
+   * Creates the record that a diverged replica must reproduce when it replays its log. The record
+   * holds the replica's own results before the first mismatch, followed by the majority's result or
+   * digest.
    */
   public static ResultRecord ofMajority(
       ResultHistory history, AppliedPosition end, int version, Divergence difference) {
@@ -55,7 +59,8 @@ public record ResultRecord(int version, AppliedPosition end, List<HashSample> sa
     List<HashSample> samples =
         new ArrayList<>(history.sample(history.oldestPin(), difference.after(), SAMPLES_MAX));
     if (samples.isEmpty() || samples.getLast().index() != difference.after()) {
-      samples = new ArrayList<>(List.of(new HashSample(difference.after(), 0))); // any base will do
+      // The initial sum is arbitrary, because only differences are compared.
+      samples = new ArrayList<>(List.of(new HashSample(difference.after(), 0)));
     }
     samples.add(
         new HashSample(difference.through(), samples.getLast().sum() + difference.theirs()));
@@ -107,7 +112,7 @@ public record ResultRecord(int version, AppliedPosition end, List<HashSample> sa
   }
 
   /**
-   * Compares this record with a replay, as far as that has come.
+   * Compares this record with the results replayed so far.
    *
    * @return the first difference; null if there is none
    */

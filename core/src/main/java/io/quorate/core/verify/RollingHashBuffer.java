@@ -4,7 +4,10 @@ package io.quorate.core.verify;
 
 import java.util.Arrays;
 
-/** The most recent sums at indexes that are multiples of a power of two. Grows as it fills. */
+/**
+ * A ring buffer of recent rolling hash values, sampled at indexes that are multiples of a power of
+ * two. The buffer grows on demand.
+ */
 final class RollingHashBuffer {
   private final int shift;
   private final int capacity;
@@ -26,7 +29,10 @@ final class RollingHashBuffer {
     added = 0;
   }
 
-  /** Offers the sums of the next indexes, which start at {@code first}. */
+  /**
+   * Adds the rolling hash values of consecutive indexes starting at {@code first}, keeping only the
+   * sampled indexes.
+   */
   void offer(long first, int[] offered) {
     int stride = 1 << shift;
     for (int i = (int) (align(first + stride - 1) - first); i < offered.length; i += stride) {
@@ -42,7 +48,7 @@ final class RollingHashBuffer {
     newest = index;
   }
 
-  /** Rounds down to an index that this ring would keep. */
+  /** Rounds an index down to a multiple of the sampling interval. */
   long align(long index) {
     return index >> shift << shift;
   }

@@ -9,7 +9,8 @@ import java.util.List;
 public sealed interface VerifyMessage extends ProtocolMessage {
 
   /**
-   * Asks for samples of a range of commands. The receiver answers once it has applied the slot.
+   * Requests hash samples for a range of commands. The receiver answers once it has applied the
+   * slot.
    *
    * @param digestSlot the slot whose digest is wanted; 0 for none
    */
@@ -21,9 +22,9 @@ public sealed interface VerifyMessage extends ProtocolMessage {
   }
 
   /**
-   * Answers a request with as much as the sender remembers.
+   * A response with the requested hash samples that the sender still retains.
    *
-   * @param version of the sender's code
+   * @param version the highest version that the sender's state machine supports
    */
   record Response(Request request, List<HashSample> samples, int version, Digest digest)
       implements VerifyMessage {

@@ -19,24 +19,27 @@ public final class PeerVersions {
   private final TreeSet<NodeId> disconnected = new TreeSet<>();
   private volatile boolean anyDisconnected;
 
-  /** Starts with this replica's own version. */
+  /** Creates a tracker that knows only this replica's version. */
   public PeerVersions(NodeId self, int version) {
     announced.put(self, version);
   }
 
-  /** Records the version in a peer's handshake; 0 if it announced none. */
+  /** Records the version from a peer's handshake, which is 0 if the peer reported none. */
   public synchronized void connected(NodeId peer, int version) {
     announced.put(peer, version);
     heard(peer);
   }
 
-  /** Records the end of a connection. */
+  /** Marks a peer as disconnected. */
   public synchronized void disconnected(NodeId peer) {
     disconnected.add(peer);
     anyDisconnected = true;
   }
 
-  /** Records a message, since the end of an old connection can be reported after a new one. */
+  /**
+   * Marks a peer as connected when a message arrives. This is needed because an old connection may
+   * be reported as closed after a new one has opened.
+   */
   public void heard(NodeId peer) {
     if (anyDisconnected) {
       synchronized (this) {
@@ -46,7 +49,9 @@ public final class PeerVersions {
     }
   }
 
-  /** Returns the highest version that all voters support; 0 if one of them is unknown. */
+  /**
+   * Returns the highest version that all voters support, or 0 if any voter's version is unknown.
+   */
   public synchronized int supportedByAll(List<NodeId> voters) {
     return voters.stream().mapToInt(this::of).min().orElse(UNKNOWN);
   }
@@ -57,7 +62,7 @@ public final class PeerVersions {
   }
 
   /**
-   * Explains why a version must not be activated; returns null if it may be.
+   * Returns why a version cannot be activated, or null if it can.
    *
    * @param ignoreUnknown whether voters of unknown version are assumed to support it
    */

@@ -7,7 +7,7 @@ import io.quorate.core.log.Bytes;
 /**
  * An operator's request to activate a version of the state machine.
  *
- * @param version 0 for the highest version that any voter supports
+ * @param version the version to activate, or 0 for the highest version that any voter supports
  * @param force whether to ignore voters whose version is unknown
  * @param dryRun whether to check the request without activating anything
  */

@@ -12,12 +12,12 @@ import io.quorate.core.group.GroupIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides on one handshake, without side effects. The peer is checked first. Only a peer that
- * passes is believed when it claims that this replica was removed or has lost its data.
+ * Validates one handshake without side effects. The peer is validated first. Its claim that this
+ * replica was removed or has lost data is trusted only if the peer passes.
  *
- * @param stored what this replica has stored
+ * @param stored this replica's persisted membership record
  * @param inForce the latest configuration in the log, committed or not
- * @param ours the greeting that this replica sends to the peer
+ * @param ours the handshake that this replica sends to the peer
  * @param dialed whether this replica reached the peer at the address that it has for that member
  */
 record HandshakeValidator(
@@ -35,7 +35,10 @@ record HandshakeValidator(
   /** The connection is refused, and nothing is stored. */
   record Rejected(String reason) implements Verdict {}
 
-  /** This replica must leave the quorum; the record to store has the reason. */
+  /**
+   * This replica must be excluded from the quorum. The caller stores the record, which contains the
+   * reason.
+   */
   record Excluded(MembersRecord record) implements Verdict {}
 
   /** The connection is accepted once the record is stored. */
@@ -44,7 +47,8 @@ record HandshakeValidator(
   Verdict verdict() {
     String lostHere = DataLossDetector.detectLoss(ours, theirs.receiver());
     if (stored.memberState().isOtherLineage(theirs.admission())) {
-      // An empty directory does not know of the forced recovery either, and must be stopped.
+      // A replica that restarted with an empty directory has also lost its lineage. Exclude it
+      // instead of only rejecting the peer.
       return lostHere != null && stored.memberState().lineage() == 0 && mayHaveBootstrappedAgain()
           ? lostData(lostHere)
           : new Rejected(otherLineageMessage());
@@ -87,8 +91,9 @@ record HandshakeValidator(
   }
 
   /**
-   * A peer without an id runs an earlier release or has just joined. It may connect, but it cannot
-   * exclude a replica that has an id and has never met its directory.
+   * Returns true if the peer's group cannot be verified. A peer without a group id runs an earlier
+   * release or has just joined. Such a peer may connect, but cannot exclude a replica that has a
+   * group id and no record of the peer's data directory.
    */
   private boolean mayBeOfOtherGroup() {
     return ours.identity().isKnown() && !theirs.identity().isKnown() && !knowsPeerDirectory();
@@ -99,7 +104,10 @@ record HandshakeValidator(
     return known != null && theirs.starts().contain(known.last());
   }
 
-  /** Advises to move a directory away only if it is certain which of the two is outdated. */
+  /**
+   * Returns the error message for a peer of another lineage. The message suggests moving a data
+   * directory away only if it is certain which replica is outdated.
+   */
   private String otherLineageMessage() {
     if (isOfOtherGroup()) {
       return otherGroup(self, ours.identity(), peer, theirs);
@@ -127,9 +135,9 @@ record HandshakeValidator(
   }
 
   /**
-   * A majority that lost its disks bootstraps a new group with a new id, and a survivor must stop
-   * it. Such a group has never met the survivor, although it is one of its initial members and
-   * answers at that member's address.
+   * Returns true if this replica may have bootstrapped a second group after a majority lost their
+   * disks. A surviving replica must stop that group. The survivor is recognized as an initial
+   * member that answers at its configured address, but of which this replica has no record.
    */
   private boolean mayHaveBootstrappedAgain() {
     return dialed
@@ -151,7 +159,7 @@ record HandshakeValidator(
         + " docs/operating/recovery.md";
   }
 
-  /** Checks that both are members. The replica that knows the later change is right. */
+  /** Checks that both replicas are members. If they disagree, the later configuration wins. */
   private @Nullable Verdict checkMembers() {
     MembershipState place = stored.memberState();
     Admission claim = theirs.admission();

@@ -222,7 +222,7 @@ public final class Membership {
     return true;
   }
 
-  /** Returns the group id as far as this replica knows it. Never waits for the disk. */
+  /** Returns the group id known to this replica. Never blocks on disk I/O. */
   public GroupIdentity identity() {
     return record.identity();
   }
@@ -253,7 +253,8 @@ public final class Membership {
   }
 
   /**
-   * Records this start. Must be called before the replica connects to any peer.
+   * Persists this startup in the start history. Must be called before the replica connects to any
+   * peer.
    *
    * @param replicaStatus supplies the replica's recent status
    * @throws StorageFault if the write fails and no earlier start is recorded
@@ -279,7 +280,10 @@ public final class Membership {
     }
   }
 
-  /** Returns true if this replica has recorded the other's current start. For tests. */
+  /**
+   * Returns true if this replica has recorded the other replica's latest startup. Visible for
+   * testing.
+   */
   public synchronized boolean knows(Membership other) {
     Met known = record.peers().get(other.self);
     return known != null && known.last().id() == other.startId;

@@ -24,8 +24,8 @@ record MembershipState(
   private static final long REMOVED_MARKER = -2;
 
   /**
-   * Marks a member that does not know when it joined. Its removal cannot be detected until it
-   * learns that.
+   * The join slot of a member that does not know when it joined. The member cannot detect its own
+   * removal until it learns the actual slot.
    */
   private static final long JOIN_SLOT_UNKNOWN = Long.MAX_VALUE;
 
@@ -45,7 +45,7 @@ record MembershipState(
   }
 
   /**
-   * Returns true if this replica lost its disk and has not yet learned since when it is a member.
+   * Returns true if this replica lost its disk and has not yet learned the slot at which it joined.
    */
   boolean isJoinSlotUnknown() {
     return since == JOIN_SLOT_UNKNOWN;
@@ -115,7 +115,7 @@ record MembershipState(
     }
     return admission.slot() > since
         ? NonMemberOutcome.REMOVED
-        : NonMemberOutcome.AHEAD; // FORGOTTEN always yields AHEAD.
+        : NonMemberOutcome.AHEAD; // JOIN_SLOT_UNKNOWN always yields AHEAD.
   }
 
   /**
@@ -130,7 +130,8 @@ record MembershipState(
     if (committed.has(other)) {
       return new Admission(Math.max(slot, since), Admission.Word.MEMBER, lineage);
     }
-    // A claim about a non-member is only as recent as the last configuration seen here.
+    // Report the slot of the last known configuration, so that the peer can detect an outdated
+    // claim that it is not a member.
     boolean expected = inForce != null && inForce.has(other);
     return new Admission(
         slot, expected ? Admission.Word.EXPECTED : Admission.Word.STRANGER, lineage);

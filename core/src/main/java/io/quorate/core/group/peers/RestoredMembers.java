@@ -45,7 +45,8 @@ public final class RestoredMembers {
       }
     }
     Starts own = new Starts(restore, 1, List.of(startOf(self, restore, backup)));
-    // All members derive the same new id, and so differ from the old group before they first start.
+    // All members derive the same new group id, which separates them from the old group even before
+    // their first start.
     GroupIdentity identity = GroupIdentity.of(derive("group id", restore, backup));
     MembershipState place = MembershipState.initial(Configuration.ofVoters(sorted));
     file.replace(new MembersRecord(place, own, met, null, identity).encode());

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The checks around each applied entry: they keep a replica from serving with a state machine that
- * is stuck or has diverged. Confined to the apply loop, except for {@link #suspension}.
+ * Runs checks before and after each applied entry, so that a replica does not serve clients from a
+ * stuck or diverged state machine. Confined to the apply loop, except for {@link #suspension}.
  */
 public final class ApplyGuard {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyGuard.class);
@@ -53,15 +53,17 @@ public final class ApplyGuard {
     return watchdog;
   }
 
-  /** Returns why this replica must not serve clients for now, or null if it may. Thread-safe. */
+  /**
+   * Returns why this replica is suspended from serving clients, or null if it is not. Thread-safe.
+   */
   public @Nullable String suspension() {
     String stall = watchdog.stallReason();
     return stall == null ? verifier.suspension() : stall;
   }
 
   /**
-   * Returns false if the entry must wait. A new leader answers nothing before it has applied its
-   * own first entry, so holding that entry back keeps it from serving an unverified state.
+   * Returns true if the entry may be applied now. A new leader serves no requests until it has
+   * applied its first entry, so that entry is delayed until the state is verified.
    */
   boolean admits(Entry entry) {
     if (entry.slot() <= applier.appliedSlot()) {
@@ -78,14 +80,14 @@ public final class ApplyGuard {
     if (current.role() != Role.LEADER || current.epoch() != entry.epoch()) {
       return true;
     }
-    // This process wrote the entry, so a record of the previous run that is still ahead belongs to
-    // a log that was replaced. Waiting for its end would block the leader forever.
+    // This process wrote the entry, so any saved results beyond it belong to a log that was
+    // replaced. Abandon the replay check, which would otherwise block the leader forever.
     verifier.replay().abandon();
     return verifier.allowsLeading(applier.appliedIndex());
   }
 
   /**
-   * Compares the results so far with those of the first run, if they are known.
+   * Compares the replayed results with those saved before the restart, if there are any.
    *
    * @throws FatalApplyException if they differ
    */
@@ -104,7 +106,7 @@ public final class ApplyGuard {
     verifier.replay().afterSnapshot();
   }
 
-  /** Reports the progress of a turn. */
+  /** Reports the apply loop's progress at the end of a turn. */
   void progressed() {
     if (applier.version() != versionReported) {
       LOG.info("state machine version {} is active (was {})", applier.version(), versionReported);

@@ -114,7 +114,8 @@ public final class ApplyLoop implements Actor {
       case Task.Reads asked -> asked.calls().forEach(call -> reads.refuse(call, why));
       case Task.Watch watch -> watchers.refuse(watch.question(), why);
       case Task.Retry retry -> retries.refuse(retry, why);
-      case Task.Submit submit -> submit.action().run(); // it sees the halt, and refuses
+      // The action detects the halt and rejects the command.
+      case Task.Submit submit -> submit.action().run();
       case Task.TakeSnapshot take -> replies.refuse(take.sink(), take.tag(), why);
     }
   }

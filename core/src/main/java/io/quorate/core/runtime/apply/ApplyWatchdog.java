@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Detects a call into the state machine that does not return. The replica's loop samples the
- * current call while entries wait to be applied. Counting samples instead of time costs the apply
- * loop no clock reading, and ignores pauses of the whole process.
+ * Detects a call into the state machine that does not return. The replica loop samples the current
+ * call while entries wait to be applied. The watchdog counts samples instead of measuring time, so
+ * the apply loop need not read the clock, and pauses of the whole process are ignored.
  */
 public final class ApplyWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(ApplyWatchdog.class);
@@ -56,7 +56,9 @@ public final class ApplyWatchdog {
     return known != null && known.call == applier.running() ? known.reason : null;
   }
 
-  /** Takes a sample if one is due, and returns the time of the next. */
+  /**
+   * Samples the current state machine call if a sample is due. Returns the time of the next sample.
+   */
   public long turn(long nowNanos) {
     if (!queue.hasCommands() || stallReason() != null) {
       return Long.MAX_VALUE;

@@ -16,8 +16,8 @@ import io.quorate.core.runtime.shared.MembershipTracker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies one entry or snapshot, and notifies the parts that follow the applied state. Confined to
- * the apply loop.
+ * Applies one entry or snapshot, and notifies the components that track the applied state. Confined
+ * to the apply loop.
  */
 public final class EntryApplier {
   private final Applier applier;
@@ -58,8 +58,8 @@ public final class EntryApplier {
   }
 
   /**
-   * Skips a slot that an installed snapshot covers, and returns true if it did. Such a slot has
-   * callers only if its entry waited behind a damaged one.
+   * Skips a slot that an installed snapshot covers. Returns true if the slot was skipped. Callers
+   * can be waiting for such a slot only if its entry was queued behind a damaged entry.
    */
   boolean skipIfCovered(long slot, @Nullable Batch batch) {
     boolean covered = slot <= applier.appliedSlot();

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies committed entries in order, and reads those from disk that are no longer in memory. While
- * an entry is damaged or waits for verification, later entries are held back, but other tasks pass.
- * No entry is ever skipped. Confined to the apply loop.
+ * Applies committed entries in order, reading them from disk if they are no longer in memory. While
+ * an entry is damaged or waits for verification, later entries are held back, but other tasks still
+ * run. No entry is ever skipped. Confined to the apply loop.
  */
 public final class EntryBacklog {
   private static final int ENTRIES_PER_TURN_MAX = 64;
@@ -35,11 +35,11 @@ public final class EntryBacklog {
   private Task.@Nullable Range range;
   private int rangeDone;
 
-  // Whether the next entry is damaged, and the count of repairs before it was read.
+  // Whether the next entry is damaged, and the repair count at the time it was read.
   private boolean stalled;
   private long repairsWhenStalled;
 
-  /** Whether the next entry waits, in this turn, for the verification of the state. */
+  /** Whether the next entry is held back in this turn until the state is verified. */
   private boolean unverified;
 
   public EntryBacklog(
@@ -55,7 +55,10 @@ public final class EntryBacklog {
     this.applier = applier;
   }
 
-  /** Works through the queue and passes on callers' requests. Returns true if work is left. */
+  /**
+   * Applies queued entries and passes client requests to {@code requests}. Returns true if work
+   * remains.
+   */
   boolean work(Now now, BiConsumer<Task.Request, Now> requests) {
     guard.watchdog().attach();
     unverified = false;
@@ -92,7 +95,7 @@ public final class EntryBacklog {
         }
         case Task.Install install -> {
           if (applier.install(install.snapshot())) {
-            stalled = false; // the snapshot may cover the damaged entry
+            stalled = false; // The snapshot may cover the damaged entry.
           }
         }
         case Task.Request request -> requests.accept(request, now);
@@ -112,7 +115,8 @@ public final class EntryBacklog {
     }
     long from = work.fromSlot() + rangeDone;
     long through = work.fromSlot() + work.batches().length - 1;
-    long repairsBefore = queue.repairs(); // read first, so that no repair is missed
+    // Read the counter before the entries, so that no concurrent repair is missed.
+    long repairsBefore = queue.repairs();
     List<Entry> entries;
     try {
       entries = log.read(from, through, ApplyQueue.READ_BACK_BYTES_MAX);
@@ -139,7 +143,7 @@ public final class EntryBacklog {
     for (Entry entry : entries) {
       if (!guard.admits(entry)) {
         unverified = true;
-        return 0; // counting the entries that were read would ask for another turn at once
+        return 0; // Report no progress, or the loop would spin while it waits for verification.
       }
       applier.apply(entry, work.batches()[rangeDone++], now);
     }
@@ -154,7 +158,10 @@ public final class EntryBacklog {
     queue.applied(ApplyQueue.READ_BACK_BYTES_MAX);
   }
 
-  /** Empties the queue: refuses the callers of all entries, and passes on the other requests. */
+  /**
+   * Empties the queue. Fails the callers of all queued entries, and passes other tasks to {@code
+   * requests}.
+   */
   void refuseAll(Refusal lost, Consumer<Task.Request> requests) {
     if (range != null) {
       refuseBatches(range, rangeDone, lost);

@@ -54,7 +54,8 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   public void refused(int ordinal, Refusal why) {
     answered = ordinal + 1;
     if (why.code().outcome() == Outcome.NOT_APPLIED) {
-      batcher.forgetAdmitted(); // it was admitted, but a retry may take effect
+      // The command was admitted but not applied, so its retry must be logged again.
+      batcher.forgetAdmitted();
     }
     Batch current = batch;
     ReplySink sink = current == null ? null : current.sink(ordinal);
@@ -78,7 +79,10 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     }
   }
 
-  /** Ends a batch whose entry an installed snapshot covers. Snapshots do not hold its results. */
+  /**
+   * Fails the callers of a batch that an installed snapshot covers. The snapshot does not contain
+   * the batch's results.
+   */
   void refuseCovered(Batch covered) {
     String why = "the result is unknown because a snapshot replaced the command's log entry";
     batcher.refuse(covered, Refusal.of(RefusalCode.INDETERMINATE, why));

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores the {@link ResultRecord} for the next start. The replica works without it. */
+/** Persists the {@link ResultRecord} for the replay check after a restart. The file is optional. */
 public final class ResultFile {
   private static final Logger LOG = LoggerFactory.getLogger(ResultFile.class);
 
@@ -25,7 +25,7 @@ public final class ResultFile {
     this.file = file;
   }
 
-  /** Returns the record of the previous run; null if there is none. */
+  /** Returns the record of the previous run, or null if there is none. */
   @Nullable ResultRecord load() {
     try {
       byte[] bytes = file == null ? null : file.read();

@@ -28,22 +28,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the {@link MajorityCheck} of one replica, and acts on its verdicts: it stops a replica that
- * is outvoted, suspends one in a dispute, and lets leadership and snapshots proceed once the state
- * is verified. All methods but {@link #turn} are thread-safe.
+ * Runs the {@link MajorityCheck} of one replica and acts on the outcome. The replica halts if a
+ * majority has different results, and is suspended while a mismatch is unresolved. Leadership and
+ * snapshots wait until the state is verified. All methods except {@link #turn} are thread-safe.
  */
 public final class ResultVerifier implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(ResultVerifier.class);
 
   private static final long ROUND_DELAY_NANOS = 250_000_000;
 
-  /** An exception on one replica is the usual way to diverge, so it is checked sooner. */
+  /**
+   * The delay before verifying a failed command. It is short because an exception on one replica is
+   * the most common cause of divergence.
+   */
   private static final long FAILURE_DELAY_NANOS = 20_000_000;
 
-  /** A round starts early enough that all replicas still have the sum of every command. */
+  /**
+   * The number of commands that triggers a verification round. It is small enough that all replicas
+   * still have the hash of every command in the round.
+   */
   private static final long ROUND_COMMANDS_MAX = ResultHistory.RECENT_COMMANDS / 4;
 
-  /** A dispute usually ends sooner, with the answer of the next voter. */
+  /**
+   * How long a mismatch may stay unresolved before the replica is suspended. The next voter's
+   * response usually resolves it sooner.
+   */
   private static final long SUSPEND_AFTER_NANOS = 1_000_000_000;
 
   private static final long SAVE_EVERY_NANOS = 1_000_000_000;
@@ -74,7 +83,7 @@ public final class ResultVerifier implements Actor {
   private final HaltSwitch halt;
   private final Runnable onChange;
 
-  /** Work from other threads; each item takes the current time. */
+  /** Tasks submitted by other threads. Each task is called with the current time. */
   private final MpscUnboundedAtomicArrayQueue<LongConsumer> inbox =
       new MpscUnboundedAtomicArrayQueue<>(16);
 
@@ -84,10 +93,13 @@ public final class ResultVerifier implements Actor {
   private volatile @Nullable String dispute;
   private volatile @Nullable String suspension;
 
-  /** The last index before this replica's latest leadership. Others answered those commands. */
+  /**
+   * The last index before this replica most recently became the leader. Earlier leaders answered
+   * the commands up to this index.
+   */
   private volatile long inheritedIndex = NEVER;
 
-  // The progress of the apply loop at which this actor needs a turn.
+  // The apply loop wakes this actor when it reaches this slot or index.
   private volatile long wakeSlot = NEVER;
   private volatile long wakeIndex;
   private volatile boolean failureSeen;
@@ -105,7 +117,7 @@ public final class ResultVerifier implements Actor {
   /**
    * Creates the verifier of a replica that has restored its snapshot.
    *
-   * @param onChange wakes the parts that wait for a verdict
+   * @param onChange wakes the components that wait for verification
    */
   public ResultVerifier(
       Setup setup,
@@ -144,21 +156,22 @@ public final class ResultVerifier implements Actor {
     return verifiedIndex;
   }
 
-  /** Returns why this replica's state may be wrong; null if there is no sign of that. */
+  /** Returns a warning if this replica's state may have diverged, otherwise null. */
   @Nullable String divergenceWarning() {
     Divergence replayed = replay.difference();
     return replayed == null ? dispute : DivergenceMessages.ofReplay(replayed);
   }
 
-  /** Returns why this replica must not serve clients; null if it may. */
+  /** Returns why this replica is suspended from serving clients, or null if it is not. */
   public @Nullable String suspension() {
     return replay.difference() == null ? suspension : divergenceWarning();
   }
 
   /**
-   * Returns true if the state after an index may be used to lead or for a snapshot: a majority has
-   * confirmed it, or too few voters answer and none of them differs. Otherwise this starts a check,
-   * after which the caller is woken.
+   * Returns true if the state at an index may be used for leading or for a snapshot. This requires
+   * that a majority has confirmed the state, or that too few voters respond and none of them
+   * disagrees. Otherwise this method starts a check, and the caller is woken when the check
+   * completes.
    */
   public boolean allows(long index) {
     if (isAllowed(index)) {
@@ -167,7 +180,8 @@ public final class ResultVerifier implements Actor {
     submit(nowNanos -> {
       wantedIndex = Math.max(wantedIndex, index);
       if (isAllowed(index)) {
-        onChange.run(); // the verdict came before this actor knew that the caller waits
+        // Verification finished before this request was processed, so wake the caller now.
+        onChange.run();
       }
     });
     return false;
@@ -243,7 +257,8 @@ public final class ResultVerifier implements Actor {
     for (LongConsumer task = inbox.poll(); task != null; task = inbox.poll()) {
       task.accept(nowNanos);
     }
-    // A replay that may contradict the first run is no evidence for or against a peer.
+    // Do not compare with peers until the replay check has passed, because the local results may be
+    // wrong.
     if (halt.halted() || replay.isPending()) {
       finishFlush(null);
       wakeIndex = 0;
@@ -256,7 +271,8 @@ public final class ResultVerifier implements Actor {
       unverifiedSinceNanos = NEVER;
       check.startRound();
     }
-    // With an object store, any replica can run the group alone, and stopped ones stay registered.
+    // With an object store, any replica can run the group alone, and stopped replicas stay
+    // registered.
     act(
         check.evaluate(
             membersRegister ? check.reachable() : voters.get(),
@@ -266,8 +282,8 @@ public final class ResultVerifier implements Actor {
     long due = Math.min(save(nowNanos), Math.min(check.deadlineNanos(), roundDueNanos(nowNanos)));
     long commands = unverifiedSinceNanos == NEVER ? 1 : ROUND_COMMANDS_MAX;
     wakeIndex = check.inRound() ? NEVER : check.confirmedIndex() + commands;
-    AppliedPosition last =
-        history.last(); // the apply loop may have passed these before they were set
+    // The apply loop may have passed the wakeup thresholds before they were set.
+    AppliedPosition last = history.last();
     if (last.slot() >= wakeSlot || last.index() >= wakeIndex) {
       return nowNanos;
     }
@@ -290,7 +306,8 @@ public final class ResultVerifier implements Actor {
   private void act(MajorityCheck.Verdict verdict, long nowNanos) {
     if (verdict instanceof MajorityCheck.Outvoted outvoted) {
       dispute = DivergenceMessages.of(outvoted);
-      // The peers may have forgotten these results by the time this replica restarts.
+      // Save the majority's results, because the peers may have discarded them by the time this
+      // replica restarts.
       file.save(check.recordOf(outvoted));
       halt.halt(DivergenceMessages.of(outvoted));
       onChange.run();
@@ -323,17 +340,19 @@ public final class ResultVerifier implements Actor {
   }
 
   private String explain(MajorityCheck.Disputed open) {
-    if (dispute == null) { // a suspended leader resigns, so the role counts only at the start
+    // Check the role only when the mismatch is first seen, because a suspended leader steps down.
+    if (dispute == null) {
       answeredDisputed =
           role.get().role() == Role.LEADER && inheritedIndex < open.difference().through();
     }
     return DivergenceMessages.of(open, answeredDisputed);
   }
 
-  /** Saves the confirmed results if that is due, and returns when it will be. */
+  /** Saves the confirmed results if a save is due. Returns the time of the next save. */
   private long save(long nowNanos) {
     boolean flushing = afterFlush != null && (wantedIndex <= allowedIndex || dispute != null);
-    // Results that may be wrong must not stop the corrected code at the next start.
+    // Do not persist results after an unresolved mismatch. They may be wrong, and would fail the
+    // replay check once the state machine is fixed.
     AppliedPosition confirmed = check.hadUnresolvedDispute() ? null : check.confirmed();
     boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
     if (!flushing && (!unsaved || nowNanos < saveNanos)) {
@@ -346,7 +365,8 @@ public final class ResultVerifier implements Actor {
       saveNanos = nowNanos + SAVE_EVERY_NANOS;
     }
     if (flushing) {
-      // A lone leader's replay of another leader's commands is no evidence against other replicas.
+      // Omit the results of an earlier leader's commands that no peer has confirmed. Other replicas
+      // must not be halted for disagreeing with them.
       finishFlush(record == null ? null : record.after(unwitnessedIndex, history));
     }
     return NEVER;

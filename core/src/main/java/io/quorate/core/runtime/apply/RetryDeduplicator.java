@@ -26,7 +26,10 @@ import java.util.function.Supplier;
  * rejection or role change that is no longer known, so all waiting retries are admitted again.
  */
 public final class RetryDeduplicator {
-  /** Above this limit, retries are logged again instead of being checked after every turn. */
+  /**
+   * The maximum number of waiting retries. Further retries are logged again instead of being
+   * checked after every turn.
+   */
   private static final int WAITING_MAX = 1024;
 
   private static final long CHECK_INTERVAL_NANOS = 20_000_000;

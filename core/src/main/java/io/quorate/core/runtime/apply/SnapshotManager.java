@@ -36,7 +36,7 @@ public final class SnapshotManager {
   private long retryNanos = Long.MIN_VALUE;
   private long pauseNanos = PAUSE_MIN_NANOS;
 
-  // Applied since the last snapshot.
+  // The bytes and slots applied since the last snapshot.
   private long bytes;
   private long slots;
 
@@ -63,17 +63,23 @@ public final class SnapshotManager {
       bytes += entry.sizeBytes();
     }
     if (needs.checkpointsInLog() && applier.isCheckpointRequested()) {
-      restart(); // even if this replica skips the checkpoint because its writer is busy
+      // Reset the counters even if this replica skips the checkpoint because its writer is busy.
+      restart();
       take(now, Replies.IGNORED, 0);
     }
   }
 
-  /** Returns the bytes applied if they are enough for the next checkpoint, otherwise 0. */
+  /**
+   * Returns the bytes applied since the last checkpoint if another checkpoint is due, otherwise 0.
+   */
   long checkpointDueBytes() {
     return needs.checkpointsInLog() && bytes >= everyBytes ? bytes : 0;
   }
 
-  /** Captures a snapshot if one is due, and returns when one may be due without further log. */
+  /**
+   * Captures a snapshot if one is due. Returns when to check again if no further entries are
+   * applied.
+   */
   long turn(Now now) {
     boolean lowSpace = !disk.hasSpace();
     boolean failed = disk.lacksSnapshot();
@@ -88,8 +94,9 @@ public final class SnapshotManager {
   }
 
   /**
-   * On a full disk a snapshot frees the log. One that does not fit is retried with growing pauses,
-   * since deletions make it smaller.
+   * Returns true if a snapshot should be attempted because the disk is full or the last attempt
+   * failed. A snapshot lets the log be compacted. If it does not fit, it is retried with backoff,
+   * because deletions may shrink the state.
    */
   private boolean isRetryDue(boolean lowSpace, boolean failed, Now now) {
     if (!lowSpace && !failed) {

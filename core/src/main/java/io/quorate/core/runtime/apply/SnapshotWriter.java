@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotWriter implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
-  /** How long a snapshot waits for its verification, for example behind a long replay. */
+  /** How long a snapshot waits for result verification, which a long replay can delay. */
   private static final long VERIFY_TIMEOUT_NANOS = 5_000_000_000L;
 
   private record Request(

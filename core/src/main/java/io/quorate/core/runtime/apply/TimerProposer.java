@@ -43,7 +43,7 @@ public final class TimerProposer implements ReplySink {
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  // Set when a firing was too early: the consensus time and the monotonic time at that point.
+  // The consensus time and the monotonic time at which a timer was last proposed too early.
   private boolean ahead;
   private boolean wasEarly;
   private long provedNanos;
@@ -131,7 +131,8 @@ public final class TimerProposer implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    wasEarly |= result.length == Long.BYTES; // The result is the time remaining.
+    // The result holds the time that remains until the timer is due.
+    wasEarly |= result.length == Long.BYTES;
     inFlight.decrementAndGet();
   }
 

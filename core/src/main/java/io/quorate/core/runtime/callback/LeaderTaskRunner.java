@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one duty while its replica is the leader. Each leadership starts with a linearizable read on
- * the local replica. Its success confirms the leadership and shows that all entries up to the
- * takeover are applied.
+ * Runs one leader task while its replica is the leader. Each leadership starts with a linearizable
+ * read on the local replica. Its success confirms the leadership and shows that all entries up to
+ * the takeover are applied.
  */
 final class LeaderTaskRunner implements Consumer<RoleChange> {
   private static final long RETRY_MILLIS = 100;
@@ -70,7 +70,7 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
     return answered.get();
   }
 
-  /** Stops the duty, and returns the threads that may still be running. */
+  /** Stops the leader task, and returns the threads that may still be running. */
   synchronized List<Thread> close() {
     closed = true;
     return current == null ? List.of() : current.end();

@@ -69,7 +69,8 @@ final class LeaderTerm implements Lead {
     long startNanos = System.nanoTime();
     while (true) {
       attempt(task);
-      boolean unused = Thread.interrupted(); // If end() interrupted us, over is also set.
+      // Clearing the interrupt is safe, because end() sets the ended flag before it interrupts.
+      boolean unused = Thread.interrupted();
       if (ended) {
         return;
       }

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers role changes to one listener in order, on a virtual thread that lives while any are
- * queued. A slow listener misses the oldest changes, but never the latest.
+ * Delivers role changes to one listener in order, on a virtual thread that runs only while changes
+ * are queued. A slow listener misses the oldest changes, but never the latest.
  */
 final class RoleChangeQueue {
   private static final Logger LOG = LoggerFactory.getLogger(RoleChangeQueue.class);
@@ -58,7 +58,7 @@ final class RoleChangeQueue {
     return next;
   }
 
-  /** Stops accepting changes. Returns the thread that delivers the last one, or null. */
+  /** Stops accepting changes. Returns the thread that is still delivering changes, or null. */
   synchronized @Nullable Thread close() {
     closed = true;
     while (waiting.size() > 1) {

@@ -19,25 +19,25 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Notifies role listeners and leader duties of a replica's role. Forwards all calls to another
+ * Notifies role listeners and leader tasks of a replica's role. Forwards all calls to another
  * observer.
  */
 public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
-  /** How long closing waits for listeners and interrupted duties. */
+  /** How long closing waits for listeners and interrupted leader tasks. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** The application's listeners and duties. Several replicas may share one instance. */
+  /** The application's listeners and leader tasks. Several replicas may share one instance. */
   public record Callbacks(List<Consumer<RoleChange>> listeners, List<Lead.Duty> duties) {
-    /** No listeners or duties. */
+    /** An instance without listeners or leader tasks. */
     public static final Callbacks NONE = new Callbacks(List.of(), List.of());
 
-    /** Copies the lists. */
+    /** Makes immutable copies of the lists. */
     public Callbacks {
       listeners = List.copyOf(listeners);
       duties = List.copyOf(duties);
     }
 
-    /** Returns true if there are no listeners or duties. */
+    /** Returns true if there are no listeners or leader tasks. */
     public boolean isEmpty() {
       return listeners.isEmpty() && duties.isEmpty();
     }
@@ -60,7 +60,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
    * Delivers the current role and all later changes.
    *
    * @param replica the observed replica
-   * @param log the log that duties use
+   * @param log the log that leader tasks use
    */
   public synchronized void begin(Replica replica, ReplicatedLog log) {
     for (Lead.Duty duty : callbacks.duties()) {
@@ -123,7 +123,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     next.onTrace(trace);
   }
 
-  /** Stops all duties and notifications, and waits briefly for their threads. */
+  /** Stops all leader tasks and notifications, and waits briefly for their threads. */
   @Override
   public void close() {
     List<Thread> working = new ArrayList<>();
@@ -137,7 +137,8 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
       });
     }
     runners.forEach(each -> working.addAll(each.close()));
-    working.remove(Thread.currentThread()); // A callback may be closing the replica.
+    // Do not wait for the current thread, which may be a callback that is closing the replica.
+    working.remove(Thread.currentThread());
     long deadline = System.nanoTime() + CLOSE_TIMEOUT.toNanos();
     try {
       for (Thread each : working) {

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Runs the application's role listeners, leader duties and effect handlers on virtual
+ * Internal: Runs the application's role listeners, leader tasks and effect handlers on virtual
  * threads.
  */
 @NullMarked

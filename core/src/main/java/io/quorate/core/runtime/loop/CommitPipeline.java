@@ -22,8 +22,8 @@ import java.util.ArrayDeque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves batches from the batcher through the protocol to the apply loop, and refuses those that do
- * not get there. Confined to the replica loop.
+ * Moves batches from the batcher through the protocol to the apply loop, and fails the callers of
+ * batches that are rejected or abandoned. Confined to the replica loop.
  */
 public final class CommitPipeline {
   private record ProposedBatch(long slot, Batch batch) {}
@@ -131,8 +131,8 @@ public final class CommitPipeline {
   }
 
   void install(SnapshotRef snapshot) {
-    // A snapshot below the fed slot replaces entries that wait for repair. The apply loop ignores
-    // it if it has got past them in the meantime.
+    // A snapshot below the last queued slot replaces entries that are waiting for repair. The apply
+    // loop ignores the snapshot if it has applied those entries in the meantime.
     fed = Math.max(fed, snapshot.slot());
     committed = Math.max(committed, fed);
     metrics.snapshotsInstalled().increment();
@@ -145,7 +145,7 @@ public final class CommitPipeline {
   }
 
   void reject(Batch batch, Refusal why) {
-    forgetAdmitted(); // before its callers learn of it and retry
+    forgetAdmitted(); // Reset duplicate detection before the callers see the refusal and retry.
     metrics.commandsRefused().add(batch.count());
     batcher.refuse(batch, why);
   }
@@ -168,7 +168,9 @@ public final class CommitPipeline {
     }
   }
 
-  /** Ends all proposed batches. This replica will not learn whether they are applied. */
+  /**
+   * Fails all proposed batches as indeterminate, because this replica will not learn their outcome.
+   */
   void abandonProposed(@Nullable NodeId leader, String reason) {
     Refusal why = new Refusal(RefusalCode.INDETERMINATE, leader, reason);
     for (ProposedBatch next = waiting.poll(); next != null; next = waiting.poll()) {

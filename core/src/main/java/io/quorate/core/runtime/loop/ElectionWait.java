@@ -35,8 +35,8 @@ final class ElectionWait {
 
   /**
    * Tracks the connection to the leader. A disconnected leader counts as absent until its next
-   * message, even if the protocol still reports it, because new callers have probably just lost it
-   * too.
+   * message, even if the protocol still reports it, because new callers have probably just lost
+   * their connection to that leader too.
    */
   void onEvent(Event event, RoleChange role) {
     if (event instanceof Event.Disconnected lost && lost.peer().equals(role.leader())) {

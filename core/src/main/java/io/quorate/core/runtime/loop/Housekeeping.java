@@ -19,12 +19,15 @@ import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
 import io.quorate.core.runtime.shared.Replies;
 
 /**
- * The work that a replica starts without a caller: it supervises the state machine and, as leader,
- * proposes internal commands. Each method that returns a time must be called again by then.
- * Confined to the replica loop.
+ * Runs a replica's background tasks: monitors the state machine and, on the leader, proposes
+ * internal commands. A method that returns a time must be called again by that time. Confined to
+ * the replica loop.
  */
 public final class Housekeeping {
-  /** Limits the changes of leader if all replicas are suspended. */
+  /**
+   * The minimum interval between leadership transfers, which limits leader changes if all replicas
+   * are suspended.
+   */
   private static final long RESIGN_EVERY_NANOS = 10_000_000_000L;
 
   private final ApplyProgress progress;
@@ -57,7 +60,10 @@ public final class Housekeeping {
     this.sessions = new SessionExpirer(progress, tasks, batcher);
   }
 
-  /** Samples the state machine, and transfers leadership if this replica cannot serve. */
+  /**
+   * Checks whether the state machine is stuck, and transfers leadership if this replica cannot
+   * serve clients.
+   */
   long supervise(ReplicaCore core, Now now, OutputDispatcher out) {
     long sampleNanos = guard.watchdog().turn(now.monotonicNanos());
     if (out.role().role() != Role.LEADER || guard.suspension() == null) {
@@ -75,7 +81,7 @@ public final class Housekeeping {
     return versions.turn(now.monotonicNanos(), role, log);
   }
 
-  /** Returns true if this replica leads a group whose applied state has no id yet. */
+  /** Returns true if this replica is the leader and no group id has been applied yet. */
   boolean needsIdentity(RoleChange role) {
     return role.role() == Role.LEADER && identity.isMissing();
   }
@@ -92,8 +98,8 @@ public final class Housekeeping {
   }
 
   /**
-   * Logs the position of the next snapshot, so that all replicas take it of the same state, even if
-   * they restarted or lagged. A lost proposal is repeated once the log has doubled.
+   * Proposes a checkpoint, so that all replicas take their next snapshot at the same slot, even if
+   * they restarted or lagged. A lost proposal is retried once the log has doubled in size.
    */
   private void proposeCheckpoint(boolean leader) {
     long dueBytes = progress.checkpointDueBytes();

@@ -30,7 +30,7 @@ import io.quorate.core.runtime.storage.LogWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Routes the protocol's output to the parts that carry it out. Confined to the replica loop. */
+/** Routes protocol outputs to the components that execute them. Confined to the replica loop. */
 public final class OutputDispatcher implements Effects {
   private final LoopQueue loop;
   private final PendingRequests calls;
@@ -94,7 +94,7 @@ public final class OutputDispatcher implements Effects {
     return changed;
   }
 
-  /** Sends, writes and applies what the turn has gathered. */
+  /** Flushes the messages, log writes and committed entries that were buffered during this turn. */
   public void flush(LogView log) {
     if (halt.halted()) {
       return;

@@ -27,8 +27,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Submits reads and admin requests to the protocol, and keeps them until it has decided. Confined
- * to the replica loop.
+ * Submits reads and admin requests to the protocol, and tracks them until the protocol responds.
+ * Confined to the replica loop.
  */
 public final class PendingRequests {
   private static final int READS_PER_TURN_MAX = 4096;
@@ -40,7 +40,7 @@ public final class PendingRequests {
   private final Map<Long, List<ReadCall>> reads = new LinkedHashMap<>();
   private final Map<Long, AdminCall> admins = new HashMap<>();
 
-  /** Reads that need a leader, while there is none. */
+  /** Reads that are waiting for a leader to be elected. */
   private final List<ReadCall> heldReads = new ArrayList<>();
 
   private long nextId = 1;
@@ -109,7 +109,7 @@ public final class PendingRequests {
   /** Lets the reads be served from the state at {@code slot}, until the given time. */
   void answerReads(long readId, long slot, long freshUntilNanos) {
     List<ReadCall> group = reads.remove(readId);
-    if (group != null) { // Otherwise the reads have already timed out.
+    if (group != null) { // Skip reads that have already timed out.
       apply.offer(new Task.Reads(group, new ReadCall.Preconditions(slot, 0, freshUntilNanos)));
     }
   }
@@ -130,7 +130,7 @@ public final class PendingRequests {
     }
   }
 
-  /** Refuses the reads that waited too long; returns when the next one is due. */
+  /** Rejects the reads that have timed out, and returns the next read deadline. */
   long expireReads(Now now) {
     while (!reads.isEmpty()) {
       Map.Entry<Long, List<ReadCall>> oldest = reads.entrySet().iterator().next();
@@ -148,8 +148,8 @@ public final class PendingRequests {
   }
 
   /**
-   * Ends all calls because the replica stops. The protocol has already started on the submitted
-   * admin requests, so the group may still complete them.
+   * Fails all pending calls because the replica is stopping. The protocol has already started on
+   * the submitted admin requests, so the group may still complete them.
    */
   void refuseAll(Refusal why) {
     refuse(heldReads, why);

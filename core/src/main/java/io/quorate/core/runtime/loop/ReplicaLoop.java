@@ -22,9 +22,9 @@ import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.time.ConsensusClock;
 
 /**
- * Runs the protocol core, whichever it is. A turn feeds it the queued input and then carries out
- * its output once: one write, and one frame per peer. Nothing happens between turns, so batches
- * grow with the load.
+ * The event loop that drives the protocol core. Each turn passes the queued inputs to the core, and
+ * then flushes the outputs as one write and one frame per peer. Inputs accumulate between turns, so
+ * batches grow with the load.
  */
 public final class ReplicaLoop implements Actor {
   private static final int MESSAGES_PER_TURN_MAX = 256;
@@ -83,10 +83,7 @@ public final class ReplicaLoop implements Actor {
     status = core.status();
   }
 
-  /**
-   * Returns the core's recent status, which turns refresh every 20 ms and on role changes.
-   * Thread-safe.
-   */
+  /** Returns the core's status, which is refreshed every 20 ms and on role changes. Thread-safe. */
   public ReplicaStatus status() {
     return status;
   }
@@ -150,7 +147,7 @@ public final class ReplicaLoop implements Actor {
     if (held) {
       sendToCandidate();
     }
-    // Messages of this turn may have emptied the pipeline: propose after them.
+    // Propose after handling messages, because they may have freed space in the pipeline.
     boolean backlogged = out.role().role() == Role.LEADER && commits.isBacklogged();
     due = Math.min(due, housekeeping.beforeProposals(now, out.role(), core.log()));
     commits.propose(held || backlogged, core, now, out);
@@ -182,7 +179,7 @@ public final class ReplicaLoop implements Actor {
       if (disk.isExhausted()
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
-        queue.countDropped(); // the last of the reserve is for votes
+        queue.countDropped(); // Keep the remaining disk space for votes.
       } else {
         core.step(message, now, out);
       }
@@ -190,7 +187,9 @@ public final class ReplicaLoop implements Actor {
     return messagesGathered > MESSAGES_PER_TURN_MAX;
   }
 
-  /** Refuses waiting commands once when the disks fill up. Later ones are checked on arrival. */
+  /**
+   * Rejects the waiting commands when the disks become full. Later commands are checked on arrival.
+   */
   private void refuseIfDisksFull() {
     disk.remoteFullReason(core.withoutRoom());
     Refusal full = disk.refusal();

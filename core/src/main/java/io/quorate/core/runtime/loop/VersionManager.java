@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The leader's handling of state machine versions: it activates a version that all voters support,
  * and keeps commands out of the log that the active version cannot apply. {@link #turn} is confined
- * to the replica's loop; the other methods are thread-safe.
+ * to the replica loop; the other methods are thread-safe.
  */
 public final class VersionManager {
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -41,7 +41,9 @@ public final class VersionManager {
   private long ledEpoch = -1;
   private long notBeforeNanos;
 
-  /** The version with which this leader started a new group; 0 if it did not. */
+  /**
+   * The version with which this leader bootstrapped the group, or 0 if the group already existed.
+   */
   private volatile int initialVersion;
 
   public VersionManager(
@@ -55,7 +57,7 @@ public final class VersionManager {
     this.machine = machine;
     this.version = Math.max(VersionRows.INITIAL, machine.version());
     this.automatic = automatic;
-    // A leader on an object store needs no peers, so it may not have found them all yet.
+    // With an object store, a replica can become the leader before it has discovered all peers.
     this.startDelayNanos = onObjectStore ? RETRY_NANOS : 0;
     this.peers = new PeerVersions(self, version);
     this.group = group;
@@ -112,15 +114,19 @@ public final class VersionManager {
     return machine.validatesConcurrently();
   }
 
-  /** Returns why a user's command must not be logged; null if it may be. */
+  /**
+   * Validates a user command before it is logged. Returns the refusal, or null if the command is
+   * accepted.
+   */
   public @Nullable Refusal validate(byte[] command, RoleChange role) {
     int required;
     try {
       required = machine.requiredVersion(command);
-    } catch (Exception | Error e) { // garbage can overflow a decoder's stack, which harms nothing
+    } catch (Exception | Error e) {
+      // Malformed input can overflow the decoder's stack, which does not affect the state.
       return rejected("the command cannot be decoded, and was not logged: " + e);
     }
-    // Read first: the version is published before the epoch.
+    // Read the epoch before the version, because they are published in the opposite order.
     boolean current = isCurrent(role);
     int active = progress.version();
     if (required <= active) {
@@ -135,7 +141,7 @@ public final class VersionManager {
     return rejected(problem + ": " + (obstacle == null ? "run quorate admin upgrade" : obstacle));
   }
 
-  /** Carries out an operator's request, and answers once the version is active. */
+  /** Handles an operator's upgrade request, and responds once the version is active. */
   public void upgrade(UpgradeRequest request, RoleChange role, ReplySink sink, long tag) {
     boolean current = isCurrent(role);
     int active = progress.version();
@@ -158,7 +164,7 @@ public final class VersionManager {
     sink.flush();
   }
 
-  /** Returns the version that this leader will activate without an operator. */
+  /** Returns the version that this leader will activate automatically. */
   private int nextVersion() {
     return Math.max(initialVersion, automatic ? peers.supportedByAll(voters()) : 0);
   }
@@ -185,7 +191,7 @@ public final class VersionManager {
     return Refusal.of(RefusalCode.UNSUPPORTED, why);
   }
 
-  /** Replaces the result of the logged command. */
+  /** A sink that replaces the logged command's result with a fixed value. */
   private record FixedResult(ReplySink sink, byte[] result) implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] logged) {

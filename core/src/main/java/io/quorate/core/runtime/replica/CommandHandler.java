@@ -31,7 +31,7 @@ import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses commands that cannot succeed, and adds the others to a batch. Thread-safe. */
+/** Validates incoming commands and adds the accepted ones to a batch. Thread-safe. */
 final class CommandHandler {
   private final ReplicaHealth health;
   private final ReplicaLoop loop;
@@ -134,7 +134,8 @@ final class CommandHandler {
       refusal = versions.validate(command, loop.role());
     }
     if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
-      // Not logged, since a group without effects may have replicas that do not support them.
+      // Do not log the command, because a group without effects may have replicas that do not
+      // support them.
       Replies.done(sink, tag, 0, 0, Outbox.noSuchEffect());
       return false;
     }
@@ -162,7 +163,7 @@ final class CommandHandler {
     return true;
   }
 
-  /** Reserves memory for a command, unless it is refused. Returns false after a refusal. */
+  /** Reserves memory for a command. Returns false if the command was rejected instead. */
   private boolean admit(@Nullable Refusal earlier, int bytes, ReplySink sink, long tag) {
     Refusal refusal = earlier;
     long admitted = (long) Slab.RECORD_HEADER_BYTES + bytes;
@@ -190,7 +191,7 @@ final class CommandHandler {
     byte[] request = payload;
     int from = offset;
     if (OpenSession.usesDefaultExpiry(payload, offset, bytes)) {
-      // The default is logged, so that all replicas apply the same value.
+      // Write the default timeout into the command, so that all replicas apply the same value.
       request = OpenSession.withExpiry(payload, offset, limits.sessionExpireAfter().toNanos());
       from = 0;
     }

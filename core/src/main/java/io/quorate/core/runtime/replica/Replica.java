@@ -88,8 +88,8 @@ public final class Replica implements AutoCloseable {
   /**
    * The components of a replica. It takes ownership of the transport and the storage.
    *
-   * @param stateMachine the user's; only ever called by the apply loop
-   * @param effects handlers of effects; {@link EffectHost#NONE} if there are none
+   * @param stateMachine the user's state machine, which only the apply loop calls
+   * @param effects the side effect handlers, or {@link EffectHost#NONE} if there are none
    * @param tracer receives the executed commands; may be null
    * @param transport must encode messages with a {@link io.quorate.core.verify.PeerCodec}
    */
@@ -125,7 +125,7 @@ public final class Replica implements AutoCloseable {
   private final ApplyWatchdog watchdog;
   private final ActorHost.Handle applyHandle;
 
-  /** Null if no effect handlers are registered. */
+  /** Runs side effects, or null if no effect handlers are registered. */
   private final @Nullable OutboxRunner runner;
 
   private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
@@ -362,11 +362,13 @@ public final class Replica implements AutoCloseable {
    * Verifies the latest results and saves them, so that the next start can compare its whole
    * replay. Call this before an orderly shutdown.
    *
-   * @param done is run afterwards, on any thread; never if peers or the log do not respond
+   * @param done called on any thread once the results are saved; not called if the peers or the log
+   *     do not respond
    */
   public void saveResults(Runnable done) {
     verifier.flush(record -> {
-      // With an object store the next start may have an empty disk, so the log keeps a copy.
+      // With an object store, the replica may restart with an empty disk, so also write the results
+      // to the log.
       if (record == null || !parts.backend().needs().objects() || role().role() != Role.LEADER) {
         done.run();
         return;
@@ -404,7 +406,10 @@ public final class Replica implements AutoCloseable {
     requests.ask(question, sink, 0);
   }
 
-  /** Excludes a replica that lost its data from the quorum, at every start. */
+  /**
+   * Excludes this replica from the quorum if it has lost data. The exclusion is reapplied at every
+   * start.
+   */
   private void excludeIfRequired() {
     String exclusionReason = parts.storage().members().exclusionReason();
     if (exclusionReason != null && !halt.halted()) {
@@ -440,8 +445,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Stops at once, like a crash, but answers all callers: commands proposed here become
-   * indeterminate. Transfer leadership first.
+   * Stops the replica immediately and answers all pending calls. Commands that it has proposed fail
+   * as indeterminate. For a graceful shutdown, transfer leadership first.
    */
   @Override
   public void close() {

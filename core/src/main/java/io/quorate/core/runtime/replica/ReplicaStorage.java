@@ -23,9 +23,10 @@ import org.slf4j.LoggerFactory;
 /**
  * The durable state of a replica, and its recovery at startup.
  *
- * @param objects {@link ObjectStore#NONE} for backends that need none
+ * @param objects the object store, or {@link ObjectStore#NONE} if the backend uses none
  * @param members the replica's record of its group
- * @param results keeps hashes of results for the next start; null if there is no such file
+ * @param results the file that stores result hashes across restarts, or null if there is no such
+ *     file
  */
 public record ReplicaStorage(
     LogStore log,

@@ -101,14 +101,17 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     flush();
   }
 
-  /** A halted loop may have emptied its queues just before a call was added. */
+  /**
+   * Wakes a halted replica loop, so that it rejects calls that were added after it drained its
+   * queues.
+   */
   private void wakeIfHalted() {
     if (health.halted() != null) {
       queue.wake();
     }
   }
 
-  /** Sends the refusal, if there is one, and returns true if it did. */
+  /** Sends the refusal if it is not null. Returns true if a refusal was sent. */
   private static boolean refused(@Nullable Refusal refusal, ReplySink sink, long tag) {
     if (refusal != null) {
       Replies.refuse(sink, tag, refusal);

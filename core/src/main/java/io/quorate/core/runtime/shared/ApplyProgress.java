@@ -21,15 +21,19 @@ public final class ApplyProgress {
   private volatile long checkpointDueBytes;
   private volatile int version;
 
-  /** Starts with the state of a newly restored applier. */
+  /** Creates an instance with the state of a newly restored applier. */
   public ApplyProgress(Applier applier) {
     publish(applier, 0);
   }
 
-  /** Publishes the current state. The slot is written last, since readers detect changes by it. */
+  /**
+   * Publishes the current state. The slot is written last, because readers use it to detect
+   * changes.
+   */
   public void publish(Applier applier, long dueBytes) {
     checkpointDueBytes = dueBytes;
-    version = applier.version(); // before the epoch, which marks it as current
+    // Publish the version before the epoch, which readers use to check that the version is current.
+    version = applier.version();
     appliedEpoch = applier.appliedEpoch();
     appliedIndex = applier.appliedIndex();
     sessions = applier.sessions().size();

@@ -61,7 +61,7 @@ public final class ApplyQueue {
     record TakeSnapshot(ReplySink sink, long tag) implements Request {}
   }
 
-  // Entries are bounded by the backlog limit of the loop, reads by their own queues and limit.
+  // The replica loop's backlog limit bounds the queued entries. Reads have a separate limit.
   private final MpscUnboundedAtomicArrayQueue<Task> tasks =
       new MpscUnboundedAtomicArrayQueue<>(1024);
   private final AtomicLong backlogBytes = new AtomicLong();

@@ -6,7 +6,10 @@ import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.protocol.Event;
 
-/** Reports log damage found after startup to the protocol, or halts if it cannot repair it. */
+/**
+ * Reports log corruption found after startup to the protocol. Halts the replica if the protocol
+ * does not support repair.
+ */
 public final class CorruptionReporter {
   private final LoopQueue loop;
   private final boolean repairs;

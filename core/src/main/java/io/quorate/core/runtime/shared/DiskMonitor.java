@@ -14,11 +14,11 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks free disk space, and decides which commands are refused for lack of it. The log writer
- * updates it; any thread may read it.
+ * Tracks free disk space, and decides which commands to reject when space is low. The log writer
+ * updates this state, and any thread may read it.
  *
- * <p>Commands are refused before the disk is full: what is left then lets the group elect leaders,
- * keep sessions alive, and log the deletions after which a snapshot fits again.
+ * <p>Commands are refused before the disk is full. The remaining space lets the group elect
+ * leaders, keep sessions alive, and log deletions that shrink the next snapshot.
  */
 public final class DiskMonitor {
   /** The interval between free space checks while the log is being written. */
@@ -88,7 +88,7 @@ public final class DiskMonitor {
     return space.level() == Level.ENOUGH;
   }
 
-  /** Returns true if even the log's reserve is almost exhausted. */
+  /** Returns true if even the disk space reserved for the log is almost exhausted. */
   public boolean isExhausted() {
     return logIsLocal && space.level() == Level.NONE;
   }
@@ -103,7 +103,7 @@ public final class DiskMonitor {
   /**
    * Records the outcome of the last snapshot.
    *
-   * @param fault makes the replica unhealthy; empty if there is none
+   * @param fault the problem to report in the health status, or empty if there is none
    */
   public void snapshotEnded(boolean saved, String fault) {
     lacksSnapshot = !saved;
@@ -115,7 +115,7 @@ public final class DiskMonitor {
     return lacksSnapshot;
   }
 
-  /** Returns the refusal for a command that there is no space for, or null if it is accepted. */
+  /** Returns a refusal if there is not enough disk space for the command, otherwise null. */
   public @Nullable Refusal refusalOf(CommandKind kind, byte[] payload, int offset, int bytes) {
     String why = fullReason();
     if (why.isEmpty()) {

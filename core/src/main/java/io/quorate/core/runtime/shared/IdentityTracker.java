@@ -24,7 +24,7 @@ public final class IdentityTracker implements ReplySink {
   private final GroupIdentity candidate;
   private volatile GroupIdRows rows = GroupIdRows.NONE;
   private volatile boolean inFlight;
-  private long retryNanos = Long.MIN_VALUE; // confined to the replica's loop
+  private long retryNanos = Long.MIN_VALUE; // Confined to the replica's loop.
 
   public IdentityTracker(Membership members, Batcher batcher) {
     this.members = members;
@@ -33,7 +33,7 @@ public final class IdentityTracker implements ReplySink {
   }
 
   /** Records the group id rows after an entry or snapshot is applied. May block on disk I/O. */
-  @SuppressWarnings("ReferenceEquality") // the table keeps one instance until the rows change
+  @SuppressWarnings("ReferenceEquality") // The instance changes only when the rows change.
   public void applied(GroupIdRows latest) {
     if (latest != rows) {
       rows = latest;
@@ -44,14 +44,14 @@ public final class IdentityTracker implements ReplySink {
     }
   }
 
-  /** Returns true if the applied state has no id. */
+  /** Returns true if no group id has been applied yet. */
   public boolean isMissing() {
     return !rows.current().isKnown();
   }
 
   /**
-   * Proposes an id, unless the group has one or a proposal is in flight. Called before a session is
-   * opened, so that the session learns the id.
+   * Proposes a group id, unless the group has one or a proposal is in flight. Called before a
+   * session is opened, so that the session learns the id.
    */
   public void proposeIfMissing() {
     if (isMissing()) {
@@ -60,8 +60,8 @@ public final class IdentityTracker implements ReplySink {
   }
 
   /**
-   * Proposes an id for a group in which no client opens a session. Called on a leader that has
-   * applied its own first entry, since the entries before may still contain the id.
+   * Proposes a group id even if no client opens a session. The leader calls this only after
+   * applying its first entry, because earlier entries may already contain the id.
    *
    * @return the time of the next call
    */
@@ -82,7 +82,8 @@ public final class IdentityTracker implements ReplySink {
     // reserved session.
     byte[] payload = GroupIdRows.proposal(members.proposedIdentity());
     if (!inFlight) {
-      inFlight = true; // set first, since another thread may refuse the proposal at once
+      // Set the flag first, because another thread may reject the proposal immediately.
+      inFlight = true;
       if (!batcher.tryAppend(CommandKind.OPEN_SESSION, payload, this)) {
         inFlight = false;
       }
@@ -90,15 +91,16 @@ public final class IdentityTracker implements ReplySink {
   }
 
   /**
-   * Checks a command that names a session. Session numbers are log indexes, so another group uses
-   * the same numbers for other clients.
+   * Checks that a command's session belongs to this group. Session ids are log indexes, so another
+   * group may use the same ids for other clients.
    *
    * @param openedIn the group that opened the session; unknown for clients of earlier releases
-   * @return why the command must not be logged; null if it may be
+   * @return the refusal, or null if the command may be logged
    */
   public @Nullable Refusal check(GroupIdentity openedIn, long session) {
     GroupIdRows known = rows;
-    // The candidate counts too: a client may get its session before the rows are published here.
+    // Also accept the proposed id, because a client may receive its session before the applied id
+    // is published here.
     boolean ours =
         !openedIn.isKnown() || openedIn.equals(candidate) || known.ids().contains(openedIn);
     if (!ours && !known.current().isKnown()) {
@@ -114,7 +116,7 @@ public final class IdentityTracker implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    // Still counts as in flight: the rows are published right after this entry.
+    // Leave inFlight set. It is cleared when the group id is published after this entry.
   }
 
   @Override

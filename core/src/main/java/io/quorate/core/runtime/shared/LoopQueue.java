@@ -52,7 +52,10 @@ public final class LoopQueue {
         : new MpscGrowableAtomicArrayQueue<>(INITIAL_CAPACITY, limit);
   }
 
-  /** Queues a peer's message or disconnection, or drops it if too many wait. Does not wake. */
+  /**
+   * Queues a peer's message or disconnection, or drops it if the queue is full. Does not wake the
+   * loop.
+   */
   public void receive(Event event) {
     if (!messages.offer(event)) {
       countDropped();

@@ -19,13 +19,13 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows the members in the log. It connects to them as soon as a change is logged, and stores
- * them in the data directory once it is committed.
+ * Tracks the membership in the log. Connects to new members as soon as a change is logged, and
+ * stores the membership in the data directory once the change is committed.
  */
 public final class MembershipTracker {
   private final Membership members;
   private final Transport transport;
-  private Configuration inForce = Configuration.UNKNOWN; // guarded by this
+  private Configuration inForce = Configuration.UNKNOWN; // Guarded by this.
 
   private volatile Configuration latest;
 

@@ -25,7 +25,7 @@ public final class Replies {
     sink.flush();
   }
 
-  /** Returns a sink that passes true for a result and false for a refusal. */
+  /** Returns a sink that calls {@code action} with true for a result and false for a refusal. */
   public static ReplySink onReply(Consumer<Boolean> action) {
     return new ReplySink() {
       @Override

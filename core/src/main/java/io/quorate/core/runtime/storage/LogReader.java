@@ -31,7 +31,7 @@ public final class LogReader implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
   private static final long NO_SPACE_PAUSE_NANOS = 5_000_000_000L;
 
-  /** Disk work that returns its answer for the protocol, or null to answer later. */
+  /** A disk operation that returns a protocol input, or null if the response is deferred. */
   private interface Request {
     @Nullable Event serve(Now now);
   }
@@ -77,7 +77,8 @@ public final class LogReader implements Actor {
 
   public void readChunk(NodeId to, SnapshotRef snapshot, long offset, int bytesMax) {
     queue.add(now -> {
-      leases.pinForPeer(to, snapshot, offset, now); // before it can be pruned
+      // Pin the snapshot first, so that it cannot be pruned during the read.
+      leases.pinForPeer(to, snapshot, offset, now);
       byte[] chunk = snapshots.readChunk(snapshot, offset, bytesMax);
       return new Event.SnapshotChunk(to, snapshot, offset, chunk);
     });
@@ -121,7 +122,10 @@ public final class LogReader implements Actor {
     }
   }
 
-  /** Returns the entries before any damage, which is reported to the protocol first. */
+  /**
+   * Reads entries up to the first damaged one. Any damage is reported to the protocol before this
+   * method returns.
+   */
   private List<Entry> read(long fromSlot, long throughSlot, int bytesMax) {
     try {
       return log.read(fromSlot, throughSlot, bytesMax);

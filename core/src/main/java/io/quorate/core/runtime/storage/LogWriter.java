@@ -77,7 +77,7 @@ public final class LogWriter implements Actor {
     this.clock = clock;
   }
 
-  /** Called by the replica's loop, which wakes this actor afterwards. */
+  /** Queues a write. The replica loop calls this method and then wakes the writer. */
   public void offer(DurableWrite write, List<Outgoing> releases) {
     queue.add(new Request(write, releases));
   }
@@ -118,7 +118,8 @@ public final class LogWriter implements Actor {
     if (queue.isEmpty()) {
       loop.reportInline(new Event.Persisted(token));
     } else {
-      loop.report(new Event.Persisted(token)); // An inline turn would delay the next write.
+      // Running the replica loop on this thread would delay the next write.
+      loop.report(new Event.Persisted(token));
     }
     return queue.isEmpty() ? disk.nextCheckNanos() : now.monotonicNanos();
   }
@@ -131,7 +132,7 @@ public final class LogWriter implements Actor {
 
   private void reportFreeSpace() {
     loop.report(new Event.Room(disk.hasSpace()));
-    apply.wake(); // A snapshot may free space.
+    apply.wake(); // Wake the apply loop, which may take a snapshot to free space.
   }
 
   /** Moves queued writes into the next group, up to the size limit. */

@@ -29,7 +29,7 @@ public final class SnapshotServer {
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
   private final HaltSwitch halt;
-  private final ArrayDeque<Request> waiting = new ArrayDeque<>(); // guarded by this
+  private final ArrayDeque<Request> waiting = new ArrayDeque<>(); // Guarded by this.
 
   /** Wakes the log reader. */
   final Waker reader = new Waker();
