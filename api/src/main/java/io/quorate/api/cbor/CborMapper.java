@@ -28,7 +28,7 @@ public class CborMapper<T> {
   }
 
   /** Decodes a value, or throws {@link IllegalArgumentException}. */
-  @SuppressWarnings({"unchecked", "NullAway"}) // null only if null was encoded
+  @SuppressWarnings({"unchecked", "NullAway"}) // Returns null only if null was encoded.
   public T decode(byte[] bytes) {
     CborReader in = new CborReader(bytes, lenient);
     @Nullable Object value;

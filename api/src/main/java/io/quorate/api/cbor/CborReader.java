@@ -171,7 +171,7 @@ final class CborReader {
           skip();
         }
       }
-      default -> {} // the item has no content after its head
+      default -> {} // The item has no content after its head.
     }
     leave();
   }

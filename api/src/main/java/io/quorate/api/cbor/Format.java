@@ -10,7 +10,10 @@ abstract class Format {
 
   abstract void write(CborWriter out, Object value);
 
-  /** Reads what {@link #write} wrote; throws {@link IllegalArgumentException} on anything else. */
+  /**
+   * Reads a value written by {@link #write}. Throws {@link IllegalArgumentException} if the input
+   * is malformed.
+   */
   abstract Object read(CborReader in);
 
   void writeOrNull(CborWriter out, @Nullable Object value) {

@@ -64,7 +64,7 @@ final class FormatFactory {
 
   private RecordFormat record(ResolvedType use) {
     RecordFormat format = new RecordFormat(use.type());
-    cache.put(use, format); // register first, because the type may be recursive
+    cache.put(use, format); // Register the format first, because the type may be recursive.
     List<RecordFormat.Component> parts = new ArrayList<>();
     for (RecordComponent component : use.type().getRecordComponents()) {
       String path = use.type().getSimpleName() + "." + component.getName();

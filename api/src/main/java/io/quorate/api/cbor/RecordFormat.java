@@ -120,7 +120,7 @@ final class RecordFormat extends Format {
     } catch (RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new IllegalStateException(e); // accessors declare no exceptions
+      throw new IllegalStateException(e); // Accessors declare no exceptions.
     }
   }
 
@@ -161,7 +161,7 @@ final class RecordFormat extends Format {
     } catch (Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new IllegalStateException(e); // canonical constructors declare no exceptions
+      throw new IllegalStateException(e); // Canonical constructors declare no exceptions.
     }
   }
 }

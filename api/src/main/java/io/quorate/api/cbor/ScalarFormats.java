@@ -102,7 +102,7 @@ final class ScalarFormats {
         new ScalarFormat<>(box, write, read) {
           @Override
           Object readOrNull(CborReader in) {
-            return read(in); // rejects null
+            return read(in); // A primitive cannot be null, so let read() reject it.
           }
 
           @Override

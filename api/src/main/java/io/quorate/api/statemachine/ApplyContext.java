@@ -42,9 +42,9 @@ public interface ApplyContext {
   RandomGenerator random();
 
   /**
-   * Returns the version of the state machine that is active at this command; 1 until the group has
-   * activated another. It is the same on every replica and in every replay, so a changed rule can
-   * depend on it.
+   * Returns the state machine version that is active for this command, which is 1 until the group
+   * is upgraded. The value is the same on every replica and in every replay, so it can be used to
+   * select between old and new behavior.
    */
   default int version() {
     return 1;

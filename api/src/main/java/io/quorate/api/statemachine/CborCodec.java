@@ -14,7 +14,10 @@ final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
     super(type, lenient);
   }
 
-  /** Returns a cached codec, because callers may ask for one with every value. */
+  /**
+   * Returns the codec for a type. Codecs are cached because callers may look one up for every
+   * value.
+   */
   @SuppressWarnings("unchecked") // The cache is keyed by the class.
   static <T> Codec<T> of(Class<T> type, boolean lenient) {
     return (Codec<T>) (lenient ? LENIENT : STRICT).get(type);

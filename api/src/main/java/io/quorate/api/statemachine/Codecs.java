@@ -7,9 +7,9 @@ import java.util.Optional;
 /**
  * The three codecs of a {@link TypedStateMachine}.
  *
- * @param <C> commands
- * @param <R> results of commands and queries
- * @param <Q> queries
+ * @param <C> the command type
+ * @param <R> the result type of commands and queries
+ * @param <Q> the query type
  */
 public record Codecs<C, R, Q>(Codec<C> commands, Codec<R> results, Codec<Q> queries) {
 

@@ -46,16 +46,16 @@ public interface StateMachine {
    * throws, the replica stops.
    *
    * @param fromVersion the version that was active so far
-   * @param context its {@linkplain ApplyContext#version() version} is the new one
+   * @param context the context, which reports the new {@linkplain ApplyContext#version() version}
    */
   default void upgrade(int fromVersion, ApplyContext context) {}
 
   /**
    * Returns the lowest version that can apply a command. The leader rejects the command, without
-   * logging it, if this method throws or if that version is not active yet. Must depend on nothing
-   * but the command. See {@link #validatesConcurrently} for the calling thread.
+   * logging it, if this method throws or if that version is not active yet. The result must depend
+   * only on the command. See {@link #validatesConcurrently} for the calling thread.
    *
-   * @param command as submitted, perhaps malformed; owned by the callee
+   * @param command the submitted bytes, possibly malformed; owned by the callee
    * @throws IllegalArgumentException if the command cannot be decoded
    */
   default int requiredVersion(byte[] command) {
@@ -63,8 +63,9 @@ public interface StateMachine {
   }
 
   /**
-   * Returns true if any thread may call {@link #requiredVersion} at any time. Otherwise each new
-   * command first waits for the thread that applies commands. This is called once, at the start.
+   * Returns true if any thread may call {@link #requiredVersion} at any time. Otherwise new
+   * commands are validated on the thread that applies commands. This method is called once, at
+   * startup.
    */
   default boolean validatesConcurrently() {
     return true;

@@ -57,12 +57,13 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
           .getDeclaringClass()
           .equals(TypedStateMachine.class);
     } catch (NoSuchMethodException e) {
-      throw new IllegalStateException(e); // every typed state machine has it
+      // Unreachable, because TypedStateMachine declares the method.
+      throw new IllegalStateException(e);
     }
   }
 
   /** Returns the cached codec for a state machine class. */
-  @SuppressWarnings("unchecked") // the compiler has checked that this type argument is T
+  @SuppressWarnings("unchecked") // The compiler has checked that this type argument is T.
   <T> Codec<T> codec(Class<?> machine) {
     return (Codec<T>) get(machine);
   }

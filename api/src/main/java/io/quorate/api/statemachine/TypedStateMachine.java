@@ -71,7 +71,7 @@ public interface TypedStateMachine<C, R, Q> extends StateMachine {
 
   /**
    * Returns false if this class overrides {@link #commands}, because a custom codec need not be
-   * thread-safe. Override this method too if it is.
+   * thread-safe. Override this method to return true if the custom codec is thread-safe.
    */
   @Override
   default boolean validatesConcurrently() {
