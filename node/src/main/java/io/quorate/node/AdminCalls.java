@@ -33,7 +33,7 @@ final class AdminCalls {
     return ask(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
   }
 
-  /** Asks this replica, even if it is not the leader. */
+  /** Sends a request directly to this replica, even if it is not the leader. */
   CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
     return send(sink -> gateway.ask(subject, question, sink, 0), result -> result);
   }

@@ -55,7 +55,7 @@ public abstract class BackendModule implements Module {
   /**
    * Reads the configuration of a group with the backend that a module selects, if there is one.
    *
-   * @param reader takes the default of {@code quorate.backend}, or null for none
+   * @param reader reads the configuration, given the default for {@code quorate.backend} or null
    */
   static QuorateConfig read(
       Injector injector, GroupKeys keys, Function<@Nullable String, QuorateConfig> reader) {
@@ -74,7 +74,9 @@ public abstract class BackendModule implements Module {
     return config;
   }
 
-  /** A record, so that Guice ignores a second installation of the same selection. */
+  /**
+   * The module that selects a backend. It is a record, so that Guice deduplicates equal selections.
+   */
   private record Selection(String backend, String module, GroupKeys keys) implements Module {
     @Override
     public void configure(Binder binder) {

@@ -29,7 +29,7 @@ final class BackupSource {
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
   private static final Duration CATCH_UP_MAX = Duration.ofSeconds(10);
 
-  /** Long enough to write several terabytes to a slow disk. */
+  /** The snapshot timeout, which is long enough to write several terabytes to a slow disk. */
   private static final Duration SNAPSHOT_MAX = Duration.ofHours(12);
 
   private final QuorateClient client;
@@ -46,7 +46,7 @@ final class BackupSource {
    * @throws IOException if no replica with a usable state is reachable
    */
   static BackupSource of(QuorateClient client) throws IOException {
-    client.findMembers(RESPONSE_TIMEOUT); // the configured members may be outdated
+    client.findMembers(RESPONSE_TIMEOUT); // The configured members may be outdated.
     SortedMap<NodeId, CompletableFuture<ReplicaReport>> asked = new TreeMap<>();
     client
         .members()
@@ -86,7 +86,10 @@ final class BackupSource {
     return GroupIdentity.parse(from.protocol().details().getOrDefault(GroupIdentity.DETAIL, "0"));
   }
 
-  /** Takes and opens a snapshot on a replica that includes every command acknowledged so far. */
+  /**
+   * Takes a snapshot on a replica and opens it. The snapshot includes every command acknowledged so
+   * far.
+   */
   LentSnapshot snapshot(ReplicaReport from) throws IOException {
     NodeId node = from.protocol().self();
     awaitCaughtUp(node);
@@ -102,7 +105,7 @@ final class BackupSource {
         if (!busy || System.nanoTime() > deadline) {
           throw new IOException(node + " failed to take a snapshot: " + why.getMessage(), e);
         }
-        Waits.pause(RETRY_DELAY); // an earlier snapshot is still being written
+        Waits.pause(RETRY_DELAY); // An earlier snapshot is still being written.
       }
     }
   }

@@ -114,7 +114,7 @@ public final class Backups {
     }
   }
 
-  /** Skips replicas that do not belong to the wanted group, if its id is known. */
+  /** Takes a backup. If the expected group id is known, replicas of other groups are skipped. */
   static BackupManifest take(
       QuorateClient client,
       GroupIdentity wanted,
@@ -146,7 +146,8 @@ public final class Backups {
       try {
         write(store, name, manifest, snapshot, progress);
         return manifest;
-      } catch (UncheckedIOException e) { // the replica failed; the store throws IOException
+      } catch (UncheckedIOException e) {
+        // Reading from the replica failed. Failures of the backup store are checked IOExceptions.
         failures.add(unlessInterrupted(Objects.requireNonNullElse(e.getCause(), e)));
       }
     }
@@ -227,7 +228,9 @@ public final class Backups {
             new CheckedContent(place, in, manifest.sizeBytes(), manifest.sha256(), progress);
         try {
           read(manifest, content);
-        } catch (SnapshotMismatchException e) { // either corrupt or written by a later release
+        } catch (SnapshotMismatchException e) {
+          // The backup is either corrupt or from a later release. Verify the checksum to find out
+          // which.
           content.prove();
           throw e;
         }
@@ -251,7 +254,7 @@ public final class Backups {
     }
     for (SnapshotSection section : SnapshotSection.values()) {
       if (section != SnapshotSection.OUTBOX || snapshot.hasOutbox()) {
-        snapshot.section(section).close(); // reads and verifies the whole section
+        snapshot.section(section).close(); // Closing the section reads and verifies all of it.
       }
     }
     snapshot.finish();

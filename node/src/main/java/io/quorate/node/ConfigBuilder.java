@@ -22,7 +22,7 @@ import java.util.Map;
  *     QuorateConfig.builder()
  *         .set("group", "orders")
  *         .set("backend", "raft")
- *         .set("data-dir", folder)
+ *         .set("data-dir", directory)
  *         .set("sessions.expire-after", Duration.ofDays(1))
  *         .member("n1", "10.0.0.1:7400")
  *         .member("n2", "10.0.0.2:7400")

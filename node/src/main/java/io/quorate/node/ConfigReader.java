@@ -44,7 +44,7 @@ final class ConfigReader {
   private final ConfigDocument document;
   private final ConfigSection root;
 
-  /** Whether this reads for a client, which needs no backend or storage plugin. */
+  /** Whether the configuration is read for a client, which needs no backend or storage plugin. */
   private final boolean client;
 
   ConfigReader(Config config) {
@@ -101,7 +101,7 @@ final class ConfigReader {
     return transport;
   }
 
-  /** The storage engine on the class path with its defaults. */
+  /** Returns the module of the storage engine on the class path, with default settings. */
   static Module defaultStorage() {
     ConfigReader reader = new ConfigReader(ConfigFactory.empty());
     Module storage = reader.storage();
@@ -134,7 +134,7 @@ final class ConfigReader {
     String dataName = root.text("data-dir", "data");
     Path dataDir =
         wanted == null
-            ? root.path("data-dir", dataName) // clients create no data directory
+            ? root.path("data-dir", dataName) // Clients create no data directory.
             : root.newFolder("data-dir", dataName);
     NodeId node = node(wanted, members, dataDir.resolve(group.value()));
     @Nullable SessionSettings sessions = checked(this::sessions);
@@ -235,8 +235,8 @@ final class ConfigReader {
   }
 
   /**
-   * Accepts an unlisted node that has a data directory: it may have joined later, and then its
-   * address is stored there.
+   * Resolves the node id. A node that is not listed in {@code members} is accepted if it has a data
+   * directory, because a node that joined later stores its address there.
    */
   private NodeId node(
       @Nullable NodeId wanted, SortedMap<NodeId, Endpoint> members, Path groupDirectory) {
@@ -358,7 +358,7 @@ final class ConfigReader {
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
-      return null; // a missing key is already reported
+      return null; // A missing key is already reported.
     }
     if (client && to.contains("://") && BackupLocations.schemes().isEmpty()) {
       skip("backup");

@@ -94,7 +94,8 @@ final class ConfigSource {
     }
     try {
       if (Files.isRegularFile(file) && isPlainUtf8(file, text)) {
-        return ConfigFactory.parseFile(file.toFile(), OPTIONS); // resolves relative includes
+        // Parsing from the file resolves relative includes.
+        return ConfigFactory.parseFile(file.toFile(), OPTIONS);
       }
       if (INCLUDE.matcher(text).find()) {
         throw new ConfigurationException(

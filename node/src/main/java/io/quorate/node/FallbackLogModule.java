@@ -12,7 +12,7 @@ import io.quorate.api.ReplicatedLog;
  * Provides the node's {@link ReplicatedLog} unless the application binds that type itself.
  *
  * <p>Programs that were written for earlier releases had to bind the log, and any explicit binding
- * here, even the default of an {@code OptionalBinder}, would be a duplicate of theirs. A converted
+ * here, even the default of an {@code OptionalBinder}, would be a duplicate binding. A converted
  * constant is the only binding that Guice creates on demand for an interface without Guice
  * annotations. The constant is the empty string, which Guice would inject anyway.
  */

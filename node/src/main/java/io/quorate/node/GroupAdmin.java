@@ -26,9 +26,9 @@ import java.util.concurrent.CompletableFuture;
  *
  * <p>A membership change is sent once, to the given leader, and fails with {@link
  * io.quorate.api.error.NotLeader} if that replica does not lead. It completes when the request is
- * in the log. A new member votes only after it has caught up, which {@link #voters} shows. Requests
- * about effects and versions find the leader themselves. A malformed effect id causes an {@link
- * IllegalArgumentException}.
+ * in the log. A new member votes only after it has caught up, and then appears in {@link #voters}.
+ * Requests about effects and versions are routed to the leader automatically. A malformed effect id
+ * causes an {@link IllegalArgumentException}.
  */
 public final class GroupAdmin {
   /** The active version before and after an upgrade. They are equal if nothing had to change. */
@@ -67,7 +67,7 @@ public final class GroupAdmin {
     return change(leader, new MemberChange.Add(node, address.toString(), true));
   }
 
-  /** Adds {@code node}, which takes over the vote of {@code old} once it has caught up. */
+  /** Adds {@code node}, which replaces {@code old} as a voter after catching up. */
   public CompletableFuture<Void> replace(NodeId leader, NodeId old, NodeId node, Endpoint address) {
     return change(leader, new MemberChange.Replace(old, node, address.toString()));
   }
@@ -90,7 +90,7 @@ public final class GroupAdmin {
    * Activates a version of the state machine, which cannot be undone. The request is retried until
    * the client's timeout. Repeating it is harmless.
    *
-   * @param version 0 for the highest version that any voter supports
+   * @param version the version to activate, or 0 for the highest version that any voter supports
    * @return a future that fails with {@link io.quorate.api.error.ReadRefused} if a voter does not
    *     support the version, or a higher one is active. After a timeout the version may be active
    *     nevertheless
@@ -99,7 +99,7 @@ public final class GroupAdmin {
     return send(new UpgradeRequest(version, force, false));
   }
 
-  /** Returns what {@link #upgrade} would, but changes nothing. */
+  /** Performs a dry run of {@link #upgrade}. */
   public CompletableFuture<VersionChange> checkUpgrade(int version) {
     return send(new UpgradeRequest(version, force, true));
   }

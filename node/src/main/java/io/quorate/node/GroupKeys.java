@@ -11,7 +11,7 @@ import java.lang.annotation.Annotation;
 /**
  * Creates the Guice keys of one group, which all have the same binding annotation, or none.
  *
- * @param template carries the annotation; its type is irrelevant
+ * @param template a key with the binding annotation; its type is ignored
  */
 record GroupKeys(Key<?> template) {
   static final GroupKeys UNANNOTATED = new GroupKeys(Key.get(Object.class));

@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * An object that a group needs from the application, such as its state machine or a handler.
  *
- * @param instance null if the injector creates the object
+ * @param instance the existing object, or null if the injector creates it
  */
 record InjectableComponent<T>(Key<? extends T> key, @Nullable T instance) {
   static <T> InjectableComponent<T> of(Key<? extends T> key) {
     return new InjectableComponent<>(Objects.requireNonNull(key, "key"), null);
   }
 
-  @SuppressWarnings("unchecked") // the class of a T is a subtype of T
+  @SuppressWarnings("unchecked") // The class of a T is a subtype of T.
   static <T> InjectableComponent<T> ofInstance(T instance) {
     return new InjectableComponent<>(Key.get((Class<? extends T>) instance.getClass()), instance);
   }
@@ -28,15 +28,15 @@ record InjectableComponent<T>(Key<? extends T> key, @Nullable T instance) {
   /**
    * Binds the object once per group, in the group's private binder.
    *
-   * @param role unique within the group; appears in Guice's error messages
+   * @param role a name that is unique within the group and appears in Guice's error messages
    */
-  @SuppressWarnings("unchecked") // the key is linked to a subtype of T
+  @SuppressWarnings("unchecked") // The key is linked to a subtype of T.
   Provider<T> bind(Binder binder, String role) {
     T ready = instance;
     if (ready != null) {
-      return () -> ready; // toInstance() would inject its members
+      return () -> ready; // Avoid toInstance(), which would inject the object's fields and methods.
     }
-    // Unlike a lookup, a link also counts as explicit under requireExplicitBindings().
+    // Use a linked binding, which satisfies requireExplicitBindings(). A direct lookup would not.
     Key<Object> link = Key.get(Object.class, Names.named("Quorate " + role));
     binder.bind(link).to(key).in(Scopes.SINGLETON);
     return (Provider<T>) binder.getProvider(link);

@@ -40,7 +40,7 @@ public final class LastSurvivor implements AutoCloseable {
   }
 
   /**
-   * Opens and reads the replica's files without changing them. Blocks.
+   * Opens and reads the replica's files without changing them. This call blocks.
    *
    * @throws ConfigurationException if the backend does not support this recovery or the files are
    *     damaged; the message suggests an alternative
@@ -117,7 +117,9 @@ public final class LastSurvivor implements AutoCloseable {
     return start.floor();
   }
 
-  /** Makes this replica the only member. Other replicas must join as new members. Blocks. */
+  /**
+   * Makes this replica the only member. Other replicas must join as new members. This call blocks.
+   */
   public void goOnAlone() {
     RecoveryClock.await(second);
     start.execute(new SecureRandom().nextLong() | 1);

@@ -39,13 +39,13 @@ final class MemberDirectory implements GatewayDirectory {
   private final ConcurrentSkipListMap<NodeId, RemoteReplica> remotes =
       new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<NodeId, Gateway> gateways = new ConcurrentSkipListMap<>();
-  private final SortedMap<NodeId, Endpoint> addresses = new TreeMap<>(); // guarded by this
+  private final SortedMap<NodeId, Endpoint> addresses = new TreeMap<>(); // Guarded by this.
   private final AtomicLong lastRefreshNanos = new AtomicLong(System.nanoTime());
   private final AtomicLong askedNanos =
       new AtomicLong(System.nanoTime() - RESPONSE_TIMEOUT.toNanos());
   private volatile long askedSelfNanos = System.nanoTime() - RESPONSE_TIMEOUT.toNanos();
-  private SortedMap<NodeId, Endpoint> reported = new TreeMap<>(); // guarded by this
-  private boolean closed; // guarded by this
+  private SortedMap<NodeId, Endpoint> reported = new TreeMap<>(); // Guarded by this.
+  private boolean closed; // Guarded by this.
 
   /**
    * Creates a directory for a client in a replica's process. The local gateway needs no connection
@@ -133,7 +133,10 @@ final class MemberDirectory implements GatewayDirectory {
     }
   }
 
-  /** A client inside a replica can ask that replica at any time, so it needs no timer. */
+  /**
+   * Refreshes the members periodically. A client in a replica's process needs no timer, because it
+   * can query the local replica at any time.
+   */
   @Override
   public long followMembers() {
     long now = System.nanoTime();
@@ -249,7 +252,7 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   private synchronized void move(NodeId node, RemoteReplica from, Endpoint to) {
-    if (from.equals(remotes.get(node))) { // otherwise the address changed during the probe
+    if (from.equals(remotes.get(node))) { // Skip if the address changed during the probe.
       connect(node, to);
     }
   }
@@ -275,7 +278,7 @@ final class MemberDirectory implements GatewayDirectory {
     return Collections.unmodifiableSortedMap(known);
   }
 
-  /** Replaces the member list with that of the first replica to respond. Blocks. */
+  /** Replaces the member list with that of the first replica to respond. This call blocks. */
   void find(Duration timeout) {
     CompletableFuture<SortedMap<NodeId, Endpoint>> first = new CompletableFuture<>();
     List<CompletableFuture<Void>> responses = new ArrayList<>();
@@ -300,7 +303,7 @@ final class MemberDirectory implements GatewayDirectory {
     }
   }
 
-  /** The connection to a member; null for the replica of this process. */
+  /** Returns the connection to a member, or null for the local replica. */
   @Nullable RemoteReplica remote(NodeId node) {
     return remotes.get(node);
   }

@@ -73,7 +73,7 @@ public final class NodeBuilder {
    * @throws IllegalArgumentException if the type is invalid or already has a handler
    */
   public NodeBuilder effects(String type, EffectHandler handler, EffectOptions options) {
-    Effect unused = Effect.of(type, new byte[0]); // validates the type
+    Effect unused = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
     Registration registered =
         new Registration(
             Objects.requireNonNull(handler, "handler"), Objects.requireNonNull(options, "options"));

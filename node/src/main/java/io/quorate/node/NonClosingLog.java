@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * A shared log that forwards every call to the log of a node or client. Its users do not own it, so
  * {@link #close} does nothing.
  *
- * @param target asked at every call; throws {@link Closed} while there is no log
+ * @param target supplies the log for each call, or throws {@link Closed} if the log is unavailable
  */
 record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
   static NonClosingLog of(ReplicatedLog owned) {

@@ -33,7 +33,9 @@ final class PeerProbe {
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Longer than both probe timeouts, which the connections enforce themselves. */
+  /**
+   * The maximum wait for a response. It exceeds both probe timeouts, which the connections enforce.
+   */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
   private PeerProbe() {}
@@ -132,7 +134,7 @@ final class PeerProbe {
         try {
           known.put(node, Waits.on(answer, RESPONSE_TIMEOUT));
         } catch (IOException | ExecutionException e) {
-          return; // down, or in another group, which the handshake will detect
+          return; // The node is down or belongs to another group. The handshake detects the latter.
         }
       });
       return known;

@@ -17,14 +17,14 @@ import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
 import java.util.stream.Stream;
 
-/** The parts of a replica that its configuration selects. Creating them opens nothing. */
+/** The replica components that the configuration selects. Creating them opens no files or ports. */
 record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
 
   /**
-   * Creates the parts in an injector of their own, so that the bindings of plugins never conflict
+   * Creates the components in a separate injector, so that the bindings of plugins never conflict
    * with those of an application or of another group.
    *
-   * @throws ConfigurationException if a plugin does not bind what it should
+   * @throws ConfigurationException if a plugin lacks a required binding
    */
   static Plugins of(QuorateConfig config) {
     Injector injector;
@@ -53,7 +53,7 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
         injector.getInstance(Network.class));
   }
 
-  /** Creates the part that a single plugin binds. */
+  /** Creates the component that a single plugin binds. */
   static <T> T instance(Class<T> type, Module plugin) {
     return Guice.createInjector(Stage.PRODUCTION, new StrictModule(), plugin).getInstance(type);
   }

@@ -182,7 +182,7 @@ public final class QuorateClient implements AutoCloseable {
     if (first == null) {
       throw new StartException("no replica can be reached: " + String.join("; ", failures));
     }
-    members.putAll(reached); // prefer addresses that are known to work
+    members.putAll(reached); // Prefer addresses that are known to work.
     return new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
   }
 
@@ -222,7 +222,8 @@ public final class QuorateClient implements AutoCloseable {
     CompletableFuture.anyOf(found, all).join();
     asked.forEach(RemoteReplica::close);
     if (!found.isDone() && !mismatches.isEmpty()) {
-      Collections.sort(mismatches); // responses arrive in any order
+      // Sort for a stable message, because responses arrive in any order.
+      Collections.sort(mismatches);
       throw new StartException(
           "the configuration is for group %s, but %s; correct the group or the addresses"
               .formatted(group.group(), String.join(", ", mismatches)));

@@ -86,8 +86,8 @@ public final class QuorateModule implements Module {
   }
 
   /**
-   * Returns a builder for a replica whose settings may leave the backend to a {@link
-   * BackendModule}. The settings are copied now and checked when the injector is created.
+   * Returns a builder for a replica whose backend may be selected by a {@link BackendModule}. The
+   * settings are copied now and checked when the injector is created.
    */
   public static Builder builder(ConfigBuilder settings, String node) {
     Config values = settings.values();
@@ -97,8 +97,9 @@ public final class QuorateModule implements Module {
   }
 
   /**
-   * Returns a builder for a replica whose file may leave the backend to a {@link BackendModule}.
-   * The file is read when the injector is created, as by {@link QuorateConfig#load(Path, NodeId)}.
+   * Returns a builder for a replica that is configured by a file. The backend may be selected by a
+   * {@link BackendModule}. The file is read when the injector is created, as by {@link
+   * QuorateConfig#load(Path, NodeId)}.
    */
   public static Builder builder(Path file, String node) {
     Objects.requireNonNull(file, "file");
@@ -147,8 +148,8 @@ public final class QuorateModule implements Module {
     }
 
     /**
-     * Like {@link #stateMachine(Class)}, for an existing state machine. Its members are not
-     * injected.
+     * Like {@link #stateMachine(Class)}, for an existing state machine. Guice does not inject its
+     * fields or methods.
      */
     public Builder stateMachine(StateMachine instance) {
       setStateMachine(InjectableComponent.ofInstance(instance));
@@ -161,7 +162,7 @@ public final class QuorateModule implements Module {
     }
 
     /**
-     * Adds the handler for effects of a type, see {@link NodeBuilder#effects(String, EffectHandler,
+     * Adds the handler for effects of a type; see {@link NodeBuilder#effects(String, EffectHandler,
      * EffectOptions)}.
      *
      * @throws IllegalArgumentException if the type is invalid or already has a handler
@@ -187,12 +188,12 @@ public final class QuorateModule implements Module {
       return effect(type, handler, EffectOptions.DEFAULT);
     }
 
-    /** Adds an existing handler. Its members are not injected. */
+    /** Adds an existing handler. Guice does not inject its fields or methods. */
     public Builder effect(String type, EffectHandler handler, EffectOptions options) {
       return addEffect(type, InjectableComponent.ofInstance(handler), options);
     }
 
-    /** Adds a listener for role changes, see {@link NodeBuilder#onRole}. */
+    /** Adds a listener for role changes; see {@link NodeBuilder#onRole}. */
     public Builder onRole(Class<? extends Consumer<RoleChange>> type) {
       return onRole(Key.get(type));
     }
@@ -203,13 +204,16 @@ public final class QuorateModule implements Module {
       return this;
     }
 
-    /** Like {@link #onRole(Class)}, for an existing listener. Its members are not injected. */
+    /**
+     * Like {@link #onRole(Class)}, for an existing listener. Guice does not inject its fields or
+     * methods.
+     */
     public Builder onRole(Consumer<RoleChange> instance) {
       addListener(InjectableComponent.ofInstance(instance));
       return this;
     }
 
-    /** Adds a task that runs only on the leader, see {@link NodeBuilder#whileLeading}. */
+    /** Adds a task that runs only on the leader; see {@link NodeBuilder#whileLeading}. */
     public Builder whileLeading(Class<? extends Lead.Duty> type) {
       return whileLeading(Key.get(type));
     }
@@ -220,13 +224,16 @@ public final class QuorateModule implements Module {
       return this;
     }
 
-    /** Like {@link #whileLeading(Class)}, for an existing task. Its members are not injected. */
+    /**
+     * Like {@link #whileLeading(Class)}, for an existing task. Guice does not inject its fields or
+     * methods.
+     */
     public Builder whileLeading(Lead.Duty instance) {
       addTask(InjectableComponent.ofInstance(instance));
       return this;
     }
 
-    /** Sets the tracer of commands, see {@link NodeBuilder#tracer}. */
+    /** Sets the tracer of commands; see {@link NodeBuilder#tracer}. */
     public Builder tracer(Class<? extends CommandTracer> type) {
       return tracer(Key.get(type));
     }
@@ -237,7 +244,10 @@ public final class QuorateModule implements Module {
       return this;
     }
 
-    /** Like {@link #tracer(Class)}, for an existing tracer. Its members are not injected. */
+    /**
+     * Like {@link #tracer(Class)}, for an existing tracer. Guice does not inject its fields or
+     * methods.
+     */
     public Builder tracer(CommandTracer instance) {
       setTracer(InjectableComponent.ofInstance(instance));
       return this;
@@ -282,7 +292,7 @@ public final class QuorateModule implements Module {
 
     private Builder addEffect(
         String type, InjectableComponent<EffectHandler> handler, EffectOptions options) {
-      Effect unused = Effect.of(type, new byte[0]); // validates the type
+      Effect unused = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
       Objects.requireNonNull(options, "options");
       if (!effectTypes.add(type)) {
         throw new IllegalArgumentException("effects of type " + type + " already have a handler");
@@ -294,7 +304,10 @@ public final class QuorateModule implements Module {
       return this;
     }
 
-    /** Pending effects can begin before start() returns, when an injected log is not usable yet. */
+    /**
+     * Wraps a handler so that it waits for the node to start. Pending effects can run before {@code
+     * start()} returns, when an injected log is not yet usable.
+     */
     private static EffectHandler afterStart(Provider<QuorateNode> node, EffectHandler handler) {
       return (payload, attempt) -> {
         node.get().awaitStart();

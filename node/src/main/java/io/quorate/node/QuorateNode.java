@@ -102,7 +102,7 @@ public final class QuorateNode implements AutoCloseable {
   private volatile SortedMap<NodeId, Endpoint> members = Collections.emptySortedMap();
   private volatile @Nullable Membership membership;
 
-  /** Everything that exists only while the replica runs. */
+  /** The resources of a running replica. */
   private record RunningReplica(
       StorageEngine.Opened storage,
       ObjectStore objects,
@@ -328,7 +328,8 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * Warns if the configured members differ from the actual ones: harmless, but maybe unintended.
+   * Logs a warning if the configured members differ from the actual members. The difference is
+   * harmless, but may be unintended.
    */
   private void compareMembers(Membership members) {
     List<NodeId> group = members.configuration().members().stream().map(Member::node).toList();
@@ -444,7 +445,7 @@ public final class QuorateNode implements AutoCloseable {
     return NonClosingLog.of(runningLog());
   }
 
-  /** Returns the log itself, or throws {@link Closed} if the replica is not running. */
+  /** Returns the underlying log, or throws {@link Closed} if the replica is not running. */
   ReplicatedLog runningLog() {
     return running().log();
   }

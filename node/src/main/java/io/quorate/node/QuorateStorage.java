@@ -30,7 +30,7 @@ public final class QuorateStorage {
   private QuorateStorage() {}
 
   /**
-   * Describes and verifies a replica's data directory without modifying it. Blocks.
+   * Describes and verifies a replica's data directory without modifying it. This call blocks.
    *
    * @param out receives the description, one item per line
    * @return true if no corruption was found
@@ -43,7 +43,7 @@ public final class QuorateStorage {
 
   /**
    * Describes and verifies a shared log, such as one in an object store, without modifying it.
-   * Replicas may be running. Blocks.
+   * Replicas may be running. This call blocks.
    *
    * @param config the group's configuration file
    * @throws ConfigurationException if the configuration is invalid, or the backend keeps its log in
@@ -78,7 +78,7 @@ public final class QuorateStorage {
 
   /**
    * Creates the data directory for a replica that lost its disk, so that it starts in recovery
-   * instead of as a new replica. Blocks.
+   * instead of as a new replica. This call blocks.
    *
    * @return the data directory
    * @throws ConfigurationException if the backend does not support this recovery or the group is

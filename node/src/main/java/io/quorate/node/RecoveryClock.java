@@ -7,21 +7,24 @@ import java.time.Instant;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Gives each recovery a second of its own, as {@link io.quorate.core.log.RecoveryNumbering}
- * requires: a recovery takes the next whole second, and does not finish before that second has
- * begun.
+ * Assigns each recovery a distinct timestamp in seconds, as {@link
+ * io.quorate.core.log.RecoveryNumbering} requires. A recovery uses the next whole second, and does
+ * not finish before that second has begun.
  */
 final class RecoveryClock {
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
   private RecoveryClock() {}
 
-  /** Returns the next whole second since 1970. */
+  /** Returns the next whole second, in seconds since 1970. */
   static long nextSecond() {
     return Instant.now().getEpochSecond() + 1;
   }
 
-  /** Waits for a second that {@link #nextSecond} returned; not for one that is further away. */
+  /**
+   * Waits until a time returned by {@link #nextSecond}. Does not wait for a time that is more than
+   * one second away.
+   */
   static void await(long second) {
     Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(second));
     if (left.isPositive() && left.compareTo(WAIT_MAX) <= 0) {

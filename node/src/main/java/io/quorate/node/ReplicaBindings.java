@@ -69,8 +69,8 @@ final class ReplicaBindings extends PrivateModule {
     Provider<ApplicationComponents> application = bindApplication(config, machine, node);
     Provider<Clock> clock = bindsLogsAndClock ? bindClock() : SystemClock::new;
 
-    // The node asks for the application only when it starts. Therefore handlers, listeners and
-    // tasks can inject the node and its logs without a dependency cycle.
+    // The node resolves the application's components only when it starts, so handlers, listeners
+    // and tasks can inject the node and its logs without a dependency cycle.
     keys.expose(binder(), QuorateNode.class)
         .toProvider(
             () -> new QuorateNode(config.get(), plugins.get(), clock.get(), application::get))
@@ -90,7 +90,10 @@ final class ReplicaBindings extends PrivateModule {
     return getProvider(keys.of(Clock.class));
   }
 
-  /** Binds each configured part to its own key, and returns the parts after all overrides. */
+  /**
+   * Binds each configured component to its own key, and returns a provider of the components with
+   * overrides applied.
+   */
   private Provider<Plugins> bindPlugins(Provider<QuorateConfig> config) {
     Provider<Plugins> configured = bindPrivately(Plugins.class, () -> Plugins.of(config.get()));
     keys.expose(binder(), Backend.class).toProvider(() -> configured.get().backend());
@@ -124,10 +127,11 @@ final class ReplicaBindings extends PrivateModule {
     for (Extension<?> extension : extensions) {
       bound.add(extension.bind(binder(), bound.size() + 1));
     }
-    // Eager in every stage, so that creating the injector reports any error in the wiring.
+    // Bind eagerly in every Guice stage, so that creating the injector reports wiring errors.
     bind(privateKey(ApplicationComponents.class))
         .toProvider(() -> {
-          // Must not create the node: a provision listener may start it, which needs this object.
+          // Do not create the node here. A provision listener may start the node, which needs this
+          // object.
           owner.get().requireExclusive(injector.get());
           NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
           bound.forEach(extension -> extension.accept(builder, node));

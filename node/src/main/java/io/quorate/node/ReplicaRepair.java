@@ -46,7 +46,10 @@ public final class ReplicaRepair {
    */
   public record Result(NodeId peer, long index, long sizeBytes) {}
 
-  /** The message for a locked directory. Its advice, after the colon, is for starting a replica. */
+  /**
+   * Matches the error message for a locked directory. The trailing advice is dropped, because it
+   * applies only to starting a replica.
+   */
   private static final Pattern IN_USE = Pattern.compile("(.* in use by .*)[:;] .*");
 
   private final QuorateConfig config;
@@ -58,7 +61,7 @@ public final class ReplicaRepair {
   }
 
   /**
-   * Repairs a replica whose data directory is on this machine. Blocks.
+   * Repairs a replica whose data directory is on this machine. This call blocks.
    *
    * @param from the peer to copy; if empty, a healthy one is chosen, preferably a follower
    * @throws StartException if the replica is running, or has no files here
@@ -185,7 +188,7 @@ public final class ReplicaRepair {
               + damage.getFirst()
               + ". Try again, or run quorate admin inspect --config");
     }
-    // A log that was compacted up to its end has nothing to compare with.
+    // A fully compacted log has no entries to compare with the snapshot.
     return hashes.isEmpty() || hashes.contains(header.hash());
   }
 

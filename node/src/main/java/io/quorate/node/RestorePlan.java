@@ -162,7 +162,7 @@ public final class RestorePlan {
       }
       return false;
     } catch (IOException e) {
-      return false; // a host name that does not resolve is not local
+      return false; // A host name that does not resolve is not local.
     }
   }
 
@@ -222,7 +222,7 @@ public final class RestorePlan {
     return start.floor();
   }
 
-  /** Returns the data directory of each member restored here; empty if the log is shared. */
+  /** Returns the data directory of each member restored here, or empty if the log is shared. */
   public Map<NodeId, String> folders() {
     SortedMap<NodeId, String> directories = new TreeMap<>();
     if (log == null) {
@@ -232,13 +232,14 @@ public final class RestorePlan {
     return directories;
   }
 
-  /** Returns the members that must be restored on other machines; empty if the log is shared. */
+  /** Returns the members that must be restored on other machines, or empty if the log is shared. */
   public List<NodeId> elsewhere() {
     return log == null ? List.copyOf(elsewhere) : List.of();
   }
 
   /**
-   * Restores the shared log, or this machine's members: either all of them or none. Blocks.
+   * Restores the shared log, or this machine's members: either all of them or none. This call
+   * blocks.
    *
    * @throws DamagedBackup if the backup is corrupt
    * @throws StartException if the destination is occupied or cannot be used
@@ -270,7 +271,9 @@ public final class RestorePlan {
               from, in, manifest.sizeBytes(), manifest.sha256(), BackupProgress.NONE);
       try {
         return new SnapshotInput(content).header();
-      } catch (SnapshotMismatchException e) { // either corrupt or written by a later release
+      } catch (SnapshotMismatchException e) {
+        // The backup is either corrupt or from a later release. Verify the checksum to find out
+        // which.
         content.prove();
         throw e;
       }
@@ -287,7 +290,7 @@ public final class RestorePlan {
       try {
         start.copy(content, out);
       } catch (CorruptSnapshot e) {
-        content.prove(); // a wrong checksum is the clearer error
+        content.prove(); // Report a checksum mismatch first, because it is the clearer error.
         throw e;
       }
     } catch (CorruptSnapshot e) {

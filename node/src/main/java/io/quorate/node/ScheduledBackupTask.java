@@ -41,7 +41,10 @@ final class ScheduledBackupTask implements Lead.Duty {
   private static final Duration RETRY_MIN = Duration.ofSeconds(1);
   private static final Duration RETRY_MAX = Duration.ofMinutes(5);
 
-  /** An incomplete backup of this age is abandoned: its writer crashed or lost leadership. */
+  /**
+   * The age at which an incomplete backup counts as abandoned by a writer that crashed or lost
+   * leadership.
+   */
   private static final Duration ATTEMPT_MAX = Duration.ofDays(2);
 
   private final GroupConfig group;
@@ -86,10 +89,10 @@ final class ScheduledBackupTask implements Lead.Duty {
     }
   }
 
-  /** Takes a backup if one is due, and returns the time until the next. */
+  /** Takes a backup if one is due, and returns the time until the next backup. */
   private Duration takeIfDue() throws IOException {
     if (!groupId.get().isKnown()) {
-      return ID_POLL; // the first leader commits it right after its election
+      return ID_POLL; // The first leader commits the group id right after its election.
     }
     try (BackupStore store = schedule.place().open()) {
       Instant now = Instant.now();
@@ -160,7 +163,8 @@ final class ScheduledBackupTask implements Lead.Duty {
       throw e;
     } catch (IOException e) {
       LOG.debug("cannot read {}", name, e);
-      return false; // its owner is unknown, and it must not stop new backups
+      // Ignore an unreadable backup. Its group is unknown, and it must not block new backups.
+      return false;
     }
   }
 

@@ -44,19 +44,19 @@ public final class SkipList {
     return new SkipList(file);
   }
 
-  /** Returns true if the setting has this id. */
+  /** Returns true if the skip list contains the command id. */
   public boolean contains(CommandId id) {
     return ids.contains(id);
   }
 
-  /** Returns the line of HOCON that sets the existing ids and this one. */
+  /** Returns the HOCON line for the skip list with the given id added. */
   public String lineWith(CommandId id) {
     return KEY + " = " + valueWith(id);
   }
 
   /**
    * Adds an id to the file, and keeps its other settings, comments and permissions. The file is
-   * replaced atomically, and only by a copy that was read back with the expected settings.
+   * replaced atomically, after the new content has been read back and verified.
    *
    * @throws IOException if the file cannot be changed
    */
@@ -65,7 +65,8 @@ public final class SkipList {
     if (!Files.isRegularFile(target) || !Files.isWritable(target)) {
       throw new IOException("it is not a writable file");
     }
-    // In the same directory, so that relative includes resolve and the move is atomic.
+    // Create the temporary file in the same directory, so that relative includes resolve and the
+    // move is atomic.
     Path draft =
         target.resolveSibling(target.getFileName() + ".tmp-" + ProcessHandle.current().pid());
     try {

@@ -10,12 +10,15 @@ import io.quorate.node.config.ConfigurationException;
 
 /**
  * A replica and its state machine. Each {@link QuorateModule} exposes one, so that the modules of
- * an injector can detect an instance that they would share.
+ * an injector can detect a shared state machine instance.
  */
 record StateMachineOwner(QuorateConfig config, StateMachine machine) {
 
-  /** Throws if another replica in this injector or in its ancestors has the same instance. */
-  @SuppressWarnings("ReferenceEquality") // equal state machines are fine, identical ones are not
+  /**
+   * Throws if another replica in this injector or in its ancestors uses the same state machine
+   * instance.
+   */
+  @SuppressWarnings("ReferenceEquality") // Only a shared instance is an error.
   void requireExclusive(Injector injector) {
     for (Injector level = injector; level != null; level = level.getParent()) {
       for (Binding<StateMachineOwner> binding :

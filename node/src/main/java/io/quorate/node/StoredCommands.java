@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * Reads commands from the log of a stopped replica, or from a bucket. Changes nothing.
+ * Reads commands from the log of a stopped replica, or from a bucket. The log is not modified.
  *
  * @hidden
  */
@@ -48,7 +48,7 @@ public final class StoredCommands {
 
   /**
    * Reads the commands with indexes {@code from} to {@code to}, inclusive, from a data directory.
-   * The last ones may not be committed. Blocks.
+   * The last ones may not be committed. This call blocks.
    *
    * @throws StartException if the directory is in use, or holds no replica
    */
@@ -61,7 +61,7 @@ public final class StoredCommands {
 
   /**
    * Reads the commands with indexes {@code from} to {@code to}, inclusive, from the bucket of a
-   * group. Blocks.
+   * group. This call blocks.
    *
    * @throws ConfigurationException if the backend keeps its log in data directories
    * @throws StartException if the bucket cannot be reached
@@ -76,10 +76,10 @@ public final class StoredCommands {
 
   /**
    * Looks for a command in the group's bucket if it has one, or else in its data directories on
-   * this machine. Blocks.
+   * this machine. This call blocks.
    *
    * @param problems receives the reason for each log that cannot be read
-   * @return the command of each log that has this index
+   * @return the command at this index from each log that contains it
    */
   public static List<LoggedCommand> find(Path config, long index, Consumer<String> problems) {
     QuorateConfig group = load(config);
@@ -103,7 +103,10 @@ public final class StoredCommands {
     return found;
   }
 
-  /** Lists the directories, because the file need not name the members that joined later. */
+  /**
+   * Lists the group's data directories on disk, because the configuration may omit members that
+   * joined later.
+   */
   private static List<Path> directories(QuorateConfig group, Consumer<String> problems) {
     Path parent = group.dataDirectory().getParent();
     if (parent == null || !Files.isDirectory(parent)) {

@@ -41,7 +41,7 @@ final class TypedLogs {
   }
 
   /** Binds and exposes a typed view of the group's {@link ReplicatedLog}. */
-  @SuppressWarnings("unchecked") // the key and the codecs come from the same state machine
+  @SuppressWarnings("unchecked") // The key and the codecs come from the same state machine.
   static void expose(PrivateBinder binder, GroupKeys keys, Key<?> key, Codecs<?, ?, ?> codecs) {
     Provider<ReplicatedLog> log = binder.getProvider(keys.of(ReplicatedLog.class));
     binder
@@ -53,10 +53,10 @@ final class TypedLogs {
   }
 
   /**
-   * Returns codecs that ask the state machine at their first use, so that injecting the log does
-   * not depend on the state machine and cannot form a cycle with it.
+   * Returns codecs that are fetched from the state machine on first use, so that injecting the log
+   * cannot form a dependency cycle with the state machine.
    */
-  @SuppressWarnings("unchecked") // only called for a type for which key() returned a key
+  @SuppressWarnings("unchecked") // Only called for a type for which key() returned a key.
   static Codecs<?, ?, ?> codecsOf(Provider<?> stateMachine) {
     var machine = (Provider<TypedStateMachine<Object, Object, Object>>) stateMachine;
     return new Codecs<>(

@@ -196,7 +196,10 @@ public final class FileBackups implements BackupStore {
   @Override
   public void close() {}
 
-  /** Uses a stream, because an interrupt would close a channel and look like a disk failure. */
+  /**
+   * A backup file being written. It uses a stream, because an interrupt would close a channel and
+   * look like a disk failure.
+   */
   private final class FileDraft extends OutputStream implements Draft {
     private final Path file;
     private final Path part;
@@ -244,7 +247,7 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         sync(backupDirectory.toAbsolutePath());
-        deleteParts(String.valueOf(file.getFileName())); // other drafts are now obsolete
+        deleteParts(String.valueOf(file.getFileName())); // Other drafts are now obsolete.
       } catch (IOException e) {
         throw cannotWrite(file, e);
       }
@@ -256,7 +259,7 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.deleteIfExists(part);
       } catch (IOException e) {
-        return; // a leftover draft is never mistaken for a backup
+        return; // A leftover draft is never mistaken for a backup.
       }
     }
   }

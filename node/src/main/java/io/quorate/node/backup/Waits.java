@@ -43,7 +43,7 @@ public final class Waits {
   /** Sleeps for the given time. */
   public static void pause(Duration time) throws InterruptedIOException {
     try {
-      Thread.sleep(time); // returns immediately if negative
+      Thread.sleep(time); // Returns immediately if the duration is negative.
     } catch (InterruptedException e) {
       throw interrupted();
     }

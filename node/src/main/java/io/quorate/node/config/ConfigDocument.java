@@ -177,7 +177,7 @@ public final class ConfigDocument {
     return found;
   }
 
-  /** The value at a path; null if there is none. */
+  /** Returns the value at a path, or null if there is none. */
   @Nullable ConfigValue find(String path) {
     return config.hasPath(path) ? config.getValue(path) : null;
   }

@@ -11,7 +11,7 @@ import java.util.List;
 public final class ConfigurationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  @SuppressWarnings("serial") // never serialized
+  @SuppressWarnings("serial") // Never serialized.
   private final List<String> problems;
 
   /** Creates an exception for one problem, described in one sentence. */

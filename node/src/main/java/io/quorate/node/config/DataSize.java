@@ -7,7 +7,7 @@ import java.util.List;
 /**
  * A number of bytes, written with its unit: {@code 64 MiB}.
  *
- * @param bytes 0 or more
+ * @param bytes the number of bytes, which must not be negative
  */
 public record DataSize(long bytes) implements Comparable<DataSize> {
   private static final List<String> BINARY_UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");

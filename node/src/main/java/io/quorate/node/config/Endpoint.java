@@ -6,7 +6,7 @@ package io.quorate.node.config;
  * The network address of a replica.
  *
  * @param host a host name or IP address; IPv6 addresses have no brackets
- * @param port 1 to 65535
+ * @param port the port number, from 1 to 65535
  */
 public record Endpoint(String host, int port) implements Comparable<Endpoint> {
   /** Checks that the host is not blank and the port is in range. */

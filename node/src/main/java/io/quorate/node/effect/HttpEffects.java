@@ -63,7 +63,10 @@ public final class HttpEffects implements EffectHandler {
   private static final int BODY_EXCERPT_BYTES = 160;
   private static final int SEE_OTHER = 303;
 
-  /** Statuses that describe the request itself, not the route to the receiver or its condition. */
+  /**
+   * The statuses that count as refusals by default. They describe the request itself, not a proxy
+   * or a temporary condition of the receiver.
+   */
   private static final Set<Integer> DEFAULT_REFUSALS = Set.of(400, 402, 410, 412, 422);
 
   /** Builds the HTTP request for an effect. The request must be the same for every attempt. */
@@ -139,7 +142,8 @@ public final class HttpEffects implements EffectHandler {
   /**
    * Returns a copy that treats these statuses as done, in addition to 2xx.
    *
-   * @param statuses 300 to 599, such as 303 for a receiver that redirects to the result
+   * @param statuses status codes from 300 to 599, such as 303 for a receiver that redirects to the
+   *     result
    * @throws IllegalArgumentException if a status is out of range, or is a refusal
    */
   public HttpEffects doneOn(int... statuses) {
@@ -150,7 +154,7 @@ public final class HttpEffects implements EffectHandler {
    * Returns a copy that treats exactly these statuses as refusals. List only those that prove that
    * no request with this idempotency key was or will be executed.
    *
-   * @param statuses 300 to 599; they replace the defaults
+   * @param statuses status codes from 300 to 599, which replace the defaults
    * @throws IllegalArgumentException if a status is out of range, or counts as done
    */
   public HttpEffects refusedOn(int... statuses) {
@@ -199,7 +203,10 @@ public final class HttpEffects implements EffectHandler {
     }
   }
 
-  /** Handles the response after a redirect changed the method to GET. It may be a login page. */
+  /**
+   * Handles the response after a redirect changed the method to GET. The response may be a login
+   * page.
+   */
   private byte @Nullable [] afterRedirect(byte[] payload, HttpResponse<byte[]> answer)
       throws Exception {
     int redirect = statusThatChangedTheMethod(answer);

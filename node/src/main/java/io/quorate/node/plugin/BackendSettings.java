@@ -6,7 +6,7 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import java.time.Duration;
 
-/** Reads the kinds of settings that all backends have, with the same bounds everywhere. */
+/** Reads the settings that all backends have in common, with consistent bounds. */
 public final class BackendSettings {
   private BackendSettings() {}
 

@@ -101,7 +101,7 @@ public interface Network {
   }
 
   /**
-   * Binds a replica's port. Blocks briefly.
+   * Binds a replica's port. This call blocks briefly.
    *
    * @throws StartException if the port is in use or not permitted, the host is not local, or the
    *     TLS files are invalid

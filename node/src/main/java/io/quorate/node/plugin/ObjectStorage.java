@@ -7,15 +7,15 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.ObjectStore;
 
 /**
- * Opens the object store in which a backend keeps its log. Bound by the module of a backend that
- * needs one, see {@link io.quorate.core.port.Backend.Needs#objects()}; others bind none.
+ * Opens the object store in which a backend keeps its log. Only backends that need an object store
+ * bind this interface; see {@link io.quorate.core.port.Backend.Needs#objects()}.
  */
 @FunctionalInterface
 public interface ObjectStorage {
 
   /**
-   * Connects a replica to its object store and checks that the store is usable. Blocks. The caller
-   * must close the store.
+   * Connects a replica to its object store and checks that the store is usable. This call blocks.
+   * The caller must close the store.
    *
    * @throws StartException if the store does not exist, denies access, or lacks the guarantees that
    *     the protocol requires

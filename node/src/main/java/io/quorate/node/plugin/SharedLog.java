@@ -26,7 +26,7 @@ public interface SharedLog {
   Inspection inspect(GroupId group, long nowNanos);
 
   /**
-   * Reads the log without changing it. Blocks.
+   * Reads the log without changing it. This call blocks.
    *
    * @param entries receives the undamaged entries in order
    * @return descriptions of the damage that was found; empty if there is none
@@ -38,7 +38,7 @@ public interface SharedLog {
 
   /**
    * Returns the reason why a group with this name cannot be created, or an empty string if it can.
-   * Blocks and modifies nothing.
+   * This call blocks. It does not modify the log.
    *
    * @throws StartException if the log is unreachable
    */
@@ -48,7 +48,7 @@ public interface SharedLog {
 
   /**
    * Creates a group from a backup. On return the group is complete; on failure none is created.
-   * Blocks.
+   * This call blocks.
    *
    * @param members the members in ascending order
    * @throws IOException if the state cannot be written
@@ -73,7 +73,7 @@ public interface SharedLog {
       List<String> damage,
       long createdLastHour) {
 
-    /** Copies the lists. */
+    /** Makes immutable copies of the lists. */
     public Inspection {
       facts = List.copyOf(facts);
       notes = List.copyOf(notes);

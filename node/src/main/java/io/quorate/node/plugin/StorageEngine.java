@@ -45,7 +45,7 @@ public interface StorageEngine {
     default void deleteResults() {
       SmallFile file = results();
       if (file != null) {
-        file.replace(new byte[0]); // a replica ignores a record that it cannot decode
+        file.replace(new byte[0]); // A replica ignores a record that it cannot decode.
       }
     }
 
@@ -55,7 +55,7 @@ public interface StorageEngine {
   }
 
   /**
-   * Opens a replica's files, creating them on first start. Blocks.
+   * Opens a replica's files, creating them on first start. This call blocks.
    *
    * @param directory the replica's own directory, created if missing
    * @param backend the name of the backend that owns the files
@@ -65,8 +65,8 @@ public interface StorageEngine {
   Opened open(Path directory, GroupId group, NodeId node, String backend);
 
   /**
-   * Lists the replica files in a directory. If there are none, a replica can be created there.
-   * Blocks and modifies nothing.
+   * Lists the replica files in a directory. If there are none, a replica can be created there. This
+   * call blocks. It does not modify the directory.
    */
   default List<String> filesOfReplica(Path directory) {
     return List.of();
@@ -74,7 +74,7 @@ public interface StorageEngine {
 
   /**
    * Creates the files for a replica that lost its disk. If the process crashes during this call, no
-   * replica can start from the partial files. Blocks.
+   * replica can start from the partial files. This call blocks.
    *
    * @param fill writes the replica's initial state
    * @throws StartException if the directory already contains replica files or cannot be used
@@ -85,7 +85,7 @@ public interface StorageEngine {
   }
 
   /**
-   * Describes and verifies a data directory without modifying it. Blocks.
+   * Describes and verifies a data directory without modifying it. This call blocks.
    *
    * @param out receives the description, one item per line
    * @return true if no corruption was found
@@ -94,7 +94,7 @@ public interface StorageEngine {
   boolean inspect(Path directory, java.io.PrintWriter out);
 
   /**
-   * Reads the log of a stopped replica without changing it. Blocks.
+   * Reads the log of a stopped replica without changing it. This call blocks.
    *
    * @param entries receives the undamaged entries in order, whether or not they are committed
    * @return descriptions of the damage that was found; empty if there is none
