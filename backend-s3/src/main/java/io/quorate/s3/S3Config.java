@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /**
  * Protocol settings of the S3 backend. Error messages name the configuration keys under {@code
- * quorate.s3}. That section also locates the bucket, which is not part of this record.
+ * quorate.s3}. That section also gives the bucket's location, which is not part of this record.
  *
  * @param prefix the prefix of all object keys, without a leading or trailing slash; may be empty
  */
@@ -56,7 +56,8 @@ public record S3Config(
    * @param tailQuiet how long the log must stop growing before a silent leader is replaced
    * @param stepDownAfter how long the store may be unresponsive before the leader stops accepting
    *     requests
-   * @param rootPollInterval how often a replica reads the root if nothing else has confirmed it
+   * @param rootPollInterval how often a replica reads the root manifest if nothing else has
+   *     confirmed that its copy is current
    */
   public record Timing(
       Duration heartbeatInterval,
@@ -139,8 +140,8 @@ public record S3Config(
   }
 
   /**
-   * The entries that a linearizable read on the leader waits for. The choice matters because a
-   * follower may read an entry from the bucket before the leader knows that it is stored.
+   * Selects the entries that a linearizable read on the leader waits for. The choice matters
+   * because a follower may read an entry from the bucket before the leader knows that it is stored.
    */
   public enum ReadBarrier {
     /** Waits for all previously acknowledged entries. Followers cannot serve linearizable reads. */

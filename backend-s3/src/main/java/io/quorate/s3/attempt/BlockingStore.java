@@ -25,7 +25,7 @@ public final class BlockingStore {
   /**
    * A retry policy. The timeout and the pause double with each retry, up to their limits.
    *
-   * @param budget no retry starts this long after the first failure
+   * @param budget the time after the first failure during which retries may start
    */
   private record RetryPolicy(
       int attemptsMax, Duration timeout, int timeoutDoublings, Duration pause, Duration budget) {
@@ -49,13 +49,18 @@ public final class BlockingStore {
     this.policy = policy;
   }
 
-  /** Pauses between retries, so that a long transfer survives a short outage. */
+  /**
+   * Returns a wrapper that pauses between retries, so that a long transfer survives a short outage.
+   */
   public static BlockingStore forBackups(ObjectStore store) {
     return new BlockingStore(
         store, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
   }
 
-  /** Retries at once and for about a minute, because an operator is waiting. */
+  /**
+   * Returns a wrapper for interactive commands, which retries without pausing and gives up after
+   * about a minute.
+   */
   public static BlockingStore forInspection(ObjectStore store) {
     return new BlockingStore(
         store, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
@@ -81,7 +86,10 @@ public final class BlockingStore {
     finish(begin(new ObjectRequest.Put(key, bytes)));
   }
 
-  /** Creates an object with content unique to this writer; returns false if another one exists. */
+  /**
+   * Creates an object, whose content must be unique to this writer. Returns false if the key
+   * already holds different content.
+   */
   public boolean create(String key, byte[] bytes) throws IOException {
     // An existing object may come from an earlier attempt of this call.
     return finish(begin(new ObjectRequest.Create(key, bytes))) instanceof ObjectResult.Stored
@@ -145,7 +153,7 @@ public final class BlockingStore {
   private ObjectResult await(CompletableFuture<ObjectResult> response, int failures)
       throws IOException {
     try {
-      // The store reports its own timeout long before this one.
+      // This timeout is only a safeguard. The store's own request timeout expires much earlier.
       return Waits.on(response, policy.timeoutAfter(failures).multipliedBy(10));
     } catch (ExecutionException e) {
       throw new IOException(Waits.cause(e));
@@ -160,13 +168,13 @@ public final class BlockingStore {
     };
   }
 
-  /** Runs deletions as far as the store allows, even if this thread was interrupted. */
+  /** Runs the deletions on a best-effort basis, even if this thread was interrupted. */
   public static void cleanUp(Closeable deletions) {
     boolean interrupted = Thread.interrupted();
     try {
       deletions.close();
     } catch (IOException e) {
-      // Nothing refers to the remaining objects.
+      // Ignore the failure. The objects that were not deleted are unreferenced and harmless.
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

@@ -67,7 +67,8 @@ public final class AwsObjectStore implements ObjectStore {
   private final SdkEventLoopGroup network;
 
   /**
-   * Sends off the caller's thread: signing takes time, and loading credentials may block on I/O.
+   * Sends requests in the background, because signing takes time, and loading credentials may block
+   * on I/O.
    */
   private final ExecutorService senders =
       Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-send-", 0).factory());

@@ -10,7 +10,7 @@ import software.amazon.awssdk.core.exception.SdkClientException;
 
 /**
  * Extracts the reason why the SDK found no credentials. The SDK's message lists an error for every
- * provider, but only that of a provider the user has configured is useful.
+ * provider, but only the error from a provider that the user has configured is useful.
  */
 final class CredentialErrors {
   private static final String MESSAGE_PREFIX =

@@ -35,7 +35,7 @@ final class S3ErrorMapper {
       return ofResponse(request, error);
     }
     if (CredentialErrors.isCauseOf(cause)) {
-      // A configured provider may recover, such as after an outage or a session renewal.
+      // A configured provider may recover, for example after an outage or a session renewal.
       return CredentialErrors.reason(cause)
           .<ObjectResult>map(
               reason -> new ObjectResult.Unclear(location + ": no credentials: " + reason))
@@ -80,13 +80,15 @@ final class S3ErrorMapper {
   }
 
   /**
-   * Classifies a response without an S3 error code. Stores include a code in every error, so this
-   * comes from an intermediary, such as a restarting gateway, a proxy or an HTML error page. An
-   * intermediary may throttle or redirect, but knows nothing about objects.
+   * Classifies a response without an S3 error code. Stores include a code in every error, so such a
+   * response comes from an intermediary, such as a restarting gateway, a proxy or an HTML error
+   * page. An intermediary may throttle or redirect, but its response does not indicate whether an
+   * object exists.
    */
   private ObjectResult ofGatewayResponse(S3Exception error) {
     return switch (error.statusCode()) {
-      case 412 -> new ObjectResult.PreconditionFailed(); // inconclusive from any sender
+      // A 412 is never treated as conclusive, so its source does not matter.
+      case 412 -> new ObjectResult.PreconditionFailed();
       case 429, 503 -> new ObjectResult.Throttled();
       case 507 -> full(error);
       case 413 ->
@@ -110,7 +112,7 @@ final class S3ErrorMapper {
           "RequestLimitExceeded",
           "ServiceUnavailable" ->
           new ObjectResult.Throttled();
-      // These have status 400 but affect only this attempt.
+      // These errors have HTTP status 400, but they affect only this attempt.
       case "RequestTimeout",
           "IncompleteBody",
           "BadDigest",

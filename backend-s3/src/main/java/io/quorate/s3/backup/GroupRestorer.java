@@ -24,8 +24,8 @@ import java.security.MessageDigest;
 import java.util.UUID;
 
 /**
- * Bootstraps a group from a backup. It writes the snapshot as a leader would, and then the root,
- * which creates the group. A failure before that leaves only unreferenced objects.
+ * Bootstraps a group from a backup. It writes the snapshot as a leader would, and then the root
+ * manifest, which creates the group. A failure before that leaves only unreferenced objects.
  */
 public final class GroupRestorer {
   private final BlockingStore calls;
@@ -68,7 +68,8 @@ public final class GroupRestorer {
     UUID group = UUID.randomUUID();
     LeaderId first = new LeaderId(leader, UUID.randomUUID());
     SnapshotRef draft = seed.snapshot();
-    // Parts need only the slot, epoch and nonce. The size is not known yet.
+    // The snapshot's size is not known yet, but writing a part requires only the slot, epoch and
+    // nonce.
     SnapshotLocation location =
         new SnapshotLocation(
             draft.slot(),
@@ -122,7 +123,9 @@ public final class GroupRestorer {
     return draft.completed(parts.sizeBytes(), sum.digest());
   }
 
-  /** Tries to delete the snapshot. A leader's sweeper later removes any remaining objects. */
+  /**
+   * Tries to delete the snapshot. A leader's garbage collector later removes any remaining objects.
+   */
   private void remove(SnapshotLocation location, int parts) {
     BlockingStore.cleanUp(() -> {
       calls.delete(keys.manifest(location));

@@ -80,7 +80,8 @@ final class PartsOutputStream extends OutputStream {
   private void finish(int left) throws IOException {
     while (inFlight.size() > left) {
       ObjectResult unused = calls.finish(inFlight.element());
-      inFlight.remove(); // not earlier: awaitUploads() must still see it after an interrupt
+      // Remove the upload only now, so that awaitUploads() still sees it after an interrupt.
+      inFlight.remove();
     }
   }
 

@@ -100,8 +100,8 @@ public final class S3BackupStore implements BackupStore {
   }
 
   /**
-   * Returns the header line that names the parts. Without a newline, the header is taken to fill
-   * the object, so the manifest is empty.
+   * Returns the header line that names the parts. If there is no newline, the whole object is
+   * treated as the header and the manifest is empty.
    */
   private static String firstLine(byte[] object) {
     String text = new String(object, StandardCharsets.ISO_8859_1);
@@ -129,7 +129,8 @@ public final class S3BackupStore implements BackupStore {
 
   @Override
   public void delete(String name) throws IOException {
-    calls.delete(base + name + MANIFEST); // first, so that no partial backup looks complete
+    // Delete the manifest first, so that a partially deleted backup never looks complete.
+    calls.delete(base + name + MANIFEST);
     for (String key : keysOf(name)) {
       calls.delete(key);
     }
@@ -149,7 +150,7 @@ public final class S3BackupStore implements BackupStore {
     store.close();
   }
 
-  /** Uploaded parts, which become a backup when the manifest is written. */
+  /** A backup upload in progress. The backup becomes visible when its manifest is written. */
   private final class BackupUpload implements Draft {
     private final String name;
     private final byte[] manifest;
@@ -188,11 +189,12 @@ public final class S3BackupStore implements BackupStore {
         referenced = false;
         throw new IOException(describe(name) + " was created concurrently by another writer");
       }
-      // The backup is complete, whether or not this succeeds.
+      // The backup is complete, even if this cleanup fails.
       BlockingStore.cleanUp(() -> {
         for (String key : keysOf(name)) {
           if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {
-            calls.delete(key); // left by an attempt that can no longer be published
+            // This part belongs to another attempt, which can no longer be published.
+            calls.delete(key);
           }
         }
       });

@@ -59,7 +59,7 @@ public final class DirectoryObjectStore implements ObjectStore {
   /**
    * Opens a directory, creating it if necessary.
    *
-   * @throws IOException if the directory cannot be used; the message names it
+   * @throws IOException if the directory cannot be used; the message includes the path
    */
   public static DirectoryObjectStore open(Path directory) throws IOException {
     try {

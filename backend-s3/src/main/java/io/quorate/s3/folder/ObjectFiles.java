@@ -49,14 +49,14 @@ public final class ObjectFiles {
     try {
       sync(directory);
     } catch (NoSuchFileException e) {
-      // Removed with its last object. The parent is synced next.
+      // The directory was removed when its last object was deleted. Its parent is synced next.
     }
   }
 
   /** The content and ETag of an object. */
   record ObjectContent(byte[] bytes, String etag) {}
 
-  /** A file found by a walk. */
+  /** A file found while listing a directory tree. */
   record ListedFile(List<String> names, long sizeBytes) {}
 
   /** Thrown when a sync fails, which leaves the state on disk unknown. */
@@ -183,7 +183,7 @@ public final class ObjectFiles {
         try {
           found.add(new ListedFile(List.copyOf(names), Files.size(path)));
         } catch (NoSuchFileException e) {
-          // Deleted since its directory was read.
+          // The file was deleted after its directory was listed.
         }
       }
       names.remove(names.size() - 1);

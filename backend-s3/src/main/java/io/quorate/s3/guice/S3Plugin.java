@@ -22,7 +22,7 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Reads the section {@code quorate.s3}.
+ * The plugin that reads the configuration section {@code quorate.s3}.
  *
  * @hidden
  */
@@ -30,7 +30,10 @@ public final class S3Plugin implements BackendPlugin {
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofHours(1);
 
-  /** The former default, kept for configurations that set only a long heartbeat interval. */
+  /**
+   * The default failure timeout of earlier releases, kept for configurations that set only a long
+   * heartbeat interval.
+   */
   private static final Duration FAILURE_TIMEOUT_BEFORE = Duration.ofSeconds(3);
 
   private static final long GIBIBYTE = 1L << 30;
@@ -92,7 +95,10 @@ public final class S3Plugin implements BackendPlugin {
     return () -> new Timing(heartbeat, failure, stagger, quiet, stepDown, poll);
   }
 
-  /** Reads the append settings. Writes to a directory are free, so have no default rate limit. */
+  /**
+   * Reads the append settings. Writes to a directory cost nothing, so they are not rate-limited by
+   * default.
+   */
   private static Supplier<Append> append(ConfigSection section, StoreLocation location) {
     Append defaults = Append.defaults();
     int perSecondByDefault =
@@ -114,8 +120,8 @@ public final class S3Plugin implements BackendPlugin {
   }
 
   /**
-   * Reads the read settings. They are cluster-wide, because a new leader must wait out the previous
-   * leader's lease with the same drift bound.
+   * Parses the settings for reads. They are cluster-wide, because a new leader must wait out the
+   * previous leader's lease with the same drift bound.
    */
   private static Supplier<Reads> reads(ConfigSection section) {
     Reads defaults = Reads.defaults();

@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Describes and verifies a group's objects in a store. It blocks while it reads the log from the
- * watermark and both snapshots, at a cost of one GET per object.
+ * Describes and verifies a group's objects in a store. It blocks while it reads both retained
+ * snapshots and the log from the truncation watermark onward, at a cost of one GET per object.
  *
  * <p>Inspection is read-only and may run while replicas are running. If it finds damage and the
  * root has changed meanwhile, it starts again, for at most three rounds.

@@ -21,8 +21,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies the log from the watermark to its end: every object is intact, every entry links to its
- * predecessor and every ended epoch has its seal. It then classifies the other listed objects.
+ * Verifies the log from the truncation watermark to its end: every object is intact, every entry
+ * links to its predecessor and every ended epoch has its seal. It then classifies the other listed
+ * objects.
  */
 final class BucketLogVerifier {
   /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */
@@ -70,7 +71,10 @@ final class BucketLogVerifier {
     classifyOtherObjects();
   }
 
-  /** Returns H(slot − 1) from a snapshot, or null if no snapshot ends there. */
+  /**
+   * Returns the chain hash of {@code slot - 1} from a snapshot, or null if no snapshot ends at that
+   * slot.
+   */
   private @Nullable ChainHash hashBelow(long slot) {
     for (SnapshotLocation location : snapshots()) {
       if (location.slot() == slot - 1) {
@@ -212,7 +216,8 @@ final class BucketLogVerifier {
   }
 
   /**
-   * Classifies the other listed objects. A listing may be incomplete, so it proves only presence.
+   * Classifies the listed objects that are not part of the log. A listing may be incomplete, so an
+   * unlisted object may still exist.
    */
   private void classifyOtherObjects() throws IOException {
     long orphans = 0;

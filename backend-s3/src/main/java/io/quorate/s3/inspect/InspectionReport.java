@@ -29,7 +29,7 @@ public record InspectionReport(
     damage = List.copyOf(damage);
   }
 
-  /** Gathers findings. */
+  /** Collects the findings of an inspection into a report. */
   static final class ReportBuilder {
     private static final int DAMAGE_MAX = 100;
 

@@ -17,7 +17,10 @@ import java.security.MessageDigest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Verifies the full content of the root's snapshots and counts unreferenced snapshot objects. */
+/**
+ * Verifies the full content of the snapshots referenced by the root manifest, and counts
+ * unreferenced snapshot objects.
+ */
 final class SnapshotVerifier {
   private final RootManifest root;
   private final ObjectKeys keys;

@@ -5,17 +5,17 @@ package io.quorate.s3.layout;
 import io.quorate.core.log.ChainHash;
 
 /**
- * The slots of one epoch.
+ * The range of log slots that belongs to one epoch.
  *
  * @param start the first slot
  * @param end the slot of the seal, one past the last entry, or {@link #OPEN} for the current epoch
- * @param parent H(start − 1)
+ * @param parent the chain hash of the log up to and including slot {@code start - 1}
  */
 public record EpochSegment(long epoch, long start, long end, ChainHash parent) {
-  /** The end of a segment that is not sealed. */
+  /** The value of {@code end} for a segment that is not sealed yet. */
   public static final long OPEN = 0;
 
-  /** Rejects values that the protocol cannot produce. */
+  /** Validates the arguments. */
   public EpochSegment {
     if (epoch < 1 || start < 1 || (end != OPEN && end < start)) {
       throw new IllegalArgumentException(

@@ -6,7 +6,7 @@ import io.quorate.api.NodeId;
 import java.util.UUID;
 
 /**
- * The owner of an epoch.
+ * Identifies the leader of an epoch.
  *
  * @param incarnation a random ID generated when the replica starts, so that a restarted node is a
  *     different leader

@@ -25,7 +25,7 @@ public sealed interface LogObject {
   byte[] bytes(UUID group);
 
   /**
-   * An entry. The root determines whether it is part of the log.
+   * A stored log entry. The root manifest determines whether the entry is part of the log.
    *
    * @param writer the incarnation of the leader that wrote it
    */

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ObjectHeader(
     ObjectType kind, UUID group, long epoch, long slot, int part, UUID writer) {
-  /** The size of the envelope in bytes. */
+  /** The size of the header in bytes. */
   public static final int BYTES = 72;
 
   private static final int MAGIC = 'Q' | 's' << 8 | '3' << 16 | 'o' << 24;
@@ -51,7 +51,7 @@ public record ObjectHeader(
 
   /** The type of an object. The numbers are part of the format. */
   public enum ObjectType {
-    /** The group's root. */
+    /** The group's root manifest. */
     ROOT(1),
     /** An entry of the log. */
     DATA(2),
@@ -61,7 +61,7 @@ public record ObjectHeader(
     MANIFEST(4),
     /** A part of a snapshot. */
     PART(5),
-    /** A replica's registration. Older releases never read these. */
+    /** A replica's registration. Older releases never read objects of this type. */
     NODE(6);
 
     private final int number;
@@ -80,7 +80,7 @@ public record ObjectHeader(
     }
   }
 
-  /** Returns the encoded object: this envelope followed by the body. */
+  /** Returns the encoded object: this header followed by the body. */
   public byte[] wrap(byte[] body) {
     Check.that(slot >= 0 && epoch >= 0, "negative slot or epoch: slot %s, epoch %s", slot, epoch);
     ByteWriter out = new ByteWriter(BYTES + body.length);
@@ -91,7 +91,7 @@ public record ObjectHeader(
   }
 
   /**
-   * Decodes the envelope of a complete object and verifies both checksums.
+   * Decodes the header of a complete object and verifies both checksums.
    *
    * @throws CorruptObjectException if the object is corrupt or was not written by Quorate
    */
@@ -138,7 +138,7 @@ public record ObjectHeader(
     return new ObjectHeader(kind, group, epoch, slot, in.getInt(), writer);
   }
 
-  /** Returns a copy of the bytes after the envelope. */
+  /** Returns a copy of the bytes after the header. */
   static byte[] body(byte[] object) {
     return Arrays.copyOfRange(object, BYTES, object.length);
   }

@@ -49,7 +49,7 @@ public final class ObjectKeys {
 
   /** A parsed key. */
   public sealed interface ParsedKey {
-    /** The root. */
+    /** The key of the root manifest. */
     record RootKey() implements ParsedKey {}
 
     /** The key of an entry or seal. */
@@ -57,7 +57,7 @@ public final class ObjectKeys {
 
     /** The key of a snapshot manifest or part. */
     record SnapshotKey(long slot, long epoch, long nonce) implements ParsedKey {
-      /** Returns true if this key names the manifest or a part of that snapshot. */
+      /** Returns true if this key names the manifest or a part of the given snapshot. */
       public boolean belongsTo(@Nullable SnapshotLocation location) {
         return location != null
             && location.slot() == slot
@@ -72,7 +72,7 @@ public final class ObjectKeys {
     return prefix;
   }
 
-  /** Returns the key of the root, the only mutable object in the protocol's state. */
+  /** Returns the key of the root manifest, the only mutable object in the protocol's state. */
   public String root() {
     return prefix + "root";
   }
@@ -144,7 +144,7 @@ public final class ObjectKeys {
     return snapshots() + location.directoryName() + PART;
   }
 
-  /** Returns the zero digit of the locale in which a part's key was written. */
+  /** Returns the character for zero in the locale that was used to format a part's key. */
   public static char zeroIn(String partKey) {
     char last = partKey.charAt(partKey.length() - 1);
     return Character.isDigit(last) ? (char) (last - Character.digit(last, 10)) : '0';

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param name the configured group name
  * @param group a random ID generated at creation, which distinguishes groups with the same name
  * @param nonce a random value that is new for each logical replacement and reused by its retries.
- *     No two roots have the same bytes, and a writer that reads its own nonce knows that it
+ *     No two roots have the same bytes, and a writer that reads its own nonce knows that its write
  *     succeeded
  * @param version a counter incremented by each replacement
  * @param epoch the epoch of the last segment
@@ -80,7 +80,7 @@ public record RootManifest(
     }
   }
 
-  /** Rejects values that the protocol cannot produce. */
+  /** Validates the arguments. */
   public RootManifest {
     segments = List.copyOf(segments);
     history = List.copyOf(history);
@@ -169,7 +169,8 @@ public record RootManifest(
 
   /**
    * Returns the root of a new group that starts after an already uploaded snapshot. The group has
-   * no active leader: {@code first} takes over when it starts, or another replica if it does not.
+   * no active leader: {@code first} takes over when it starts, and another replica takes over if
+   * {@code first} does not start.
    */
   public static RootManifest fromSnapshot(
       GroupId name,
@@ -227,7 +228,7 @@ public record RootManifest(
    * begins. An empty segment is dropped, but its epoch's end is still recorded in the history.
    *
    * @param end the slot of the seal
-   * @param hash H(end − 1)
+   * @param hash the chain hash of the log up to and including slot {@code end - 1}
    * @param floorNanos the earliest consensus time of the new epoch's first entry
    */
   public RootManifest takenOver(
@@ -345,7 +346,10 @@ public record RootManifest(
     return RootManifestCodec.decode(key, name, object);
   }
 
-  /** Returns true if both roots result from the same replacement. */
+  /**
+   * Returns true if both root manifests have the same version and nonce, and so come from the same
+   * update.
+   */
   public boolean sameAs(RootManifest other) {
     return version == other.version && nonce.equals(other.nonce) && group.equals(other.group);
   }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The binary encoding of the root. Changing its fields requires a new envelope format version. */
+/** The binary encoding of the root. Changing its fields requires a new header format version. */
 final class RootManifestCodec {
   private static final int SEGMENT_BYTES = 3 * Long.BYTES + ChainHash.BYTES;
   private static final int SEALED_BYTES = 2 * Long.BYTES + ChainHash.BYTES;

@@ -8,10 +8,10 @@ import io.quorate.core.log.ChainHash;
  * The end of an epoch. A deposed leader uses it to determine which of its slots are in the log.
  *
  * @param end the slot of the seal, one past the epoch's last entry
- * @param hash H(end − 1)
+ * @param hash the chain hash of the log up to and including slot {@code end - 1}
  */
 public record SealedEpoch(long epoch, long end, ChainHash hash) {
-  /** Rejects values that the protocol cannot produce. */
+  /** Validates the arguments. */
   public SealedEpoch {
     if (epoch < 1 || end < 1) {
       throw new IllegalArgumentException(

@@ -11,13 +11,13 @@ import java.util.HexFormat;
  * @param slot the last included slot
  * @param epoch the epoch of the entry at {@code slot}
  * @param nonce a random value for each upload, so that no location is reused
- * @param hash H(slot)
+ * @param hash the chain hash of the log up to and including {@code slot}
  * @param lastIndex the index of the last included command
  * @param sizeBytes the total size of the snapshot
  */
 public record SnapshotLocation(
     long slot, long epoch, long nonce, ChainHash hash, long lastIndex, long sizeBytes) {
-  /** Rejects values that the protocol cannot produce. */
+  /** Validates the arguments. */
   public SnapshotLocation {
     if (slot < 1 || epoch < 1 || lastIndex < 0 || sizeBytes < 0) {
       throw new IllegalArgumentException(

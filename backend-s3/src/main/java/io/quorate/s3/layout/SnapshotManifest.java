@@ -15,7 +15,7 @@ import java.util.UUID;
 public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
   private static final int SHA256_BYTES = 32;
 
-  /** Rejects values that the protocol cannot produce. */
+  /** Validates the arguments. */
   public SnapshotManifest {
     if (partBytes < 1 || snapshot.sha256().length != SHA256_BYTES) {
       throw new IllegalArgumentException(

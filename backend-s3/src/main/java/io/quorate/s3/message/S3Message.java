@@ -46,7 +46,8 @@ public sealed interface S3Message extends ProtocolMessage {
 
   /**
    * Reports a follower's position and flow control credit, in reply to each {@link Heartbeat} and
-   * occasionally to a {@link Push}. A later epoch than the leader's makes the leader read the root.
+   * occasionally to a {@link Push}. If the epoch is later than its own, the leader rereads the root
+   * manifest.
    *
    * @param slot the sender's last slot
    * @param bytes the total size of later entries that may be in flight to the sender

@@ -21,7 +21,10 @@ import java.util.List;
  * writer with an unknown outcome may or may not have won.
  */
 final class ConcurrencyChecks {
-  /** The larger of two body sizes. Larger requests take longer and so overlap more. */
+  /**
+   * The larger of the two body sizes used in races. Large requests take longer, so they are more
+   * likely to overlap.
+   */
   private static final int LARGE_BYTES = 16_384;
 
   /** Number of rounds that run regardless of the race's time limit. */
@@ -154,7 +157,8 @@ final class ConcurrencyChecks {
 
   /** Creates the objects for a race and returns their keys. */
   private List<String> written(String name) throws InconclusiveException {
-    // No racer writes these bytes. Otherwise the ETag would not change and two could validly win.
+    // Use initial content that no racing writer uses. Otherwise a write could leave the ETag
+    // unchanged, and two writers could both legitimately succeed.
     byte[] before = ProbeClient.bytes("before");
     List<String> keys = new ArrayList<>();
     List<ObjectRequest> writes = new ArrayList<>();

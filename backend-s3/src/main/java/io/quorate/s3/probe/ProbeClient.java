@@ -21,7 +21,9 @@ final class ProbeClient {
   /** The default size of a snapshot part. Gateways may treat large bodies differently. */
   static final int LARGE_BYTES = 8 << 20;
 
-  /** Attempts without a definite result after which the store is considered unavailable. */
+  /**
+   * Number of attempts without a definite result after which the store is considered unavailable.
+   */
   private static final int ATTEMPTS_MAX = 8;
 
   /** Initial delay between throttled writes to a key. R2 and GCS allow one per second. */
@@ -84,7 +86,7 @@ final class ProbeClient {
     }
   }
 
-  /** Maps all names to new, unused keys. */
+  /** Switches to a new set of scratch keys, so that earlier writes cannot affect later checks. */
   void useFreshKeys() {
     generation++;
   }
@@ -93,7 +95,7 @@ final class ProbeClient {
     return prefix + generation + "/" + name;
   }
 
-  /** Makes one attempt. */
+  /** Sends the request once, without retrying. */
   ObjectResult attempt(ObjectRequest request) throws InconclusiveException {
     return attempts(List.of(request)).get(0);
   }

@@ -16,10 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A store wrapper that allows a group to be created only after a successful probe. An existing root
- * is taken as proof of an earlier probe, so reading it is enough even if the store is now degraded.
+ * is taken as proof of an earlier probe, so the probe is skipped even if the store is now degraded.
  *
- * <p>Submitting a request never blocks: the replica itself waits for an unresponsive store and
- * reports that. Thread-safe.
+ * <p>Submitting a request never blocks: if the store is unresponsive, the replica waits and reports
+ * the outage. Thread-safe.
  */
 public final class ProbingObjectStore implements ObjectStore {
   private static final int ATTEMPTS_MAX = 4;
@@ -64,7 +64,8 @@ public final class ProbingObjectStore implements ObjectStore {
    * Looks for the group's root and probes the store if there is none. It blocks for at most a few
    * seconds on a slow or unresponsive store, plus the duration of any probe.
    *
-   * @return the reason why the store is unusable, or empty if it is usable or that is not yet known
+   * @return the reason why the store is unusable, or empty if it is usable or the check was
+   *     inconclusive
    */
   public Optional<String> checkAtStartup() {
     boolean refused = false;

@@ -36,7 +36,10 @@ final class SequentialChecks {
     this.calls = calls;
   }
 
-  /** Runs each step on all keys together, because some stores limit the write rate per key. */
+  /**
+   * Checks read-after-write consistency. Runs each step on all keys together, because some stores
+   * limit the write rate per key.
+   */
   String readAfterWrite() throws CheckFailedException, InconclusiveException {
     // Read the keys before they exist, to detect negative caching.
     for (int turn = 0; turn < KEY_COUNT; turn++) {

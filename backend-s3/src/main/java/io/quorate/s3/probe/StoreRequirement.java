@@ -40,7 +40,10 @@ public enum StoreRequirement {
     return description;
   }
 
-  /** Returns true if this is mandatory: without it, acknowledged commands may be lost. */
+  /**
+   * Returns true if this requirement is mandatory. A store that violates it may lose acknowledged
+   * commands.
+   */
   public boolean mandatory() {
     return mandatory;
   }

@@ -17,8 +17,8 @@ import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
 
 /**
- * Finds the end of the epoch of a sealed or deposed leader. The end determines which of its
- * in-flight slots are in the log and which never will be.
+ * Finds the slot at which a leader's epoch ended after the leader was fenced or deposed. In-flight
+ * slots before that point are in the log, and the others never will be.
  */
 final class EpochEndResolver {
   private static final long UNKNOWN = 0;
@@ -128,7 +128,7 @@ final class EpochEndResolver {
     found.run(now, out);
   }
 
-  /** Gives up because the epoch is too old to appear in the root's history. */
+  /** Abandons the search because the epoch is too old to appear in the root manifest's history. */
   private void forget(Now now, Effects out) {
     slot = FORGOTTEN;
     pipeline.close();

@@ -45,8 +45,9 @@ final class FollowerReads {
       return fresh.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);
     }
     if (leader == null || context.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
-      // Pulled entries may be ahead of what the leader knows to be stored. A read here could see an
-      // entry that a later read on the leader misses. Rule: Wait for what was sent before a read.
+      // Entries fetched from the bucket may be ahead of what the leader knows to be stored. A read
+      // here could see an entry that a later read on the leader misses.
+      // Rule: Wait for what was sent before a read.
       out.rejectRead(readId, Refusal.notLeader(leader));
     } else {
       forwarded.add(readId, leader, state.epoch(), now, out);

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  * The behaviour of a replica that owns no epoch (phases COLD to CASING). It reads the log, serves
  * follower reads and takes over when the leader fails.
  *
- * <p>Invariant: a {@link TakeoverAttempt} exists only in SEALING or CASING, and everything it
- * depends on was read after its root.
+ * <p>Invariant: a {@link TakeoverAttempt} exists only in SEALING or CASING, and all data that it
+ * depends on was read after the root manifest on which it is based.
  */
 final class FollowerState implements TakeoverAttempt.Listener {
   private final StoreContext store;
@@ -104,11 +104,15 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
   }
 
-  /** Follows the leader in the latest known root, or claims a new epoch if it names this node. */
+  /**
+   * Follows the leader named in the latest known root manifest. If that leader is this node, claims
+   * a new epoch instead.
+   */
   private void followOrTakeOver(String reason, Now now, Effects out) {
     RootManifest root = view.known();
     if (root.leader().node().equals(context.self())) {
-      // Requests still in flight from that process must be treated as those of another writer.
+      // Requests still in flight from this node's previous process must be treated as those of
+      // another writer.
       // Rule: Take a new epoch at each start.
       claim("epoch " + root.epoch() + " was previously led by this node", now, out);
     } else {
@@ -152,7 +156,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
   }
 
-  /** Invalidates the pending callbacks and ends any suspicion in progress. */
+  /** Invalidates the pending callbacks and ends any leader liveness check in progress. */
   private void cancelPending() {
     round++;
     LeaderLivenessCheck running = suspicion;
@@ -274,8 +278,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   /**
-   * Handles a newer root. This is no evidence that the leader is alive: the root is read so rarely
-   * that its writer may have died long ago.
+   * Handles a newer root manifest. This does not count as contact with the leader, because the root
+   * is read rarely and its writer may have died long ago.
    */
   void onNewRoot(Now now, Effects out) {
     RootManifest root = view.known();
@@ -317,7 +321,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
     state.enter(ReplicaPhase.FOLLOWER, "no heartbeat from the leader, but the log is growing");
     out.trace(new Trace.Noted("s3 no takeover", state.reason()));
     if (detector.isMissing()) {
-      // That may have been the leader's last write. Check again soon: a live leader keeps writing.
+      // The leader may have died just after its last write. Check again soon whether the log is
+      // still growing.
       long soon = context.config().timing().heartbeatInterval().toNanos() / 5;
       later(soon, now, this::suspectMissing);
     }
@@ -422,7 +427,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
   }
 
-  /** Runs periodic work, once per heartbeat interval. */
+  /** Runs periodic tasks, once per heartbeat interval. */
   void onHeartbeatTick(Now now, Effects out) {
     reads.tick(now, out);
     if (view.root() == null) {

@@ -11,7 +11,10 @@ import io.quorate.s3.protocol.members.MemberRegistry;
 import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.store.ReplicaContext;
 
-/** A follower's failure detector: tracks the last contact with the leader and its timeout. */
+/**
+ * A follower's failure detector. It tracks the last contact with the leader and decides when the
+ * leader has timed out.
+ */
 final class LeaderFailureDetector {
   private static final long NEVER = Long.MIN_VALUE / 2;
 

@@ -66,17 +66,20 @@ final class LeaderLivenessCheck {
             out);
   }
 
-  /** Ends the check once the suspicion is confirmed or refuted. */
+  /** Ends the check once the leader is known to be alive or is considered failed. */
   void end() {
     ended = true;
   }
 
-  /** Returns true once the second, deciding read of the log has started. */
+  /**
+   * Returns true once the second read of the log has started. That read determines the result of
+   * the check.
+   */
   boolean isDeciding() {
     return deciding;
   }
 
-  /** Returns true if the log has grown since the leader's time to respond expired. */
+  /** Returns true if the log has grown since the deadline for the leader's response. */
   boolean logHasGrown() {
     return log.committed().slot() > slot;
   }

@@ -109,7 +109,7 @@ final class LeaderState implements AppendPipeline.Listener {
   /**
    * Starts the epoch that this replica has just won.
    *
-   * @param leaseMillis the lease that the previous leader may still hold
+   * @param leaseMillis the duration of the lease that the previous leader may still hold
    */
   void begin(long leaseMillis, @Nullable SnapshotRef newest, Now now, Effects out) {
     snapshot = newest;
@@ -170,7 +170,7 @@ final class LeaderState implements AppendPipeline.Listener {
   boolean saturated(boolean full, Now now) {
     nextSendNanos = Long.MAX_VALUE;
     if (!leading()) {
-      return false; // so that proposals are rejected immediately
+      return false; // Report no back-pressure, so that proposals are rejected immediately.
     }
     long at = pipeline.nextSendNanos(full, now);
     if (at <= now.monotonicNanos()) {
@@ -275,7 +275,7 @@ final class LeaderState implements AppendPipeline.Listener {
     publisher.onChunk(chunk, now, out);
   }
 
-  /** Runs periodic work, once per heartbeat interval. */
+  /** Runs periodic tasks, once per heartbeat interval. */
   void onHeartbeatTick(Now now, Effects out) {
     switch (state.phase()) {
       case WAIT_LEASE -> pushes.heartbeat(out);
@@ -340,7 +340,8 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   /**
-   * Suspends leadership while the store is unresponsive, since another replica may still reach it.
+   * Suspends leadership while the store is unresponsive, since another replica may still reach the
+   * store.
    */
   private void stall(Now now, Effects out) {
     if (transfer.isSealing()) {

@@ -84,8 +84,8 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   }
 
   /**
-   * Appends a pushed entry if it links to the local log. A pushed entry is always committed,
-   * however late it arrives.
+   * Appends a pushed entry if it extends the local log's hash chain. A pushed entry is always
+   * committed, however late it arrives.
    *
    * @return true if the entry was appended
    */
@@ -104,7 +104,10 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
     return true;
   }
 
-  /** Pulls entries up to the leader's commit slot if pushes are not keeping up. */
+  /**
+   * Fetches entries from the bucket up to the leader's commit slot if pushed entries are lagging
+   * behind.
+   */
   void onHeartbeat(long committed, Now now, Effects out) {
     long behind = committed - log.committed().slot();
     boolean fed = slotAtHeartbeat >= 0 && slotAtHeartbeat < log.committed().slot();
@@ -115,7 +118,10 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
     }
   }
 
-  /** Resumes pulling after the log has grown or applied entries have freed buffer space. */
+  /**
+   * Resumes fetching from the bucket after the log has grown or applied entries have freed buffer
+   * space.
+   */
   void onLogMoved(Now now, Effects out) {
     puller.onLogMoved(now, out);
   }

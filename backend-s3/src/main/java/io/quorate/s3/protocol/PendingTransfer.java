@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param requestId the ID of the admin request
  * @param deadlineNanos the deadline to start sealing, after which the leader aborts the transfer
- * @param seal null until no slots are in flight
+ * @param seal the writer of the seal, or null while slots are still in flight
  */
 record PendingTransfer(
     NodeId successor, long requestId, long deadlineNanos, @Nullable TransferSealWriter seal) {

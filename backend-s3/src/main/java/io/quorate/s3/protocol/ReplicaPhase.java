@@ -58,7 +58,10 @@ enum ReplicaPhase {
   STALLED(Role.FOLLOWER),
   /** The leader is handing over: it drains its in-flight slots, then seals the next slot. */
   DRAINING(Role.LEADER),
-  /** The leader was sealed or deposed and is determining which of its slots are in the log. */
+  /**
+   * The leader was fenced by a seal or deposed and is determining which of its slots are in the
+   * log.
+   */
   RESOLVING(Role.LEADER);
 
   private final Role role;

@@ -112,7 +112,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       }
       case Event.SnapshotReceived received -> following.download().onReceived(received, now, out);
       case Event.Admin admin -> onAdmin(admin, now, out);
-      case Event.Persisted persistedNow -> {} // nothing waits for it
+      case Event.Persisted persistedNow -> {} // nothing waits for local writes
       case Event.Room room -> {} // the log is not on the local disk
       case Event.Disconnected gone -> following.onDisconnected(gone.peer(), now);
       case Event.Damaged damaged ->

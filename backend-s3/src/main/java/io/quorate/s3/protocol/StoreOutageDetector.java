@@ -30,7 +30,10 @@ final class StoreOutageDetector {
     return sinceNanos() <= now.monotonicNanos() - timeoutNanos;
   }
 
-  /** Returns when the silence began. A full store is not silent, and is full for all replicas. */
+  /**
+   * Returns when the store stopped responding. A full store counts as responsive, because it would
+   * be equally full for any other leader.
+   */
   private long sinceNanos() {
     long oldest = pipeline.full().isEmpty() ? pipeline.oldestNanos() : Long.MAX_VALUE;
     return Math.min(

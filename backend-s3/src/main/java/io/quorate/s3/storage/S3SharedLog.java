@@ -20,9 +20,15 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The log in the configured store. Read-only operations skip the probe, because it writes. */
+/**
+ * The log in the configured store. Read-only operations skip the probe, because the probe writes to
+ * the store.
+ */
 public final class S3SharedLog implements SharedLog {
-  /** The placeholder leader of a restored group with unknown members, until one takes over. */
+  /**
+   * The placeholder leader of a restored group whose members are unknown. It is replaced when a
+   * replica takes over.
+   */
   private static final NodeId PLACEHOLDER_LEADER = NodeId.of("nobody");
 
   private final StoreLocation location;

@@ -218,7 +218,10 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  /** Records coverage of re-registration. Any change to a well-formed registration is allowed. */
+  /**
+   * Records for coverage statistics that a replica registered again. Any change to a well-formed
+   * registration is allowed.
+   */
   private void onRegistration(Execution done) {
     byte[] after = done.after();
     if (keys.registered(done.request().key()) != null && done.changed() && after != null) {

@@ -22,7 +22,10 @@ public final class S3Worlds {
         () -> List.of(new S3BucketInvariant("")));
   }
 
-  /** Returns a randomly configured backend that uses, and is checked for, the SENT read barrier. */
+  /**
+   * Returns a randomly configured backend that uses the SENT read barrier. The simulator checks the
+   * barrier's guarantee.
+   */
   public static SimBackend swarmWithBarrier() {
     return new SimBackend(
         "s3",

@@ -114,7 +114,9 @@ public final class S3Effects implements EffectHandler {
     }
   }
 
-  /** Returns a HEAD request with the parameters that access to the object may require. */
+  /**
+   * Returns a HEAD request for the object that {@code put} writes, with the same access parameters.
+   */
   private static HeadObjectRequest headOf(PutObjectRequest put) {
     return HeadObjectRequest.builder()
         .bucket(put.bucket())

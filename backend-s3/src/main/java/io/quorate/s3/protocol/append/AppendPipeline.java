@@ -44,7 +44,10 @@ public final class AppendPipeline {
      */
     void onStored(long slot, long firstSentNanos, Now now, Effects out);
 
-    /** Called when a seal is found in an in-flight slot. The slot's outcome is not yet known. */
+    /**
+     * Called when a seal is found in an in-flight slot. It is not yet known whether the leader's
+     * entry for that slot was committed.
+     */
     void onSeal(Now now, Effects out);
   }
 
@@ -64,13 +67,13 @@ public final class AppendPipeline {
     boolean resendDue;
     long lastSentNanos;
 
-    /** Whether the PUT budget was low when the last attempt was sent. */
+    /** Whether the PUT rate limiter was low on tokens when the last attempt was sent. */
     boolean budgetLow;
 
     /** Number of attempts in flight. */
     int open;
 
-    /** Whether an attempt may have been executed, or may still be. */
+    /** Whether the store may have executed an attempt, or may still execute one. */
     boolean maybeExecuted;
 
     /** The error text if the last response reported a full store; empty otherwise. */
@@ -190,8 +193,8 @@ public final class AppendPipeline {
   }
 
   /**
-   * Returns the error text if the store is too full for the oldest slot, which blocks all commits,
-   * or an empty string otherwise.
+   * Returns the store's error if the oldest in-flight slot was rejected for lack of space, or an
+   * empty string otherwise. No slot can commit until that write succeeds.
    */
   public String full() {
     InFlightSlot oldest = inFlight.peekFirst();
@@ -210,7 +213,8 @@ public final class AppendPipeline {
   private void send(InFlightSlot slot, Now now, Effects out) {
     S3Config.Requests config = context.config().requests();
     boolean hedged = config.hedge() && latency.hedgeDelayNanos() != Long.MAX_VALUE;
-    // Hedging covers lost responses, so the timeout can be long enough for slow ones.
+    // A hedged request recovers from a lost response, so the timeout can be long enough to allow
+    // for slow responses.
     long most = config.attemptTimeoutMax().toNanos();
     long least = hedged ? most : config.attemptTimeoutMin().toNanos();
     slot.attempts++;
@@ -347,8 +351,8 @@ public final class AppendPipeline {
   }
 
   /**
-   * Returns when to hedge the slot, or {@link Long#MAX_VALUE} if hedging is off or there are too
-   * few latency samples.
+   * Returns when to send a hedged (duplicate) PUT for the slot, or {@link Long#MAX_VALUE} if
+   * hedging is off or there are too few latency samples.
    */
   private long hedgeAt(InFlightSlot slot) {
     long hedgeDelay = latency.hedgeDelayNanos();
@@ -356,15 +360,15 @@ public final class AppendPipeline {
       return Long.MAX_VALUE;
     }
     int unanswered = Math.min(Math.max(0, slot.open - 1), 10);
-    // When the PUT budget is low, a hedge displaces a whole batch. Wait longer, to hedge only lost
-    // responses and not slow ones.
+    // When the rate limiter is low on tokens, a hedged request uses a token that a batch needs.
+    // Wait longer, so that slow responses do not trigger hedging but lost responses still do.
     int doublings = 2 * unanswered + (slot.budgetLow ? 1 : 0);
     return slot.lastSentNanos + Math.min(hedgeDelay << doublings, HEDGE_MAX_NANOS);
   }
 
   /**
-   * Resends the oldest slot when it takes longer than almost all writes, and again after four times
-   * as long. This avoids waiting for a timeout when a response is lost.
+   * Resends the oldest slot if its write is slower than almost all recent writes, and again after
+   * four times that delay. This avoids waiting for a timeout when a response is lost.
    */
   private void hedge(InFlightSlot slot, Now now, Effects out) {
     boolean due =

@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the end of a segment by sealing it. It creates seals in the next slots, one more than the
- * leader may have in flight. The end is the lowest slot that holds a seal and is preceded only by
- * entries. Every replica finds the same end, because each key is written once.
+ * Finds the end of a segment by sealing it. It tries to write seals to the next N + 1 slots, where
+ * N is the leader's limit on in-flight slots. The end is the lowest slot that holds a seal and is
+ * preceded only by entries. Every replica finds the same end, because each key is written once.
  */
 final class EpochSealer {
   private static final long CONFLICT_NANOS = 50_000_000;
@@ -166,7 +166,8 @@ final class EpochSealer {
     while (!stopped) {
       SealAttempt next = targets.get(log.committed().slot() + 1);
       if (next == null) {
-        begin(now, out); // only entries: the leader has written past this round of seals
+        // Every slot held an entry, so the leader has written past this round of seals.
+        begin(now, out);
         return;
       }
       Entry entry = next.data;

@@ -33,7 +33,8 @@ public final class GroupBootstrap {
   /**
    * Generates the first root of a new group.
    *
-   * @param onCreated called once the view has a root, created by this or another replica
+   * @param onCreated called once the cache holds a root manifest, created by this or another
+   *     replica
    */
   public GroupBootstrap(StoreContext store, TimerQueue.Action onCreated, Now now) {
     this.context = store.context();

@@ -32,7 +32,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
     /**
      * Called when this replica has won the new epoch.
      *
-     * @param leaseMillis the previous leader's lease, which must expire before the first write
+     * @param leaseMillis the duration of the previous leader's lease, which must expire before the
+     *     first write
      */
     void onWon(long leaseMillis, Now now, Effects out);
 
@@ -53,8 +54,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
   private @Nullable RootUpdate replacement;
 
   /**
-   * Creates a claim based on the latest known root. Everything else that the claim depends on must
-   * be read after that root.
+   * Creates a takeover attempt based on the latest known root. Everything else that the attempt
+   * depends on must be read after that root.
    */
   public TakeoverAttempt(StoreContext store, S3Log log, Listener candidate) {
     this.store = store;
@@ -68,12 +69,14 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
     this.sealing = new EpochSealer(store, baseRoot, log, this);
   }
 
-  /** Returns true if this claim is active and its root is still the latest known. */
+  /**
+   * Returns true if this attempt is still active and is based on the latest known root manifest.
+   */
   public boolean isValid() {
     return !ended && view.isCurrent(baseRoot);
   }
 
-  /** Abandons the claim. Requests already sent may still be executed, which is safe. */
+  /** Abandons the takeover attempt. Requests already sent may still be executed, which is safe. */
   public void abandon() {
     ended = true;
     sealing.stop();
@@ -106,7 +109,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
     }
   }
 
-  /** Fails the claim if another writer has changed the root. */
+  /** Fails the takeover attempt if another writer has changed the root. */
   public void onNewRoot(Now now, Effects out) {
     if (!ended && !view.isCurrent(baseRoot) && !isMine()) {
       lose(now, out);
@@ -155,7 +158,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
 
   @Override
   public void onMismatch(String what, Now now, Effects out) {
-    // If the watermark has moved, slots below it may hold anything. Otherwise this is corruption.
+    // If the truncation watermark has passed this slot, its content is meaningless. Otherwise the
+    // mismatch indicates corruption.
     reader.read(
         (sentNanos, then, effects) -> {
           if (ended) {

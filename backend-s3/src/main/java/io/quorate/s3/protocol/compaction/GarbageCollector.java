@@ -49,7 +49,7 @@ final class GarbageCollector {
     stopped = true;
   }
 
-  /** Starts a sweep if one is due. The first is due one interval after the epoch begins. */
+  /** Starts a sweep if one is due. The first sweep is due one interval after the epoch begins. */
   void tick(Now now, Effects out) {
     long interval = context.config().snapshots().sweepInterval().toNanos();
     if (nextNanos == Long.MIN_VALUE) {
@@ -81,7 +81,8 @@ final class GarbageCollector {
   }
 
   /**
-   * Returns true for garbage. An upload in progress is newer than the root's snapshot, so is kept.
+   * Returns true if the snapshot object can be deleted. An upload in progress is kept, because it
+   * is newer than the published snapshot.
    */
   private boolean isUnreferenced(ObjectKeys.ParsedKey.SnapshotKey key) {
     RootManifest root = view.known();
@@ -99,7 +100,8 @@ final class GarbageCollector {
     }
     SealedEpoch sealed = root.endOf(at.epoch());
     if (sealed != null && at.slot() > sealed.end()) {
-      deletions.add(key, now, out); // an orphan, or a surplus seal from a takeover
+      // This is an uncommitted entry, or a surplus seal from a takeover.
+      deletions.add(key, now, out);
     } else if (at.slot() < root.truncateSlot() && (sealed == null || at.slot() < sealed.end())) {
       deleteIfData(key, root, at, now, out);
     }

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the leader's snapshots to the bucket. It writes the parts and then the manifest under a
- * unique prefix. It then replaces the root, which raises the watermark. Slots below the watermark
- * are deleted only after that replacement is confirmed.
+ * unique prefix. It then replaces the root manifest, which raises the truncation watermark. Slots
+ * below the watermark are deleted only after that replacement is confirmed.
  *
  * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch.
  */
@@ -236,7 +236,7 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
 
   @Override
   public void onSuperseded(Now now, Effects out) {
-    // Another epoch has begun. The root watcher ends this one.
+    // A later epoch has begun. The root listener will end this leader's epoch.
     replacement = null;
   }
 }

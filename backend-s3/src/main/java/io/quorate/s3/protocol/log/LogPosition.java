@@ -12,7 +12,7 @@ import io.quorate.core.log.SnapshotRef;
  *
  * @param slot the last slot before this position
  * @param epoch the epoch of the entry in that slot
- * @param hash the chain hash H(slot)
+ * @param hash the chain hash of the log up to and including {@code slot}
  * @param nextIndex the index of the next command
  * @param timeFloorNanos the earliest consensus time of the next entry
  */
@@ -44,7 +44,8 @@ public record LogPosition(
 
   /**
    * Returns true if the entry is a valid next entry. Rule: Link by hash and epoch. Once the next
-   * epoch has begun, an orphan of an earlier epoch fails both checks.
+   * epoch has begun, an uncommitted entry of an earlier epoch fails both the hash check and the
+   * epoch check.
    */
   public boolean linksTo(Entry entry) {
     return entry.slot() == slot + 1 && entry.epoch() >= epoch && entry.parentHash().equals(hash);

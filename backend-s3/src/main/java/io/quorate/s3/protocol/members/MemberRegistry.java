@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps this replica registered in the bucket and the {@link MembershipView} up to date. A refresh
  * reads all registrations. The leader refreshes periodically, and followers mainly when their
- * roster differs from the leader's. A replica that finds its registration missing writes it again.
- * It is therefore harmless if the leader, using its own clock, wrongly expires a live replica.
+ * member list differs from the leader's. A replica that finds its registration missing writes it
+ * again. It is therefore harmless if the leader, using its own clock, wrongly expires a live
+ * replica.
  */
 public final class MemberRegistry {
   /** A follower's periodic refresh interval, as a multiple of the leader's. */
@@ -32,7 +33,10 @@ public final class MemberRegistry {
 
   private static final UUID NO_INCARNATION = new UUID(0, 0);
 
-  /** Failures of one request after which the replica proceeds with the members it already knows. */
+  /**
+   * Number of times a request may fail before the replica proceeds with the members that it already
+   * knows.
+   */
   private static final int FAILURES_MAX = 3;
 
   private final ReplicaContext context;
@@ -102,14 +106,15 @@ public final class MemberRegistry {
     return memberView.entry(node) != null;
   }
 
-  /** Runs periodic work: refreshes the roster and, on the leader, expires silent members. */
+  /** Runs periodic work: refreshes the member list and, on the leader, expires silent members. */
   public void onHeartbeatTick(boolean leading, Now now, Effects out) {
     leads = leading;
     if (!started) {
       return;
     }
     memberView.update(now, out);
-    if (leads && memberView.fellSilent(refreshedNanos, now)) { // it may have deregistered
+    if (leads && memberView.fellSilent(refreshedNanos, now)) {
+      // The silent member may have deregistered.
       requestRefresh(true, now, out);
     }
     refreshIfDue(now, out);
@@ -127,7 +132,7 @@ public final class MemberRegistry {
   }
 
   /**
-   * Records a message from a peer. A ping requests a refresh, because a replica that is looking for
+   * Records a message from a peer. A ping triggers a refresh, because a replica that is looking for
    * the leader may be new or have a new address.
    */
   public void onMessage(NodeId from, S3Message message, Now now, Effects out) {
@@ -143,7 +148,9 @@ public final class MemberRegistry {
     }
   }
 
-  /** Requests a refresh if the leader's roster fingerprint differs. A value of 0 means unknown. */
+  /**
+   * Requests a refresh if the leader's member list fingerprint differs. A value of 0 means unknown.
+   */
   public void compare(long fingerprint, Now now, Effects out) {
     if (fingerprint == 0 || fingerprint == memberView.fingerprint()) {
       leaderLags = false;
@@ -155,7 +162,9 @@ public final class MemberRegistry {
     }
   }
 
-  /** Returns true if the leader's roster seems out of date, so it may lack this replica. */
+  /**
+   * Returns true if the leader's member list appears to be stale and may not include this replica.
+   */
   public boolean leaderLags() {
     return leaderLags;
   }
@@ -293,7 +302,10 @@ public final class MemberRegistry {
     }
   }
 
-  /** Writes a registration if it is unchanged since it was read. A failure requests a refresh. */
+  /**
+   * Writes a registration if the stored one has not changed since it was read. A failed write
+   * triggers a refresh.
+   */
   private void write(MemberRegistration registration, @Nullable String etag, Now now, Effects out) {
     NodeId node = registration.node();
     if (leaving || !writing.add(node)) {

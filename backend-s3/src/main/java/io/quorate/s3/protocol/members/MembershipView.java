@@ -45,7 +45,7 @@ public final class MembershipView {
   private long updatedNanos;
   private long fingerprint;
 
-  /** Creates a roster that contains only the configured members. */
+  /** Creates a view that contains only the configured members. */
   public MembershipView(ReplicaContext context, RootCache view) {
     this.context = context;
     this.view = view;
@@ -76,12 +76,12 @@ public final class MembershipView {
     return rank;
   }
 
-  /** Returns a hash of all registrations for comparing rosters, or 0 if none has been seen. */
+  /** Returns a hash of all registrations for comparing member lists, or 0 if none has been seen. */
   public long fingerprint() {
     return fingerprint;
   }
 
-  /** Records contact with a peer and returns true if it is the first. */
+  /** Records contact with a peer and returns true if this is the first contact. */
   boolean recordContact(NodeId node, Now now) {
     return lastContact.put(node, now.monotonicNanos()) == null;
   }
@@ -130,7 +130,7 @@ public final class MembershipView {
     lastContact.remove(node);
     legacyMembers.remove(node);
     if (before != null && before.registration().own()) {
-      gone.add(node); // it will register again if it is alive
+      gone.add(node); // The node will register again if it is alive.
     }
     updateFingerprint();
   }

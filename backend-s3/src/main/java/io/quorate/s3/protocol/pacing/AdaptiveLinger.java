@@ -3,11 +3,11 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * The time for which a batch collects commands while another is in flight. It doubles when the
- * store throttles and then decreases gradually.
+ * The linger time: how long a batch collects commands while another batch is in flight. It doubles
+ * when the store throttles requests and then decreases gradually.
  */
 public final class AdaptiveLinger {
-  /** The smallest step, which lets a linger time of zero grow. */
+  /** The minimum adjustment. Without it, doubling could not increase a linger time of zero. */
   private static final long LEAST_NANOS = 1_000_000L;
 
   private final long baseNanos;
@@ -31,7 +31,10 @@ public final class AdaptiveLinger {
     nanos = Math.min(maxNanos, Math.max(LEAST_NANOS, 2 * nanos));
   }
 
-  /** Removes a sixteenth of the excess over the base, at least 1 ms, after a successful write. */
+  /**
+   * Reduces the linger time after a successful write, by 1/16 of its excess over the base value or
+   * by 1 ms, whichever is larger.
+   */
   public void shrink() {
     long excess = nanos - baseNanos;
     nanos -= excess < LEAST_NANOS ? excess : Math.max(LEAST_NANOS, excess / 16);

@@ -3,16 +3,18 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * Delays a batch until recently answered callers have submitted their next commands. Synchronous
- * callers submit again at almost the same time. A batch sent before all have done so splits them
- * permanently into two groups, each of which also waits for the other's PUT.
+ * Delays a batch until callers that have just received results have submitted their next commands.
+ * Synchronous callers submit again at almost the same time. A batch sent before all have done so
+ * splits them permanently into two groups, each of which also waits for the other's PUT.
  *
  * <p>The wait ends when as many calls have arrived as were answered. Some callers may not submit
- * again, so it also ends at about twice the time it took to deliver the results. It never exceeds
- * one millisecond plus {@value #PER_CALLER_NANOS} ns per caller.
+ * again, so the wait also ends after about twice the time it took to deliver the results. It never
+ * exceeds one millisecond plus {@value #PER_CALLER_NANOS} ns per caller.
  */
 final class ArrivalEstimator {
-  /** Time to process one result and the next call on a slow machine. */
+  /**
+   * Estimated time for a slow machine to deliver one result and receive the caller's next command.
+   */
   private static final long PER_CALLER_NANOS = 20_000;
 
   /** Assumed round-trip time to a caller. */
@@ -32,7 +34,10 @@ final class ArrivalEstimator {
     this.maxNanos = maxNanos;
   }
 
-  /** Starts waiting for this slot's callers, which get their results once it is applied. */
+  /**
+   * Starts waiting for the next commands from this slot's callers. They receive their results once
+   * the slot is applied.
+   */
   void stored(long storedSlot, int commands, long now) {
     if (commands < 2) {
       return; // a single caller has no others to wait for

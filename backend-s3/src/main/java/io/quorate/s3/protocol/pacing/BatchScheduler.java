@@ -59,7 +59,10 @@ public final class BatchScheduler {
     arrivals.gathered(commands);
   }
 
-  /** Returns true if recent PUTs have exceeded the sustainable rate and the budget is low. */
+  /**
+   * Returns true if recent PUTs have exceeded the sustainable rate and few rate limit tokens
+   * remain.
+   */
   public boolean isBudgetLow(long now) {
     return tokens.isLow(now);
   }
@@ -109,7 +112,7 @@ public final class BatchScheduler {
     return window.size();
   }
 
-  /** Returns how long a batch currently collects commands while another is in flight. */
+  /** Returns how long a batch currently collects commands while another batch is in flight. */
   public long lingerNanos() {
     return linger.nanos();
   }

@@ -47,7 +47,8 @@ public final class BoundedStalenessReads {
   }
 
   /**
-   * Completes pending reads, now that all entries acknowledged before {@code sentNanos} are local.
+   * Completes pending reads, now that all entries acknowledged before {@code sentNanos} are in the
+   * local log.
    */
   public void onEnd(long sentNanos, long slot, Now now, Effects out) {
     freshNanos = Math.max(freshNanos, sentNanos);

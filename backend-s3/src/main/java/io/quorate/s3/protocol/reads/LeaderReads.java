@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads on the leader. Each read waits for a GET of the root that was sent after the read arrived;
- * concurrent reads share one GET. Lease reads skip this check while the lease is valid.
+ * Reads on the leader. Each read waits for a GET of the root manifest that was sent after the read
+ * arrived; concurrent reads share one GET. Lease reads skip this check while the lease is valid.
  *
  * <p>Rule: Check the root after a read has come. Rule: Wait for what was sent before a read. Rule:
  * Count a lease from the first sending.
@@ -97,7 +97,10 @@ public final class LeaderReads {
     }
   }
 
-  /** Returns true if no other replica can be leading yet, assuming bounded clock drift. */
+  /**
+   * Returns true if the lease is still valid. Assuming bounded clock drift, no other replica can be
+   * the leader during that time.
+   */
   private boolean holdsLease(Now now) {
     return leaseNanos > 0 && now.monotonicNanos() - confirmedNanos < leaseNanos;
   }
@@ -112,8 +115,8 @@ public final class LeaderReads {
   }
 
   /**
-   * Returns true if a slot has been in flight for at least the staleness bound, so that another
-   * replica may have exposed it that long ago.
+   * Returns true if a slot has been in flight for at least the staleness bound. Another replica may
+   * have been serving its entry to readers for that long.
    */
   private boolean isOlderThanBound(ReadConsistency consistency, Now now) {
     long oldest = oldestSentNanos.getAsLong();
@@ -132,7 +135,7 @@ public final class LeaderReads {
     waiting.add(read);
     reader.read(
         (sentNanos, then, effects) -> {
-          // If the root has a later epoch, the root watcher has already ended these reads.
+          // If the root has a later epoch, the root listener has already rejected these reads.
           if (!ended && waiting.remove(read)) {
             confirmLeadership(sentNanos);
             serve(read, effects);
@@ -151,7 +154,10 @@ public final class LeaderReads {
     }
   }
 
-  /** Rejects pending reads and discards the proof of leadership. Followers will retry elsewhere. */
+  /**
+   * Rejects pending reads and discards the last leadership confirmation. Followers will retry
+   * elsewhere.
+   */
   public void end(Refusal reason, Effects out) {
     ended = true;
     confirmedNanos = NEVER;

@@ -5,9 +5,9 @@ package io.quorate.s3.protocol.store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Confirms a fatal finding, such as a missing required object, before the replica halts. The
- * finding must persist for some time, because a store that has just started or been replaced may
- * briefly report existing objects as missing. Rule: Doubt what would halt you.
+ * Confirms a fatal fault, such as a missing required object, before the replica halts. The fault
+ * must persist for some time, because a store that has just started or been replaced may briefly
+ * report existing objects as missing. Rule: Doubt what would halt you.
  */
 public final class FaultConfirmation {
   private static final long CONFIRMATION_NANOS = 5_000_000_000L;
@@ -17,11 +17,12 @@ public final class FaultConfirmation {
   private int times;
 
   /**
-   * Records one observation of a finding.
+   * Records one observation of a fault.
    *
-   * @param what the finding; a different one restarts the confirmation period
+   * @param what a description of the fault; a different description restarts the confirmation
+   *     period
    * @param sentNanos when the request was sent
-   * @return true if the finding is confirmed
+   * @return true if the fault is confirmed
    */
   public boolean isConfirmed(String what, long sentNanos) {
     if (!what.equals(found)) {
@@ -33,12 +34,12 @@ public final class FaultConfirmation {
     return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;
   }
 
-  /** Returns how often the current finding was observed, or 0 if there is none. */
+  /** Returns how many times the suspected fault was observed, or 0 if no fault is suspected. */
   public int times() {
     return times;
   }
 
-  /** Clears the current finding. */
+  /** Clears the suspected fault. */
   public void end() {
     found = null;
     times = 0;

@@ -30,7 +30,7 @@ public record ReplicaContext(
     UUID incarnation,
     RandomGenerator random) {
 
-  /** Creates the site for a starting replica, with a new incarnation. */
+  /** Creates the context for a starting replica, with a new incarnation. */
   public static ReplicaContext of(Seat seat, S3Config config) {
     return new ReplicaContext(
         seat.self(),

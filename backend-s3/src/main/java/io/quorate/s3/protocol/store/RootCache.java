@@ -8,8 +8,8 @@ import io.quorate.s3.protocol.log.HardState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds the latest root that this replica has seen, including before a restart, and validates other
- * roots against it.
+ * Holds the latest root manifest that this replica has seen, including before a restart, and
+ * validates other roots against it.
  *
  * <p>Rule: Refuse a root that goes back. The version, epoch, snapshot and watermark of accepted
  * roots never decrease.
@@ -18,16 +18,16 @@ public final class RootCache {
 
   /** The result of validating a root. */
   public sealed interface ValidationResult {
-    /** The root is already known. */
+    /** The root manifest is the same as the cached one. */
     record Unchanged() implements ValidationResult {}
 
-    /** The root is newer and has replaced the known one. */
+    /** The root manifest is newer and has replaced the cached one. */
     record Newer() implements ValidationResult {}
 
     /** The response is stale: a newer root arrived while it was in flight. */
     record Stale() implements ValidationResult {}
 
-    /** The root is unacceptable and the replica must halt. */
+    /** The root manifest is invalid, and the replica must halt. */
     record Invalid(String message) implements ValidationResult {}
   }
 
@@ -36,7 +36,7 @@ public final class RootCache {
   private @Nullable RootManifest root;
   private @Nullable String etag;
 
-  /** Creates a view that has seen no root. */
+  /** Creates an empty cache. */
   public RootCache(ObjectKeys keys) {
     this.keys = keys;
   }
@@ -82,7 +82,7 @@ public final class RootCache {
    * Validates a root and adopts it if it is newer.
    *
    * @param atSend the value of {@link #floor()} when the request was sent; the response may be
-   *     older than the current floor, but not older than this
+   *     older than the current floor, but not older than this value
    */
   public ValidationResult accept(RootManifest found, String foundEtag, HardState atSend) {
     String fault = fault(found, atSend);

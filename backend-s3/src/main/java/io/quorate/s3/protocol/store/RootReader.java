@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads the root on behalf of all callers. At most one logical read is in progress, and callers
- * that arrive meanwhile share the next one. A caller is only ever served by a read that was sent
- * after its call.
+ * Reads the root manifest on behalf of all callers. At most one logical read is in progress, and
+ * callers that arrive meanwhile share the next one. A caller is only ever served by a read that was
+ * sent after its call.
  *
  * <p>Reads are retried until they succeed. While the bucket is unreachable all callers wait, which
  * is the only safe option.
@@ -24,7 +24,7 @@ import java.util.List;
 public final class RootReader {
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  /** A caller waiting for the current root. */
+  /** A callback for a read of the root manifest. */
   public interface ReadCallback {
     /**
      * Called when the read has completed. The {@link RootCache} holds the root, if one exists.

@@ -10,19 +10,21 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.HardState;
 
 /**
- * One logical compare-and-set of the root. All attempts carry the same bytes. After an error, the
- * outcome is determined by reading the root, never from the error itself.
+ * One logical compare-and-set of the root manifest. All attempts carry the same bytes. After an
+ * error, the outcome is determined by reading the root, never from the error itself.
  *
  * <p>Rule: Give each root a new nonce. Rule: Read back what is unclear.
  */
 public final class RootUpdate {
 
-  /** Receives the outcome of the replacement. */
+  /** Receives the outcome of the update. */
   public interface Listener {
-    /** Called when the replacement has succeeded and is the latest known root. */
+    /** Called when the update has succeeded and its root manifest is the latest known. */
     void onReplaced(Now now, Effects out);
 
-    /** Called when the replacement can no longer succeed, or has already been overwritten. */
+    /**
+     * Called when the update can no longer succeed, or a later update has already overwritten it.
+     */
     void onSuperseded(Now now, Effects out);
   }
 
@@ -63,7 +65,7 @@ public final class RootUpdate {
     this.listener = listener;
   }
 
-  /** Returns true if {@code root} is the root that this replacement writes. */
+  /** Returns true if {@code root} is the root that this update writes. */
   public boolean writes(RootManifest root) {
     return root.sameAs(next);
   }

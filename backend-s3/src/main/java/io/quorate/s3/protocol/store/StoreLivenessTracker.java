@@ -11,8 +11,9 @@ import io.quorate.core.protocol.ObjectResult;
  */
 final class StoreLivenessTracker {
   /**
-   * The number of timeouts for which 503 counts as a response. It is limited because a gateway that
-   * has lost its store may also return 503, and only to this replica.
+   * How long HTTP 503 responses count as evidence that the store is alive, as a multiple of the
+   * timeout. The period is limited because a gateway that cannot reach the store may also return
+   * 503, and that failure may affect only this replica.
    */
   private static final int THROTTLED_TIMEOUT_FACTOR = 6;
 

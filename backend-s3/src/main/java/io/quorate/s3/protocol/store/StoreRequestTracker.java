@@ -72,7 +72,7 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Makes one attempt.
+   * Sends the request once.
    *
    * @param attempt the attempt number, starting at 1; later attempts get longer timeouts
    */
@@ -97,7 +97,7 @@ public final class StoreRequestTracker {
     return writes.silentSince(sinceNanos, timeoutNanos);
   }
 
-  /** Makes one attempt, using {@code leastNanos} as the minimum timeout. */
+  /** Sends the request once, using {@code leastNanos} as the minimum timeout. */
   public void attempt(
       ObjectRequest request,
       int attempt,
@@ -111,7 +111,7 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Retries a request until it has a definite result or is no longer wanted. Use only for
+   * Retries a request until it has a definite result or the caller no longer needs it. Use only for
    * idempotent requests: reads, deletes and writes to keys that are never reused.
    */
   public void sendWithRetries(
@@ -139,7 +139,7 @@ public final class StoreRequestTracker {
     void on(String key, Now now, Effects out);
   }
 
-  /** Visits all keys with a prefix, page by page, for as long as they are wanted. */
+  /** Visits all keys with a prefix, page by page, until {@code wanted} returns false. */
   public void list(
       ObjectRequest.List page, BooleanSupplier wanted, KeyVisitor visitor, Now now, Effects out) {
     ResponseHandler handler =
@@ -187,8 +187,8 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Returns a timeout that grows with each attempt and with the store's recent latency. A slow
-   * response is as useful as a fast one, but only if the request has not timed out.
+   * Returns a timeout that grows with each attempt and with the store's recent latency. This lets
+   * requests to a slow store complete instead of timing out repeatedly.
    */
   private long timeoutNanos(int attempt, long leastNanos) {
     long first = Math.min(timeoutMaxNanos, Math.max(leastNanos, 2 * latencyNanos));
@@ -196,8 +196,9 @@ public final class StoreRequestTracker {
   }
 
   /**
-   * Returns true if an attempt timed out, as opposed to failing quickly with an error. Half of the
-   * minimum timeout is enough, because the timeout may have been measured with another clock.
+   * Returns true if an attempt timed out, as opposed to failing quickly with an error. An attempt
+   * that lasted half of the minimum timeout counts as timed out, because the timeout may have been
+   * measured with another clock.
    */
   public boolean isTimeout(ObjectResult result, long sentNanos, Now now) {
     return result instanceof ObjectResult.Unclear
@@ -243,7 +244,7 @@ public final class StoreRequestTracker {
     }
   }
 
-  /** Records and traces a problem with the bucket, which may be found in a successful response. */
+  /** Records and traces a problem with the bucket. Even a successful response may reveal one. */
   void recordError(String seen, Effects out) {
     out.trace(new Trace.Noted("s3 store", seen));
     lastError = seen;

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Pushes committed entries from the leader to each follower that keeps up, within the credit that
- * it has granted. A lagging follower reads the bucket instead. Pushing is not needed for safety.
+ * the follower has granted for flow control. A lagging follower reads the bucket instead. Pushing
+ * is not needed for safety.
  */
 public final class EntryPusher {
   private static final long NEVER = Long.MIN_VALUE / 2;
@@ -48,7 +49,10 @@ public final class EntryPusher {
   private List<NodeId> members = List.of();
   private List<FollowerProgress> feeds = List.of();
 
-  /** Creates a feed for each other member. Pushing starts once the member reports its position. */
+  /**
+   * Creates a pusher for the other members. Pushing to a member starts once it reports its
+   * position.
+   */
   public EntryPusher(MembershipView memberView, long epoch, RootCache view, S3Log log) {
     this.memberView = memberView;
     this.epoch = epoch;
@@ -57,7 +61,7 @@ public final class EntryPusher {
     updateMembers();
   }
 
-  /** Updates the feeds to match the current membership. */
+  /** Updates the tracked followers to match the current membership. */
   private void updateMembers() {
     if (members.equals(memberView.others())) {
       return;
@@ -117,8 +121,8 @@ public final class EntryPusher {
 
   private void onCredit(FollowerProgress feed, S3Message.PushCredit credit, Now now, Effects out) {
     feed.heardNanos = now.monotonicNanos();
-    // The same position twice with entries in flight means that a push was lost or the messages
-    // crossed. Sending an entry twice is harmless.
+    // If the follower reports the same position twice while entries are in flight, a push was lost
+    // or the messages crossed. Sending an entry twice is harmless.
     boolean stuck = feed.known && credit.slot() == feed.matchSlot && feed.sent > feed.matchSlot;
     feed.known = true;
     feed.matchSlot = credit.slot();

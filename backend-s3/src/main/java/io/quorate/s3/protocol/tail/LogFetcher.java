@@ -24,9 +24,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the log from the bucket with several reads in flight. An entry that links to the local log
- * is committed. A seal, a missing object or an entry that does not link can be interpreted only
- * with a root that is read afterwards.
+ * Reads the log from the bucket with several reads in flight. An entry that extends the local hash
+ * chain is committed. A seal, a missing object or an entry that does not extend the chain can be
+ * interpreted only with a root that is read afterwards.
  *
  * <p>Rule: Link by hash and epoch. Rule: Ask the root about seals and gaps.
  */
@@ -38,13 +38,14 @@ public final class LogFetcher {
     void onPulled(Now now, Effects out);
 
     /**
-     * Called when the local log matches the end of the log at some instant after {@code sentNanos}.
+     * Called when the log has been read to its end. The local log was complete at some instant
+     * after {@code sentNanos}.
      *
      * @param sealed whether the next slot holds a seal
      */
     void onEnd(boolean sealed, long sentNanos, Now now, Effects out);
 
-    /** Called when the next slot is below the watermark, so a snapshot is needed. */
+    /** Called when the next slot is below the truncation watermark, so a snapshot is needed. */
     void onBehind(Now now, Effects out);
   }
 
@@ -86,7 +87,7 @@ public final class LogFetcher {
   private long arrivedBytes;
   private long typicalBytes = 1;
 
-  /** Creates an idle puller. */
+  /** Creates an idle fetcher. */
   public LogFetcher(StoreContext store, S3Log log, Listener follower) {
     this.context = store.context();
     this.view = store.view();
@@ -180,8 +181,9 @@ public final class LogFetcher {
 
   private boolean hasCapacity(long next) {
     if (nextFetch == next) {
-      // Only unapplied entries may block the read of the next slot, since applying them frees
-      // space. Read-ahead must not block it, because it cannot be consumed without that slot.
+      // Count only unapplied entries against the memory limit for the next slot, since applying
+      // them frees space. Prefetched slots must not count, because they cannot be consumed until
+      // this slot is read.
       return log.unappliedBytes() < bytesMax;
     }
     return inFlight < readsMax
@@ -275,7 +277,10 @@ public final class LogFetcher {
         out);
   }
 
-  /** Interprets a finding, using a root that was read after the slot. */
+  /**
+   * Handles a slot that does not hold the next entry, using a root manifest that was read after the
+   * slot.
+   */
   private void decide(FetchResult fetched, SlotContent finding, String what, Now now, Effects out) {
     RootManifest root = view.known();
     EpochSegment segment = root.segmentOf(fetched.slot);
@@ -333,7 +338,8 @@ public final class LogFetcher {
     LogPosition mark = log.committed();
     EpochSegment segment = root.segmentOf(mark.slot());
     if (mark.slot() < root.truncateSlot() || segment == null) {
-      anchored = true; // possibly deleted, but the next entry exists and must link
+      // The entry may have been deleted. The next entry's parent hash is checked instead.
+      anchored = true;
       return true;
     }
     String key = context.keys().slot(segment.epoch(), mark.slot());
@@ -359,7 +365,7 @@ public final class LogFetcher {
 
   /**
    * Returns true if the object is the entry at {@code mark}. Pushes may have extended the log since
-   * the read was sent, but they link to the mark.
+   * the read was sent, but those entries continue the hash chain from {@code mark}.
    */
   private boolean isMark(LogPosition mark, byte[] bytes, String key, EpochSegment segment) {
     try {

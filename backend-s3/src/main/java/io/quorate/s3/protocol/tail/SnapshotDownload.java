@@ -26,9 +26,10 @@ import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Downloads the root's snapshot into the local store, part by part. If a part is missing because a
- * newer snapshot has replaced this one, the download restarts from the new root. After two failures
- * it falls back to the previous snapshot, which the watermark always allows.
+ * Downloads the latest published snapshot into the local store, part by part. If a part is missing
+ * because a newer snapshot has replaced this one, the download restarts from the new root. After
+ * two failures it falls back to the previous snapshot. The log is never truncated past that
+ * snapshot.
  */
 public final class SnapshotDownload {
   private static final int FAILURES_MAX = 2;
@@ -154,7 +155,10 @@ public final class SnapshotDownload {
         out);
   }
 
-  /** Checks whether a missing part is numbered in non-ASCII digits, as by older releases. */
+  /**
+   * Checks whether a missing part exists under a key with non-ASCII digits, which older releases
+   * wrote in some locales.
+   */
   private void findDigits(
       SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
     String key = context.keys().part(from, part, zero);
