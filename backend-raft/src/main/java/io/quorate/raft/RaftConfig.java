@@ -74,7 +74,10 @@ public record RaftConfig(
           pause);
     }
 
-    /** Creates timing settings whose timeout can grow to 3 s, unless it is already that long. */
+    /**
+     * Creates timing settings with an adaptive timeout limit of 3 s, or the given timeout if that
+     * is longer.
+     */
     public Timing(
         Duration electionTimeoutMin,
         Duration electionTimeoutMax,
@@ -123,7 +126,7 @@ public record RaftConfig(
    */
   public record Safeguards(
       boolean preVote, boolean checkQuorum, boolean leaseReads, double clockDriftMax) {
-    /** Validates that the clock drift leaves a usable lease. */
+    /** Validates that the clock drift is small enough for leases to be usable. */
     public Safeguards {
       CHECK.clockDrift(clockDriftMax);
     }

@@ -9,7 +9,7 @@ import io.quorate.node.BackendModule;
  * settings come from the section {@code quorate.raft} of the configuration.
  */
 public final class RaftModule extends BackendModule {
-  /** Creates the module for the group without a binding annotation. */
+  /** Creates a module for the default group, which has no binding annotation. */
   public RaftModule() {
     super(new RaftPlugin().name());
   }

@@ -23,7 +23,7 @@ import io.quorate.raft.backend.RaftBackend;
 import java.time.Duration;
 
 /**
- * Reads the section {@code quorate.raft}.
+ * The plugin that reads the configuration section {@code quorate.raft}.
  *
  * @hidden
  */

@@ -67,11 +67,11 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *
    * @param transfer true if the previous leader requested this election, so voters need not wait
    *     for their election timeout (dissertation §3.10)
-   * @param nonce random for each start of the candidate; 0 from earlier releases
+   * @param nonce a random value generated at each start of the candidate; 0 from earlier releases
    */
   record RequestVote(long term, long lastSlot, long lastTerm, boolean transfer, long nonce)
       implements ElectionMessage {
-    /** A request without a nonce, as earlier releases send it. */
+    /** Creates a request without a nonce, as sent by earlier releases. */
     public RequestVote(long term, long lastSlot, long lastTerm, boolean transfer) {
       this(term, lastSlot, lastTerm, transfer, 0);
     }
@@ -88,7 +88,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * @param nonce the request's nonce; 0 from earlier releases, or if the terms differ
    */
   record VoteReply(long term, boolean granted, long nonce) implements ElectionMessage {
-    /** A reply without a nonce. */
+    /** Creates a reply without a nonce. */
     public VoteReply(long term, boolean granted) {
       this(term, granted, 0);
     }
@@ -130,7 +130,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
       long pauseNanos,
       List<Entry> entries)
       implements RaftMessage {
-    /** Creates a message that announces no pause. */
+    /** Creates a message with no extra delay before the next heartbeat. */
     public AppendEntries(
         long term,
         long prevSlot,
@@ -154,7 +154,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
           entries);
     }
 
-    /** Creates a message with no pause and no echoed round. */
+    /** Creates a message with no extra heartbeat delay and no echoed round. */
     public AppendEntries(
         long term,
         long prevSlot,
@@ -214,7 +214,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * A successful AppendEntries reply: the sender's log is durable and matches the leader's up to
    * {@code match}. Acknowledgements are cumulative.
    *
-   * @param diskFull whether the sender's disk has free space for little more than votes
+   * @param diskFull whether the sender's disk is too full to store new commands
    * @param votesLost whether the sender may have lost a vote in a later term; if so, the leader
    *     uses {@code match} only to send further entries, not to commit
    */
@@ -330,7 +330,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * Reports that the sender may have lost acknowledged entries. The leader resets the sender's
    * matchIndex and replies with the slot that the sender must reach before it votes again.
    *
-   * @param nonce random for each start of the sender, to detect stale replies
+   * @param nonce a random value generated at each start of the sender, to detect stale replies
    */
   record RepairQuery(long term, long nonce) implements ToLeader {
     @Override
@@ -348,8 +348,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Requests the receiver's term after the sender has lost its disk, and with it its votes. It
-   * changes no state, so any member may send it to any other, regardless of their terms.
+   * Requests the receiver's term after the sender has lost its disk, including the record of its
+   * votes. It changes no state, so any member may send it to any other, regardless of their terms.
    *
    * @param nonce derived from a random value for each start of the sender, to detect stale replies
    */

@@ -26,10 +26,10 @@ import java.util.TreeSet;
  * it may still commit with an old acknowledgement was in its log when it replied.
  *
  * <p>A replica that has lost its hard state does not know how it voted. Any other candidate it
- * voted for had already entered the term of that vote. Its own campaign ended with the loss, unless
- * another replica joined it and therefore entered its term. So once every other member has reported
- * its term, no lost vote can affect a later term. The current term already has a leader, and the
- * replica does not vote in it again.
+ * voted for had already entered the term of that vote. Its own campaign ended with the data loss,
+ * unless another replica voted for it and therefore entered its term. So once every other member
+ * has reported its term, no lost vote can affect a later term. The current term already has a
+ * leader, and the replica does not vote in it again.
  *
  * <p>A candidate that loses its own disk no longer reports its term, and its voters may have
  * replied before they voted. So after all voters have replied once, each is queried again.
@@ -44,7 +44,10 @@ import java.util.TreeSet;
  * voters of a committed configuration. Rule: Ask twice after a lost disk.
  */
 final class DataLossRecovery {
-  /** Heartbeat intervals of rejected appends after which the leader is queried again. */
+  /**
+   * Number of heartbeat intervals for which appends may be rejected before the leader is queried
+   * again.
+   */
   private static final int REQUERY_HEARTBEATS = 10;
 
   private final RaftLog log;
@@ -65,9 +68,9 @@ final class DataLossRecovery {
   private long agreed;
 
   /**
-   * Creates the recovery state for one start of the replica.
+   * Creates the recovery state when the replica starts.
    *
-   * @param nonce a random value, so that replies from before this start are ignored
+   * @param nonce a random value, so that replies to requests sent before a restart are ignored
    */
   DataLossRecovery(RaftLog log, SoftState state, long nonce, long retryNanos) {
     this.log = log;
@@ -123,9 +126,10 @@ final class DataLossRecovery {
   }
 
   /**
-   * Returns true while a member that is not asked for its term could still be elected with a lost
-   * vote. If nothing can be committed without this replica, as when a group shrinks to two voters,
-   * waiting would never end. Every election then needs the other voter, which has the leader's log.
+   * Returns true if recovery must wait for a commit. Until then, a member that is not queried for
+   * its term could still be elected with a vote that this replica has forgotten. If nothing can be
+   * committed without this replica, as when a group shrinks to two voters, waiting would never end.
+   * Every election then needs the other voter, which has the leader's log.
    *
    * <p>A joint configuration need not be committed, because it includes all voters of the committed
    * one before it. Its commit may need another recovering replica that waits for this one.
@@ -153,13 +157,14 @@ final class DataLossRecovery {
 
   /** Handles a term report. If the term was higher, this replica has already entered it. */
   void onTerm(NodeId from, TermReply response, Effects out) {
-    long round = response.nonce() - nonce; // how many had answered when the query was sent
+    // The round is the number of peers that had replied when the request was sent.
+    long round = response.nonce() - nonce;
     if (state.headCertain() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
       return;
     }
     if (answered.add(from)) {
-      // It may have won an election after the others answered, and then lost its own disk.
+      // This peer may have won an election after the others answered, and then lost its own disk.
       confirmed.clear();
     } else if (round == answered.size()) {
       confirmed.add(from);
@@ -207,7 +212,7 @@ final class DataLossRecovery {
       return lost + "; cannot vote until the other voters have committed the leader's log";
     }
     if (!answered.containsAll(pendingPeers)) {
-      // The others cannot confirm until these voters have replied once.
+      // The second round of queries cannot complete until these voters have replied once.
       pendingPeers = pendingPeers.stream().filter(voter -> !answered.contains(voter)).toList();
     }
     return lost

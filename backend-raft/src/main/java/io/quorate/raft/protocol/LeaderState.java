@@ -82,7 +82,7 @@ final class LeaderState implements LeaderProtocol {
         config.pipeline().uncommittedBytesMax());
   }
 
-  /** Upon election: appends a no-op entry and sends it (§8). */
+  /** Starts the term by appending a no-op entry and sending it to the followers (§8). */
   void start(List<NodeId> voted, Now now, Effects out) {
     replicator.follow(configuration(), now);
     replicator.expectAgreement(voted);
@@ -93,7 +93,10 @@ final class LeaderState implements LeaderProtocol {
     replicator.replicate(now, out);
   }
 
-  /** Appends a batch, and sends it before it is durable here (§5.3, dissertation §10.2.1). */
+  /**
+   * Appends a batch, and sends it to the followers in parallel with the local write (§5.3,
+   * dissertation §10.2.1).
+   */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
     Entry entry = log.seal(proposal, consensusTime(now));
@@ -111,7 +114,7 @@ final class LeaderState implements LeaderProtocol {
     return Math.max(log.timeFloorNanos(), now.wallNanos());
   }
 
-  /** Handles a follower's message of this term. */
+  /** Handles a message from a follower in the current term. */
   void onMessage(Progress follower, ToLeader message, Now now, Effects out) {
     switch (message) {
       case AppendOk ok -> {
@@ -134,7 +137,9 @@ final class LeaderState implements LeaderProtocol {
     }
   }
 
-  /** Commits what is durable on a majority. Rule: Count only entries of your own term. */
+  /**
+   * Commits the entries that are durable on a majority. Rule: Count only entries of your own term.
+   */
   void advanceCommit(Now now, Effects out) {
     long reached = quorumReached(this::durableOn);
     if (reached <= log.commit() || log.termAt(reached) != log.term()) {
@@ -182,7 +187,9 @@ final class LeaderState implements LeaderProtocol {
     return log.configurations().current();
   }
 
-  /** Sends heartbeats (§5.2), or resigns if it cannot lead (dissertation §6.2). */
+  /**
+   * Sends heartbeats (§5.2), or steps down if this replica can no longer lead (dissertation §6.2).
+   */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
       duties.resign("the disk is stalled, full or corrupt");
@@ -225,7 +232,10 @@ final class LeaderState implements LeaderProtocol {
     out.send(new Outgoing(successor, new TimeoutNow(log.term())));
   }
 
-  /** The follower's disk has lost entries, so its acknowledgements no longer hold. */
+  /**
+   * Discards the acknowledgements of a follower that has lost entries, and replies with the slot
+   * that it must reach.
+   */
   private void onRepairQuery(Progress follower, RepairQuery query, Effects out) {
     follower.forgetMatch();
     out.trace(

@@ -62,7 +62,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One Raft replica. It applies the rules for all servers in Figure 2 (§5.1) and dispatches each
- * input. A step ends with at most one write, which holds back the messages that depend on it.
+ * input. A step ends with at most one write. Messages that depend on the write are sent only once
+ * it is durable.
  *
  * <p>Invariants: a {@link LeaderState} exists exactly while the phase is {@code LEADER}. Handlers
  * see only messages of the current term, except for pre-votes and term queries.
@@ -184,12 +185,18 @@ public final class RaftReplica implements ReplicaCore {
         applied <= log.commit(), "applied slot %s exceeds commit slot %s", applied, log.commit());
   }
 
-  /** The latest configuration in the log is in force, committed or not (dissertation §4.1). */
+  /**
+   * Reports the members to the runtime. The latest configuration in the log applies even if it is
+   * not committed (dissertation §4.1).
+   */
   private void announceMembers(Effects out) {
     router.announceMembers(log.configurations().current(), out);
   }
 
-  /** Requests damaged entries. A leader that cannot get them gives up leadership. */
+  /**
+   * Requests copies of damaged entries from peers. A leader that cannot obtain them gives up
+   * leadership.
+   */
   private void repairLog(Now now, Effects out) {
     if (repair.deadlineNanos() <= now.monotonicNanos()) {
       entryRepair.tick(loads.next(), now, out);
@@ -216,7 +223,9 @@ public final class RaftReplica implements ReplicaCore {
         : Math.min(applied, leading.followers().commonSlot(heardRecently(now)));
   }
 
-  /** Selects the followers for which the leader retains log. */
+  /**
+   * Returns a filter for recently active followers. The leader retains log entries only for them.
+   */
   private Predicate<Progress> heardRecently(Now now) {
     return follower -> now.monotonicNanos() - follower.contactNanos() < liveNanos;
   }
@@ -272,8 +281,9 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /**
-   * A leader or candidate may belong to a configuration that this replica does not know yet
-   * (dissertation §4.1). A lagging replica must still vote for it and learn from it.
+   * Returns true if the message is accepted from an unknown sender. A leader or candidate may
+   * belong to a configuration that this replica does not know yet (dissertation §4.1). A lagging
+   * replica must still vote for it and accept its entries.
    */
   private boolean mayComeFromNewMember(NodeId from, RaftMessage message) {
     return from.equals(state.leader())
@@ -284,8 +294,9 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /**
-   * Returns true for replies to requests that change no term. The sender may never learn the
-   * current term, because a candidate requests votes only from members that it knows.
+   * Returns true if the message is valid in any term, because it replies to a request that does not
+   * change the receiver's term. The sender may never learn the current term, because a candidate
+   * requests votes only from members that it knows.
    */
   private static boolean countsInAnyTerm(RaftMessage message) {
     return message instanceof TermReply || message instanceof PreVoteReply;
@@ -365,7 +376,8 @@ public final class RaftReplica implements ReplicaCore {
     elections.onLeaderContact(from, append.pauseNanos(), now, out);
     long through = appends.onAppend(from, append, now, out);
     if (append.quorumAgeNanos() != Long.MAX_VALUE && append.commit() <= log.commit()) {
-      // The message's delay is unknown, but it was sent after our echo.
+      // The network delay is unknown, but the message was sent after this replica acknowledged the
+      // echoed heartbeat round.
       long left = echoes.notBeforeNanos(log.term(), append.echoedRound());
       state.freshAt(left - append.quorumAgeNanos());
     }

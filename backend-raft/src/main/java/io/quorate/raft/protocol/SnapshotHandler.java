@@ -43,10 +43,11 @@ final class SnapshotHandler {
   }
 
   /**
-   * Compacts the log. Unless the disk is full, a bounded part is kept for followers that lag.
+   * Compacts the log. Unless the disk is full, a limited number of entries is kept for followers
+   * that lag.
    *
    * @param followersHave the last slot that every live follower has
-   * @param pinned the last slot that snapshot transfers allow to be dropped
+   * @param pinned the last slot that can be dropped without disrupting a snapshot transfer
    */
   void compact(long followersHave, long pinned, long loadId, Effects out) {
     SnapshotRef snapshot = log.snapshot();
@@ -66,7 +67,10 @@ final class SnapshotHandler {
     return compactor.onLoaded(loadId, entries);
   }
 
-  /** Writes a chunk. Returns true instead if the log already covers the snapshot. */
+  /**
+   * Stores a snapshot chunk. If the log already covers the snapshot, skips the chunk and returns
+   * true.
+   */
   boolean onChunk(NodeId from, InstallSnapshot chunk, long applied, Effects out) {
     SnapshotRef snapshot = chunk.snapshot();
     boolean covered =

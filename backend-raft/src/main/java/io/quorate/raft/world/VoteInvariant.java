@@ -45,8 +45,8 @@ public final class VoteInvariant implements ProtocolInvariant {
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
     HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
     if (durable.memory() == Memory.PROMISES_LOST) {
-      // Its own campaigns ended with the loss. If a voter had joined one, recovery reports that
-      // term.
+      // The replica's own campaigns ended when it lost its disk. If another replica voted in one of
+      // them, recovery reports that term.
       votes.entrySet().removeIf(vote -> isOwn(from, vote.getKey(), vote.getValue()));
     }
     switch (message) {

@@ -24,13 +24,16 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leader election, for both voters and candidates (§5.2). The caller takes over once an election is
- * won.
+ * Leader election, for both voters and candidates (§5.2). The caller sets up the leader state once
+ * an election is won.
  *
- * <p>Invariant: a ballot exists exactly while this replica is a pre-candidate or candidate.
+ * <p>Invariant: a vote tally exists exactly while this replica is a pre-candidate or candidate.
  */
 public final class LeaderElection {
-  /** Extra election timeouts that a replica with damaged entries or a full disk waits. */
+  /**
+   * Number of extra election timeouts that a replica waits if it has damaged entries or a full
+   * disk.
+   */
   private static final long UNHEALTHY_EXTRA_TIMEOUTS = 2;
 
   /** Maximum number of times the election timeout doubles after unanswered campaigns. */
@@ -54,9 +57,9 @@ public final class LeaderElection {
   private @Nullable VoteTally tally;
 
   /**
-   * Creates the election state for one start of the replica.
+   * Creates the election state when the replica starts.
    *
-   * @param nonce a random value, so that votes requested before this start are not counted
+   * @param nonce a random value, so that votes requested before a restart are not counted
    */
   public LeaderElection(
       RaftConfig config,
@@ -173,13 +176,15 @@ public final class LeaderElection {
     unanswered = campaigned ? unanswered + 1 : 0;
     restartTimer(now);
     if (!mayCampaign(diskStalled, out)) {
-      if (state.leader() != null) { // or it would redirect clients there forever
+      if (state.leader() != null) {
+        // Forget the silent leader. Otherwise clients would be redirected to it indefinitely.
         follow(null, "election timeout expired", now, out);
       }
       return;
     }
     if (state.phase() == RaftRole.CANDIDATE && !log.hardStateDurable()) {
-      return; // no request has been sent yet, and a new term would wait for the same disk
+      // The vote requests are still waiting for the disk, and a new term would have to wait too.
+      return;
     }
     if (config.safeguards().preVote()) {
       startPreVote(now, out);
@@ -291,7 +296,8 @@ public final class LeaderElection {
     if (from.equals(state.leader())
         && request.term() == log.term()
         && !config.safeguards().leaseReads()) {
-      state.clearLeaderContact(); // it has stepped down, so its announced pause no longer applies
+      // The leader has stepped down, so the heartbeat delay that it announced no longer applies.
+      state.clearLeaderContact();
     }
     boolean covered = log.isCoveredBy(request.lastSlot(), request.lastTerm());
     boolean preCandidate = state.phase() == RaftRole.PRE_CANDIDATE;
@@ -313,8 +319,7 @@ public final class LeaderElection {
     }
     out.send(new Outgoing(from, new PreVoteReply(log.term(), request.term() + 1, granted)));
     if (hasPriority) {
-      out.send(
-          new Outgoing(from, preVoteRequest())); // it may still have had a leader the first time
+      out.send(new Outgoing(from, preVoteRequest())); // retry: the peer may have still had a leader
     } else if (preCandidate && granted && yields) {
       follow(null, from + " is also a pre-candidate and has priority", now, out);
       restartTimer(now);
@@ -420,7 +425,7 @@ public final class LeaderElection {
       return false;
     }
     if (reply.nonce() != 0 && reply.nonce() != nonce) {
-      // This replica used the term before it lost its disk.
+      // The vote was requested in the same term, but before this replica lost its disk.
       // Rule: Count a vote only for the process that asked for it.
       out.trace(
           new Trace.Ignored(from, reply.name(), "reply to a request sent before the restart"));

@@ -40,7 +40,7 @@ public enum RaftRole {
     this.role = role;
   }
 
-  /** Returns the Raft name of this phase, for display. */
+  /** Returns the Raft name of this role, for display. */
   public String label() {
     return label;
   }

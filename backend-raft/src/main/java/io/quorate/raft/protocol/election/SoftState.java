@@ -7,7 +7,10 @@ import io.quorate.api.Role;
 import io.quorate.core.quorum.VolatileState;
 import org.jspecify.annotations.Nullable;
 
-/** The phase of a replica in its term. At most one leader is ever recorded for a term. */
+/**
+ * The volatile state of a replica in its current term, including its Raft role. At most one leader
+ * is ever recorded for a term.
+ */
 public final class SoftState extends VolatileState {
 
   private RaftRole phase = RaftRole.FOLLOWER;
@@ -18,7 +21,7 @@ public final class SoftState extends VolatileState {
     super(self);
   }
 
-  /** Returns the current phase. */
+  /** Returns the current Raft role. */
   public RaftRole phase() {
     return phase;
   }
@@ -28,12 +31,12 @@ public final class SoftState extends VolatileState {
     return headCertain ? phase.role() : Role.RECOVERING;
   }
 
-  /** Returns the name of the phase for status reports. */
+  /** Returns the name of the Raft role for status reports. */
   public String phaseLabel() {
     return headCertain ? phase.label() : "recovering";
   }
 
-  /** Changes the phase. */
+  /** Changes the Raft role. */
   public void become(RaftRole next, @Nullable NodeId nextLeader, String why) {
     changePhase(next == RaftRole.LEADER, nextLeader, why);
     phase = next;
@@ -47,7 +50,7 @@ public final class SoftState extends VolatileState {
     return headCertain;
   }
 
-  /** Sets whether the end of the log can be trusted. */
+  /** Sets whether the log is known to contain every entry that this replica acknowledged. */
   public void headCertain(boolean certain) {
     headCertain = certain;
   }

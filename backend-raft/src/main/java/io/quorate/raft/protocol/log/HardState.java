@@ -12,7 +12,8 @@ import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Term and vote (Figure 2), and whether the replica has lost acknowledged entries or votes.
+ * The persistent term and vote (Figure 2), and whether the replica has lost acknowledged entries or
+ * votes.
  *
  * <pre>
  * encoded: 1 byte format, 8 bytes term, 1 byte length and UTF-8 of the vote, 4 bytes CRC32C

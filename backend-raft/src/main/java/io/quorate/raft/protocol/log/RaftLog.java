@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent state of one replica: term, vote and log. {@link #flush} batches changes into one
- * write and holds back the messages that depend on them. Rule: Promise only what is durable.
+ * write and delays dependent messages until that write is durable. Rule: Promise only what is
+ * durable.
  *
  * <p>Invariants: the term and the commit slot never decrease; a vote never changes within a term;
  * no entry at or below {@link #everCommitted} is ever truncated.

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Handles damaged entries that {@link LogRepair} cannot get from any voter.
  *
- * <p>If another replica has compacted the entry, a snapshot replaces it. If so many replicas are
- * certain not to have it that it cannot have been committed, it is discarded with all later
- * entries. Only a leader may conclude that, because otherwise the leader of the term might still
- * spread the entry. It then steps down, because a leader only appends. Rule: Give up only what no
+ * <p>If another replica has compacted the entry, a snapshot replaces it. If enough replicas report
+ * the entry as absent to prove that it was never committed, it is discarded with all later entries.
+ * Only a leader may conclude that, because otherwise the leader of the term might still replicate
+ * the entry. The leader then steps down, because a leader only appends. Rule: Give up only what no
  * majority has had.
  */
 public final class EntryRepair {
@@ -37,14 +37,15 @@ public final class EntryRepair {
   private final RaftLog log;
   private final SoftState state;
   private final LogRepair repair;
-  // By slot, the replicas that reported the entry as absent to the leader of the current term.
+  // For each slot, the replicas that reported the entry as absent to the leader of the current
+  // term.
   private final TreeMap<Long, TreeSet<NodeId>> nacks = new TreeMap<>();
   private long nackTerm;
   private long discardLoadId;
   private long discardFrom;
   private @Nullable LogHead keep;
 
-  /** The requests of {@link LogRepair} in Raft. */
+  /** Builds the Raft messages that {@link LogRepair} sends. */
   public record Messages(RaftLog log) implements LogRepair.Messages {
     @Override
     public FetchEntries fetch(List<FaultySlot> slots) {
@@ -57,7 +58,7 @@ public final class EntryRepair {
     }
   }
 
-  /** Adds Raft's rules to the shared repair. */
+  /** Creates an instance that adds Raft-specific handling to the shared log repair. */
   public EntryRepair(RaftLog log, SoftState state, LogRepair repair) {
     this.log = log;
     this.state = state;
@@ -69,7 +70,10 @@ public final class EntryRepair {
     return keep != null;
   }
 
-  /** Asks the next voter. Call this only when {@link LogRepair#deadlineNanos} has passed. */
+  /**
+   * Requests the damaged entries from the next voter. Call this only when {@link
+   * LogRepair#deadlineNanos} has passed.
+   */
   public void tick(long loadId, Now now, Effects out) {
     if (repair.tick(now, out)) {
       discardIfCertain(loadId, out);
@@ -104,7 +108,8 @@ public final class EntryRepair {
   }
 
   /**
-   * Handles a slot that a peer has compacted. It is committed, but no copy of the entry may remain.
+   * Handles a slot that a peer has compacted. The entry is committed, but it is possible that no
+   * replica still has a copy.
    */
   private void onCompacted(NodeId from, FaultySlot slot, long unneeded, Effects out) {
     SnapshotRef own = log.snapshot();
@@ -134,7 +139,10 @@ public final class EntryRepair {
     }
   }
 
-  /** Receives the entry that precedes the one to discard. Returns false for an unrelated load. */
+  /**
+   * Receives the entry that precedes the one to discard. Returns false if the disk read was not
+   * started by this object.
+   */
   public boolean onLoaded(long loadId, List<Entry> entries) {
     if (loadId != discardLoadId) {
       return false;
@@ -151,8 +159,8 @@ public final class EntryRepair {
 
   /**
    * Returns true if the replicas that may have the entry, including this one, are too few to have
-   * committed it. That requires n − q + 1 others to confirm that they lack it and will never accept
-   * it in an earlier term.
+   * committed it. That requires n − q + 1 other replicas (for n voters and a quorum of q) to
+   * confirm that they lack it and will never accept it in an earlier term.
    */
   private boolean neverCommitted(long slot) {
     TreeSet<NodeId> certain = nacks.get(slot);

@@ -29,11 +29,11 @@ public final class RepairRequestHandler {
   private final RaftLog log;
   private final SoftState state;
   private final int bytesMax;
-  // At most one load per peer. The load in progress also answers repeated requests.
+  // At most one disk read per peer is in progress. Its result also answers repeated requests.
   private final TreeMap<NodeId, PendingLoad> pendingLoads = new TreeMap<>();
 
   /**
-   * Creates a supplier that reads from the given log.
+   * Creates a handler that reads from the given log.
    *
    * @param bytesMax the maximum size of the entries in one reply; a single entry may exceed it
    */
@@ -80,13 +80,19 @@ public final class RepairRequestHandler {
     }
   }
 
-  /** Returns true if the slot extends the contiguous range to load. The peer retries the others. */
+  /**
+   * Returns true if the slot extends the contiguous range to load. The peer must request other
+   * slots again.
+   */
   private boolean follows(List<FaultySlot> run, FaultySlot next) {
     return next.slot() <= log.written()
         && (run.isEmpty() || run.getLast().slot() + 1 == next.slot());
   }
 
-  /** Sends loaded entries to the peer that requested them. Returns false for an unrelated load. */
+  /**
+   * Sends loaded entries to the peer that requested them. Returns false if the disk read was not
+   * started by this object.
+   */
   public boolean onLoaded(long loadId, List<Entry> entries, Effects out) {
     for (NodeId requester : pendingLoads.keySet()) {
       PendingLoad pending = pendingLoads.get(requester);

@@ -60,7 +60,8 @@ public final class AppendHandler {
       long match = Math.min(through, log.durable());
       send(from, ok(match, message), out);
     }
-    // Commit only as far as this message verifies: later slots may hold another leader's entries.
+    // Commit only up to the last slot that this message has verified. Later slots may hold another
+    // leader's entries.
     long commit = Math.min(message.commit(), through);
     if (commit > log.commit()) {
       log.commitTo(commit);
@@ -73,7 +74,10 @@ public final class AppendHandler {
     return new AppendOk(log.term(), match, echo(message), state.diskFull(), log.votesLost());
   }
 
-  /** An echoed round confirms that the sender has not voted in a later term. */
+  /**
+   * Returns the heartbeat round to acknowledge, or 0 if votes were lost. Acknowledging a round
+   * asserts that this replica has not voted in a later term.
+   */
   private long echo(AppendEntries message) {
     return log.votesLost() ? 0 : message.round();
   }
@@ -133,7 +137,10 @@ public final class AppendHandler {
     return appended;
   }
 
-  /** Log matching (§5.3): same term at the same slot means the same history. */
+  /**
+   * Checks the Log Matching property (§5.3): logs with the same term at a slot must be identical up
+   * to that slot.
+   */
   private void checkHash(long slot, @Nullable ChainHash expected) {
     ChainHash known = expected == null || !log.has(slot) ? null : log.hashAt(slot);
     Check.that(

@@ -71,7 +71,7 @@ public final class Progress extends Follower {
     return mode.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the part of {@link #match} that counts for a commit. */
+  /** Returns the highest slot, at most {@link #match}, that counts toward a commit quorum. */
   public long countedMatch() {
     return countedMatch;
   }
@@ -86,7 +86,10 @@ public final class Progress extends Follower {
     return next;
   }
 
-  /** Assumes that the logs match until the follower rejects an append. Call before sending any. */
+  /**
+   * Assumes that the logs match until the follower rejects an append. Call before sending any
+   * entries.
+   */
   void expectAgreement() {
     mode = Mode.REPLICATE;
   }
@@ -141,8 +144,9 @@ public final class Progress extends Follower {
   }
 
   /**
-   * Counts an acknowledgement for commits, unless its sender may have lost its votes. This is
-   * decided per message, because one from before the loss can arrive after later ones.
+   * Counts an acknowledgement toward the commit quorum, unless its sender may have lost its votes.
+   * This is decided per message, because an acknowledgement from before the loss can arrive after
+   * later ones.
    */
   void count(long slot, boolean senderLostVotes) {
     votesLost = senderLostVotes;

@@ -49,15 +49,16 @@ public final class Replicator {
     this.loads = loads;
   }
 
-  /** Replicates to exactly the members of this configuration. */
+  /** Updates the set of followers to match the given configuration. */
   public void follow(Configuration members, Now now) {
     followers.update(members, node -> new Progress(node, log.last() + 1, now, config.pipeline()));
   }
 
   /**
    * Skips probing for the followers that just voted for this leader, which are reachable and
-   * probably have the same log. This saves the first commands a round trip and an fsync. A follower
-   * with a different log rejects them, and is probed no later than it would have been otherwise.
+   * probably have the same log. This saves a round trip and an fsync for the first commands. A
+   * follower with a different log rejects them, and is probed no later than it would have been
+   * otherwise.
    */
   public void expectAgreement(List<NodeId> voted) {
     for (Progress follower : followers.all()) {
@@ -243,7 +244,10 @@ public final class Replicator {
     out.load(id, follower.next(), through, config.pipeline().appendBytesMax());
   }
 
-  /** Sends loaded entries to a lagging follower. Returns false for an unrelated load. */
+  /**
+   * Sends loaded entries to a lagging follower. Returns false if the disk read was not started by
+   * this object.
+   */
   public boolean onLoaded(long loadId, List<Entry> entries, Now now, Effects out) {
     for (Progress follower : followers.all()) {
       if (loadId != 0 && follower.isLoading(loadId)) {
@@ -279,8 +283,8 @@ public final class Replicator {
   }
 
   /**
-   * Sends a snapshot to a follower whose damaged entry has been compacted elsewhere. Its earlier
-   * acknowledgements count again once the snapshot has arrived.
+   * Sends a snapshot to a follower whose damaged entry has been compacted by another replica. Its
+   * earlier acknowledgements count again once the snapshot has arrived.
    */
   public void onSnapshotWanted(Progress follower, long slot, Now now, Effects out) {
     SnapshotRef snapshot = log.snapshot();
