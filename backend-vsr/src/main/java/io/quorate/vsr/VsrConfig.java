@@ -61,7 +61,10 @@ public record VsrConfig(
       return new Timing(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, pause);
     }
 
-    /** Creates timing settings whose timeout can grow to 3 s, unless it is already that long. */
+    /**
+     * Creates timing settings with an adaptive timeout limit of 3 s, or the given timeout if that
+     * is longer.
+     */
     public Timing(
         Duration viewChangeTimeout, Duration heartbeatInterval, Duration diskStallTimeout) {
       this(viewChangeTimeout, patienceMax(viewChangeTimeout), heartbeatInterval, diskStallTimeout);

@@ -65,9 +65,9 @@ public final class VsrBackend implements Backend {
   }
 
   /**
-   * Returns the state of a replica that crashed during a view change, with the view of its last op
-   * as the last normal view. The view determines the configuration term of the initial voters; see
-   * {@link ReplicaGroup#inTermOf}.
+   * Returns the hard state for a restored replica. It starts as if it had crashed during a view
+   * change, with the view of its last op as the last normal view. The view determines the
+   * configuration term of the initial voters; see {@link ReplicaGroup#inTermOf}.
    */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
@@ -97,7 +97,8 @@ public final class VsrBackend implements Backend {
     }
     long lastView = Math.max(before.lastNormalView(), found.head().epoch());
     Configuration only = Configuration.ofVoters(List.of(self));
-    // The only member leads every view, so it can start directly above a later epoch.
+    // The only member is the primary of every view, so it can skip directly to a view above the
+    // given epoch.
     long next = ReplicaGroup.firstViewOf(only, self, Math.max(before.view(), lastView));
     long first = Math.max(next, epoch + 1);
     return new Alone(

@@ -54,7 +54,7 @@ import java.util.List;
 
 /**
  * Encodes VSR messages as a protobuf header with entries or snapshot bytes attached. Stateless and
- * thread-safe. Decoding verifies that log shapes are valid, and that entries are intact,
+ * thread-safe. Decoding verifies that log summaries are valid, and that entries are intact,
  * contiguous, and not from a later view than the sender's.
  */
 public final class VsrCodec implements MessageCodec {

@@ -9,7 +9,7 @@ import io.quorate.node.BackendModule;
  * same injector. Its settings come from the section {@code quorate.vsr} of the configuration.
  */
 public final class VsrModule extends BackendModule {
-  /** Creates the module for the group without a binding annotation. */
+  /** Creates a module for the default group, which has no binding annotation. */
   public VsrModule() {
     super(new VsrPlugin().name());
   }

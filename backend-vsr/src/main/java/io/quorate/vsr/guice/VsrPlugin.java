@@ -21,7 +21,7 @@ import io.quorate.vsr.backend.VsrBackend;
 import java.time.Duration;
 
 /**
- * Reads the section {@code quorate.vsr}:
+ * The plugin that reads the configuration section {@code quorate.vsr}:
  *
  * <pre>
  * view-change-timeout = 300 ms       randomized between half and the full value

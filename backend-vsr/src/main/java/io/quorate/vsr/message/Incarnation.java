@@ -14,7 +14,7 @@ import java.util.SortedMap;
  * @param number at least 1, and higher for each recovery; a member that never lost its disk has no
  *     incarnation
  * @param nonce identifies the process start that claimed the number, so that two starts never share
- *     one
+ *     an incarnation
  */
 public record Incarnation(NodeId node, long number, long nonce) {
 

@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public record LogSummary(
     long base, long baseView, List<Run> runs, long op, @Nullable ChainHash hash) {
 
-  /** Ops from {@code firstOp} to the next run, or to the end, were prepared in {@code view}. */
+  /**
+   * A range of ops that were first prepared in {@code view}. It extends from {@code firstOp} to the
+   * next run or to the end of the log.
+   */
   public record Run(long firstOp, long view) {}
 
   /** Validates that the arguments describe a possible log. */
@@ -33,7 +36,7 @@ public record LogSummary(
     Check.that(wrong == null, "invalid log summary: %s in %s", "" + wrong, "" + runs);
   }
 
-  /** Returns why the arguments do not form a valid shape, or null if they do. */
+  /** Returns why the arguments do not form a valid summary, or null if they do. */
   public static @Nullable String validate(long base, long baseView, List<Run> runs, long op) {
     if (base < 0 || baseView < 0 || op < base) {
       return "base " + base + " of view " + baseView + ", op " + op;
@@ -56,19 +59,19 @@ public record LogSummary(
     return null;
   }
 
-  /** Returns true if this shape includes the view of origin of op {@code at}. */
+  /** Returns true if this summary includes the view of origin of op {@code at}. */
   public boolean has(long at) {
     return at >= base && at <= op;
   }
 
-  /** Returns the view of origin of an op for which {@link #has} is true. */
+  /** Returns the view in which an op was first prepared. {@link #has} must be true for the op. */
   public long viewAt(long at) {
     Check.that(has(at), "op %s is outside of %s..%s", at, base, op);
     int run = runOf(at);
     return run < 0 ? baseView : runs.get(run).view;
   }
 
-  /** Returns the view of origin of the last op. */
+  /** Returns the view in which the last op was first prepared. */
   public long lastView() {
     return viewAt(op);
   }
@@ -105,7 +108,7 @@ public record LogSummary(
     return -1;
   }
 
-  /** Returns this shape truncated after {@code last}. */
+  /** Returns this summary truncated after {@code last}. */
   public LogSummary truncateAfter(long last) {
     Check.that(has(last), "op %s is outside of %s..%s", last, base, op);
     if (last == op) {
@@ -120,7 +123,7 @@ public record LogSummary(
     return new LogSummary(base, baseView, kept, last, null);
   }
 
-  /** Returns the suffix of this shape after {@code newBase}. */
+  /** Returns the suffix of this summary after {@code newBase}. */
   public LogSummary from(long newBase) {
     Check.that(has(newBase), "op %s is outside of %s..%s", newBase, base, op);
     List<Run> kept = new ArrayList<>();

@@ -69,7 +69,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    *
    * @param lastNormalView the latest view whose log the sender has installed (v' in the paper)
    * @param commit the sender's commit-number
-   * @param log the shape of the sender's log
+   * @param log the summary of the sender's log
    * @param bodies the last op that the sender stores; for later ops it knows only the view of
    *     origin
    * @param faulty the damaged ops up to {@code bodies}, in ascending order. The sender may have
@@ -208,7 +208,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long pauseNanos)
       implements FromPrimary {
 
-    /** Creates a message that announces no pause. */
+    /** Creates a message with no extra delay before the next heartbeat. */
     public Commit(
         long view,
         long op,
@@ -222,7 +222,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
     }
 
     /**
-     * Returns true only without an op-number, which backups use to detect missing Prepare messages.
+     * Returns true only if this heartbeat has no op-number. Backups use the op-number to detect
+     * missing Prepare messages, so other heartbeats should stay in order.
      */
     @Override
     public boolean mayOvertake() {
@@ -236,7 +237,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * @param round copied from the heartbeat
    * @param sentNanos copied from the heartbeat
    * @param wallNanos the backup's wall clock when it replied
-   * @param diskFull whether the backup's disk has free space for little more than votes
+   * @param diskFull whether the backup's disk is too full to store new commands
    */
   record CommitOk(
       long view,

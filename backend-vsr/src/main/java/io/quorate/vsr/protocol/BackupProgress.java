@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.quorum.Follower;
 import io.quorate.core.quorum.InFlightWindow;
 
-/** The primary's record of one backup. */
+/** The replication progress of one backup, as tracked by the primary. */
 final class BackupProgress extends Follower {
   private static final int OPS_MAX = 1024;
 
@@ -43,8 +43,8 @@ final class BackupProgress extends Follower {
 
   /**
    * Records a new op as in flight and returns true, unless the backup is too slow. Queuing ops for
-   * a slow backup would use unbounded memory, so it must detect missing ops from heartbeats and
-   * fetch them.
+   * a slow backup would use unbounded memory, so such a backup must detect missing ops from
+   * heartbeats and fetch them.
    */
   boolean tryTrack(Entry op) {
     pullMode |= inFlight.full();
@@ -69,7 +69,8 @@ final class BackupProgress extends Follower {
     acknowledged = Math.max(acknowledged, op);
     inFlight.acknowledge(op);
     checkpoint = Math.max(checkpoint, itsCheckpoint);
-    // An acknowledged op may be damaged there. Only its checkpoint shows that it lacks nothing.
+    // An acknowledged op may be damaged on the backup, so end the snapshot transfer only once the
+    // backup's checkpoint covers the missing op.
     SnapshotRef sending = snapshot();
     if (sending != null && op >= sending.slot() && itsCheckpoint >= missingOp) {
       endSnapshot();
@@ -85,7 +86,7 @@ final class BackupProgress extends Follower {
    * Returns the heartbeat round that was current at the backup's first recovery request with this
    * nonce.
    *
-   * @param nonce never 0
+   * @param nonce the non-zero nonce of the recovery request
    */
   long recoveryRound(long nonce, long currentRound) {
     if (nonce != recoveryNonce) {

@@ -21,7 +21,10 @@ record CommitSender(
     Heartbeats heartbeats,
     CheckpointCompactor checkpoints) {
 
-  /** Sends a heartbeat. If many bytes are in flight, one that names no op goes ahead of them. */
+  /**
+   * Sends a heartbeat. If many bytes are in flight, an extra heartbeat without an op-number is sent
+   * ahead of them.
+   */
   void sendTo(BackupProgress peer, long pauseNanos, Now now, Effects out) {
     if (peer.isCongested()) {
       send(peer, 0, 0, Long.MAX_VALUE, 0, now, out);

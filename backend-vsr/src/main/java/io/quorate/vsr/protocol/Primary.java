@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  * The primary of one view (VRR §4.1). It prepares ops and commits those that are durable on a
  * quorum. {@link LeaderDuties} does everything that is not specific to VSR.
  *
- * <p>Invariants: the log only grows, and the log that the view began with was durable here before
- * the first message of the view was sent.
+ * <p>Invariants: the log only grows, and the log that the view began with was durable locally
+ * before the first message of the view was sent.
  */
 final class Primary implements LeaderProtocol {
   private final VsrConfig config;
@@ -104,7 +104,10 @@ final class Primary implements LeaderProtocol {
         config.pipeline().uncommittedBytesMax());
   }
 
-  /** Sends StartView, and commits what the view change found committed (VRR §4.2 step 4). */
+  /**
+   * Sends StartView, and commits the ops that the view change showed to be committed (VRR §4.2 step
+   * 4).
+   */
   void start(long commit, Now now, Effects out) {
     updateMembers(now, out);
     commitTo(commit, out);
@@ -118,12 +121,14 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Starts to prepare once consensus time is known. The first op has no commands. VSR does not need
-   * it to commit inherited ops, but it renews all sessions, so that an outage expires none.
+   * Starts accepting proposals once consensus time is known. The first op has no commands. VSR does
+   * not need this op to commit ops from earlier views, but it renews all sessions so that they do
+   * not expire because of an outage.
    */
   private void openIfReady(Now now, Effects out) {
     if (log.nextVoters() != null) {
-      return; // No op may follow the new voters' configuration in this view.
+      // No op may be prepared in this view after a configuration entry that changes the voters.
+      return;
     }
     if (!open && (clock.synchronised(now) || now.monotonicNanos() >= openAtNanos)) {
       open = true;
@@ -166,7 +171,10 @@ final class Primary implements LeaderProtocol {
     return open && log.nextVoters() == null;
   }
 
-  /** Gives a batch its op number, and sends it before it is durable here (VRR §4.1). */
+  /**
+   * Assigns an op-number to a batch, and sends it to the backups in parallel with the local write
+   * (VRR §4.1).
+   */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
     Entry entry = log.seal(proposal, clock.stamp(log.timeFloorNanos(), now));
@@ -174,7 +182,7 @@ final class Primary implements LeaderProtocol {
     prepare(entry, out);
   }
 
-  /** Handles a backup's message of this view. */
+  /** Handles a message from a backup in the current view. */
   void onMessage(NodeId from, ToPrimary message, Now now, Effects out) {
     BackupProgress peer = peer(from);
     peer.heard(now);
@@ -225,7 +233,10 @@ final class Primary implements LeaderProtocol {
     duties.advanceTransfer(out);
   }
 
-  /** Commits what is durable on a quorum. Rule: Count acknowledgements in their own view. */
+  /**
+   * Commits the entries that are durable on a quorum. Rule: Count acknowledgements in their own
+   * view.
+   */
   void advanceCommit(Now now, Effects out) {
     commitTo(replicated(), out);
     if (log.commit() >= inherited) {
@@ -261,7 +272,9 @@ final class Primary implements LeaderProtocol {
     return group.replicated(valueOf);
   }
 
-  /** Explicitly configured quorums fit only some group sizes. */
+  /**
+   * Rejects a membership change if the configured quorum sizes are invalid for the new group size.
+   */
   @Override
   public @Nullable Refusal checkChange(ChangeRequest wanted) {
     Configuration begun = MembershipChangeRules.firstStep(group.configuration(), wanted.change());
@@ -274,7 +287,10 @@ final class Primary implements LeaderProtocol {
     return null;
   }
 
-  /** VSR logs no joint configuration. New voters begin with a view of their own (VRR §7). */
+  /**
+   * Appends a configuration entry. VSR does not use joint configurations: the new voters start in a
+   * new view (VRR §7).
+   */
   @Override
   public void configure(Configuration step, Now now, Effects out) {
     Configuration next = step;
@@ -286,7 +302,10 @@ final class Primary implements LeaderProtocol {
     prepareControl(EntryKind.CONFIGURATION, next.encode(), now, out);
   }
 
-  /** Tracks the current members, in order of their names, and sends new ones the view's log. */
+  /**
+   * Updates the tracked backups to match the current members, sorted by name, and sends StartView
+   * to new members.
+   */
   void updateMembers(Now now, Effects out) {
     long bytesMax = 2 * config.pipeline().uncommittedBytesMax();
     for (NodeId added :
@@ -334,19 +353,19 @@ final class Primary implements LeaderProtocol {
     startView(from, nonce, out);
   }
 
-  /** Answers a replica that is still in the view change. */
+  /** Sends StartView to a replica that is still in the view change. */
   void onLateViewChange(NodeId from, Effects out) {
     startView(from, 0, out);
   }
 
   /**
    * Returns true if a replica that has lost its disk may recover in this view. While a change of
-   * the voters is open here, an earlier primary may have committed it, and the replica may have
-   * taken part in views of the new voters. That is ruled out once half of them have answered a
-   * round that began after its first request. Rule: Recover in no configuration that may have
-   * ended.
+   * the voters is uncommitted on this primary, an earlier primary may have committed it, and the
+   * replica may have taken part in views of the new voters. That is ruled out once half of the new
+   * voters have acknowledged a heartbeat round that began after the replica's first request. Rule:
+   * Recover in no configuration that may have ended.
    *
-   * @param nonce identifies the start of the recovering replica
+   * @param nonce the random value that the recovering replica generated at startup
    */
   boolean admitsRecovery(NodeId from, long nonce) {
     long asked = peer(from).recoveryRound(nonce, heartbeats.round());
@@ -354,7 +373,10 @@ final class Primary implements LeaderProtocol {
     return next == null || halfHaveEchoed(next.voters(), asked + 1);
   }
 
-  /** Returns true if at least half of these have echoed the round; this replica always counts. */
+  /**
+   * Returns true if at least half of the given voters have acknowledged the heartbeat round. This
+   * replica counts as having acknowledged it.
+   */
   private boolean halfHaveEchoed(List<NodeId> voters, long round) {
     long echoed = voters.stream().filter(voter -> peers.roundOf(voter, round) >= round).count();
     return 2 * echoed >= voters.size();
@@ -375,7 +397,7 @@ final class Primary implements LeaderProtocol {
     }
   }
 
-  /** Lists the voters in the order of their next views. */
+  /** Returns the voters in the order in which they would become primary. */
   @Override
   public List<NodeId> successors() {
     List<NodeId> successors = new ArrayList<>();
@@ -388,19 +410,29 @@ final class Primary implements LeaderProtocol {
     return successors;
   }
 
-  /** Sends nothing: at the end of the step, the replica proposes {@link #wantedView}. */
+  /**
+   * Does nothing. The transfer starts at the end of the step, when the replica proposes {@link
+   * #wantedView}.
+   */
   @Override
   public void transferTo(NodeId successor, Effects out) {}
 
-  /** Returns the successor's next view during a leadership transfer, or 0. */
+  /**
+   * Returns the next view in which the transfer target is the primary, or 0 if no leadership
+   * transfer is in progress.
+   */
   long wantedView() {
     NodeId successor = duties.successor();
     return successor == null ? 0 : group.nextViewOf(successor, log.view());
   }
 
-  /** Sends heartbeats and compacts the log, or resigns. Rule: Yield if you cannot lead. */
+  /**
+   * Sends heartbeats and compacts the log, or steps down if this replica can no longer lead. Rule:
+   * Yield if you cannot lead.
+   */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
-    // Only a full disk starts a transfer. If that fails, the primary stays to serve reads.
+    // Only a full disk starts a leadership transfer. If the transfer fails, this replica remains
+    // primary so that it can serve reads.
     duties.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
     openIfReady(now, out);
     if (diskStalled && !peers.all().isEmpty()) {
@@ -423,7 +455,7 @@ final class Primary implements LeaderProtocol {
     }
   }
 
-  /** Returns true if consensus time follows the clocks of a majority. */
+  /** Returns true if the wall clocks of a majority agree on the time. */
   boolean clocksAgree(Now now) {
     return clock.synchronised(now);
   }

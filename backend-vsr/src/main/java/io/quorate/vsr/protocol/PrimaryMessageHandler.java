@@ -188,7 +188,7 @@ final class PrimaryMessageHandler {
   private void onStateChunk(NodeId from, StateChunk chunk, long applied, Effects out) {
     boolean taken = snapshots.onChunk(from, chunk, applied, out);
     if (!taken && log.lastNormalView() == log.view()) {
-      backup.acknowledge(from); // it ends the transfer
+      backup.acknowledge(from); // The acknowledgement makes the primary end the snapshot transfer.
     }
   }
 
@@ -207,7 +207,8 @@ final class PrimaryMessageHandler {
     }
     LogSummary known = awaited == null && follows ? log.summary() : awaited;
     if (primary == null || known == null || !snapshots.isNeeded(complete, known, applied)) {
-      // Do not record it as our checkpoint, or the log could be compacted past the applied op.
+      // Do not record the snapshot as our checkpoint, or the log could be compacted past the
+      // applied op.
       out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is no longer needed"));
       return;
     }

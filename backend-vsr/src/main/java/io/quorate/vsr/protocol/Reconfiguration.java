@@ -17,7 +17,10 @@ import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Adopts committed configurations and sends them to replicas with a stale one (VRR §7.1). */
+/**
+ * Adopts committed configurations and sends them to replicas whose configuration is stale (VRR
+ * §7.1).
+ */
 record Reconfiguration(VsrLog log, ReplicaGroup group) {
   /**
    * Adopts a new configuration once it is known to be committed. If the voters have changed,

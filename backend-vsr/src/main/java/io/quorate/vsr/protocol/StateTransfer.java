@@ -14,7 +14,10 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.statetransfer.OpSender;
 
-/** The primary's side of state transfer (VRR §5.2): sends a backup ops, or else a snapshot. */
+/**
+ * The primary's side of state transfer (VRR §5.2): sends missing ops to a backup, or a snapshot if
+ * the ops have been compacted.
+ */
 record StateTransfer(VsrLog log, OpSender sender, int chunkBytes) {
 
   void onGetState(BackupProgress peer, GetState request, Now now, Effects out) {

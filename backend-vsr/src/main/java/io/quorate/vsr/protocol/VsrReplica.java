@@ -59,7 +59,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One VSR replica. It compares view-numbers (VRR §4) and dispatches each input. A step ends with at
- * most one write, which holds back the messages that depend on it.
+ * most one write. Messages that depend on the write are sent only once it is durable.
  *
  * <p>Invariants: a {@link Primary} exists exactly while the status is {@code PRIMARY}. Handlers see
  * only messages of the current view, except for recovery requests and membership messages. A
@@ -247,7 +247,8 @@ public final class VsrReplica implements ReplicaCore {
     if (first > log.view() && group.has(self)) {
       enterView(first, "the new configuration starts in view " + first, now, out);
     } else if (primary != null && !group.has(self)) {
-      // The new voters do not wait for its lease. Rule: Step down when removed.
+      // The new voters do not wait for this primary's lease to expire.
+      // Rule: Step down when removed.
       stepDown(out);
       viewChange.stepDown("removed from the group", now, out);
     }
@@ -419,7 +420,8 @@ public final class VsrReplica implements ReplicaCore {
     if (leading != null) {
       leading.onGetState(from, request, now, out);
     } else if (log.muted() && group.leads(log.view())) {
-      // Backups do not verify ops from their primary, and these may be ops that it had truncated.
+      // Backups do not verify ops from their primary, and lost writes may have brought back ops
+      // that this replica had truncated.
       // Rule: Trust no description of a log that lost its tail.
       out.trace(
           new Trace.Ignored(from, request.name(), "the local log may differ from the view's log"));

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class ViewInvariant implements ProtocolInvariant {
   private record Viewstamp(long view, long op) {}
 
-  /** A directed link. Messages released by one fsync are ordered only per receiver. */
+  /** A directed link. Messages that waited for the same fsync are ordered only within each link. */
   private record DirectedLink(NodeId from, NodeId to) {}
 
   private final Map<Viewstamp, ChainHash> prepared = new HashMap<>();

@@ -19,7 +19,9 @@ import java.util.function.ToLongFunction;
  * to exactly one.
  */
 public final class ReplicaGroup {
-  /** Views reserved for each configuration term. A term is assumed never to use them all. */
+  /**
+   * Number of views reserved for each configuration term. A term is assumed never to exhaust them.
+   */
   private static final long VIEWS = 1_000_000;
 
   private static final Quorums PLACEHOLDER_QUORUMS = new Quorums(1, 1, 1);
@@ -33,7 +35,7 @@ public final class ReplicaGroup {
   private Quorums quorums = PLACEHOLDER_QUORUMS;
 
   /**
-   * Creates one replica's record of the group.
+   * Creates a replica's local view of the group membership.
    *
    * @param quorumsOf returns the quorum sizes for a number of voters, or throws {@link
    *     IllegalArgumentException} if the settings are invalid for that number

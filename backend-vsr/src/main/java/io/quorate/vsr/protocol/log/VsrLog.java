@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent state of one replica: view, last normal view and log. {@link #flush} batches
- * changes into one write and holds back the messages that depend on them. Rule: Promise only what
- * is durable.
+ * changes into one write and delays dependent messages until that write is durable. Rule: Promise
+ * only what is durable.
  *
  * <p>The log of the last normal view consists of the stored entries up to {@link #last}, followed
  * by the missing ops that {@link #target} describes. The stored entries are always a prefix of that
@@ -77,8 +77,9 @@ public final class VsrLog implements ReplicaLog {
     } else if ((!state.headCertain() || state.committed() > last()) && !muted) {
       mute(true);
     }
-    // The loss may have undone a truncation, in which case the commit marker and the target do not
-    // describe the stored entries. Rule: Trust no description of a log that lost its tail.
+    // Lost writes may have undone a truncation, in which case the commit marker and the target log
+    // summary do not describe the stored entries.
+    // Rule: Trust no description of a log that lost its tail.
     if (muted) {
       entries.ignoreCommitMarker();
     } else {
@@ -220,17 +221,17 @@ public final class VsrLog implements ReplicaLog {
     return entries.lastHash();
   }
 
-  /** Returns the view of origin of an op for which {@link #has} is true. */
+  /** Returns the view in which an op was first prepared. {@link #has} must be true for the op. */
   public long viewAt(long op) {
     return entries.epochAt(op);
   }
 
-  /** Returns the shape of the stored entries. */
+  /** Returns the summary of the stored entries. */
   public LogSummary storedSummary() {
     return describe(last(), lastHash(), List.of());
   }
 
-  /** Returns the shape of the last normal view's log, including missing ops. */
+  /** Returns the summary of the last normal view's log, including missing ops. */
   public LogSummary summary() {
     LogSummary targetLog = target;
     return targetLog == null
@@ -253,7 +254,10 @@ public final class VsrLog implements ReplicaLog {
     return new LogSummary(base().slot(), base().epoch(), runs, op, hash);
   }
 
-  /** Appends an entry to the end of the log. It must match the target, if there is one. */
+  /**
+   * Appends an entry to the end of the log. It must match the summary of missing ops, if there is
+   * one.
+   */
   public void append(Entry entry) {
     LogSummary targetLog = target;
     Check.that(

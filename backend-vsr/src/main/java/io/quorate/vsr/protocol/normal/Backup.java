@@ -82,7 +82,8 @@ public final class Backup {
     fetcher.expectThrough(message.op(), now);
     learnCommit(message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // The message's delay is unknown, but it was sent after our echo.
+      // The network delay is unknown, but the message was sent after this replica acknowledged the
+      // echoed heartbeat round.
       long left = echoes.notBeforeNanos(log.view(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }

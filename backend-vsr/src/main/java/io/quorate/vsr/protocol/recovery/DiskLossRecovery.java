@@ -38,9 +38,9 @@ public final class DiskLossRecovery {
   private long number;
 
   /**
-   * Creates the recovery state for one start of the replica.
+   * Creates the recovery state when the replica starts.
    *
-   * @param nonce a random value, so that replies from before this start are ignored
+   * @param nonce a random value, so that replies to requests sent before a restart are ignored
    */
   public DiskLossRecovery(
       VsrLog log, ReplicaGroup group, SoftState state, long nonce, long retryNanos) {
@@ -68,13 +68,14 @@ public final class DiskLossRecovery {
     }
     long firstView = group.configuration().firstEpoch();
     if (number <= firstView) {
-      // Answers from earlier voters do not count, and these voters may not know which numbers
-      // the earlier ones granted.
+      // Discard replies from the previous configuration's voters. The current voters may not know
+      // which incarnation numbers were granted before, so choose a higher number.
       // Rule: Count only answers of the present voters.
       number = firstView + 1;
       responses.clear();
     }
-    // Stored before the request leaves, so that a later start never ends with a lower number.
+    // Persist the incarnation number before sending the request, so that recovery after a restart
+    // never uses a lower number.
     incarnations.learn(new Incarnation(group.self(), number, nonce));
     for (NodeId other : group.otherVoters()) {
       log.send(new Outgoing(other, new Recovery(log.view(), number, nonce)), out);
@@ -126,7 +127,8 @@ public final class DiskLossRecovery {
     }
     if (!response.granted()) {
       if (response.incarnation() >= number) {
-        number = response.incarnation() + 1; // taken by an earlier start
+        // The incarnation number was already claimed before a restart.
+        number = response.incarnation() + 1;
         responses.clear();
         nextRequestNanos = Long.MIN_VALUE;
       }
@@ -157,7 +159,8 @@ public final class DiskLossRecovery {
   }
 
   /**
-   * Discards replies from replicas that have since lost their own disks, and with them the grant.
+   * Discards replies from replicas that have since lost their own disks and so no longer remember
+   * granting the incarnation number.
    */
   private void dropOutdated(Effects out) {
     TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();

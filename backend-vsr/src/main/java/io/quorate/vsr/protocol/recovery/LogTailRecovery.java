@@ -29,9 +29,10 @@ public final class LogTailRecovery {
   private long goal;
 
   /**
-   * Creates the recovery state for one start of the replica.
+   * Creates the recovery state when the replica starts.
    *
-   * @param nonce a random nonzero value, so that replies from before this start are ignored
+   * @param nonce a random nonzero value, so that replies to requests sent before a restart are
+   *     ignored
    */
   public LogTailRecovery(VsrLog log, long nonce, long retryNanos) {
     Check.that(nonce != 0, "the nonce must not be 0");
@@ -41,8 +42,8 @@ public final class LogTailRecovery {
   }
 
   /**
-   * Notifies the primary of an earlier view of the current view. The replicas that entered this
-   * view may now be recovering, and a recovering replica cannot start a view change itself.
+   * Sends the current view-number to a stale primary. The replicas that entered this view may now
+   * be recovering, and a recovering replica cannot start a view change itself.
    */
   public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
     if (log.muted() && now.monotonicNanos() >= nextRequestNanos) {

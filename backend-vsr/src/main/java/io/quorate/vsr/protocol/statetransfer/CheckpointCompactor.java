@@ -24,7 +24,7 @@ public final class CheckpointCompactor {
   private boolean diskFull;
 
   /**
-   * Creates an instance that knows no quorum checkpoint yet.
+   * Creates an instance with no known quorum checkpoint.
    *
    * @param retainSlots the number of ops to keep before the quorum's checkpoint
    */
@@ -49,7 +49,7 @@ public final class CheckpointCompactor {
    * Compacts the log as far as checkpoints and retention allow.
    *
    * @param quorum the last op that a quorum can restore from snapshots
-   * @param pinned the last op that snapshot transfers in progress allow to be dropped
+   * @param pinned the last op that can be dropped without disrupting a snapshot transfer
    */
   public void compact(long quorum, long pinned, Effects out) {
     ofQuorum = Math.max(ofQuorum, quorum);
@@ -64,7 +64,10 @@ public final class CheckpointCompactor {
     }
   }
 
-  /** Finishes a compaction that needed a hash from disk. Returns false for an unrelated load. */
+  /**
+   * Finishes a compaction that needed a hash from disk. Returns false if the disk read was not
+   * started by this object.
+   */
   public boolean onLoaded(long id, List<Entry> entries) {
     return compactor.onLoaded(id, entries);
   }

@@ -64,8 +64,8 @@ public final class OpFetcher {
   }
 
   /**
-   * Records that the view's log extends at least to {@code op}, and schedules a request if it is
-   * missing.
+   * Records that the view's log extends at least to {@code op}, and schedules a request if that op
+   * is missing.
    */
   public void expectThrough(long op, Now now) {
     wanted = Math.max(wanted, op);
@@ -86,14 +86,14 @@ public final class OpFetcher {
     return Math.clamp(timeout, retryNanos, TIMEOUT_HEARTBEATS_MAX * retryNanos);
   }
 
-  /** Makes a request due now, if any ops are missing. */
+  /** Schedules an immediate request if any ops are missing. */
   public void requestNow(Now now) {
     if (log.last() < wanted()) {
       nextRequestNanos = now.monotonicNanos();
     }
   }
 
-  /** Makes a request due now, unless one is already in flight or scheduled. */
+  /** Schedules an immediate request, unless one is already in flight or scheduled. */
   public void requestIfIdle(Now now) {
     if (nextRequestNanos == Long.MAX_VALUE) {
       requestNow(now);

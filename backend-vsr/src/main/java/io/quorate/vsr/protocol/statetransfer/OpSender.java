@@ -21,7 +21,7 @@ public final class OpSender {
   private final TreeMap<NodeId, Long> loading = new TreeMap<>();
 
   /**
-   * Creates a supplier that reads from the given log.
+   * Creates a sender that reads from the given log.
    *
    * @param bytesMax the maximum size of the ops in one reply
    */
@@ -76,7 +76,7 @@ public final class OpSender {
     out.load(id, fromOp, throughOp, bytesMax);
   }
 
-  /** Sends ops read from disk. Returns false for an unrelated load. */
+  /** Sends ops read from disk. Returns false if the disk read was not started by this object. */
   public boolean onLoaded(long id, List<Entry> entries, Effects out) {
     for (NodeId to : loading.keySet()) {
       if (loading.get(to) == id) {

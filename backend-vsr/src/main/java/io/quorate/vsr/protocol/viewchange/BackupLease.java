@@ -19,7 +19,7 @@ final class BackupLease {
   private final long lengthNanos;
   private long untilNanos;
 
-  /** The latest view postponed until the promise expires, or 0 for none. */
+  /** The latest view that this backup is waiting to enter when the lease expires, or 0 for none. */
   private long laterView;
 
   BackupLease(VsrConfig config) {
@@ -30,17 +30,17 @@ final class BackupLease {
     untilNanos = now.monotonicNanos() + lengthNanos;
   }
 
-  /** Ends the promise because its view is over. */
+  /** Ends the lease because the view in which it was granted has ended. */
   void end(Now now) {
     untilNanos = now.monotonicNanos();
     laterView = 0;
   }
 
   /**
-   * Returns true if the message's later view must be postponed until the promise expires, because
-   * entering a view helps to start it. There is no need to wait if the primary itself has moved on,
-   * or if the later view has already started, which means that a quorum has waited. Rule: Outwait a
-   * lease before entering a later view.
+   * Returns true if this backup must wait for the lease to expire before entering the message's
+   * view, because entering a view helps to start it. There is no need to wait if the primary itself
+   * has moved on, or if the later view has already started, which means that a quorum has waited.
+   * Rule: Outwait a lease before entering a later view.
    */
   boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
     if (now.monotonicNanos() >= untilNanos
@@ -54,12 +54,15 @@ final class BackupLease {
     return true;
   }
 
-  /** Returns true if a later view is postponed. The caller must not renew the promise then. */
+  /**
+   * Returns true if this backup is waiting to enter a later view. In that case, the caller must not
+   * renew the lease.
+   */
   boolean hasViewWaiting() {
     return laterView != 0;
   }
 
-  /** Returns the postponed view once the promise has expired, otherwise 0. */
+  /** Returns the postponed view once the lease has expired, otherwise 0. */
   long viewToEnter(Now now) {
     return now.monotonicNanos() >= untilNanos ? laterView : 0;
   }

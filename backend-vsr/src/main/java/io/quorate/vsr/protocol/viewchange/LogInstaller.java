@@ -44,7 +44,7 @@ final class LogInstaller {
     readBack = null;
   }
 
-  /** Installs the log that {@code primary} has or will have. */
+  /** Installs the log selected for the view that {@code primary} leads. */
   Outcome install(LogSummary chosen, NodeId primary, Effects out) {
     long agreed = log.storedSummary().lastCommonOp(chosen);
     if (haltIfCommittedOpsLost(chosen, agreed, primary, out)) {
@@ -103,7 +103,10 @@ final class LogInstaller {
     return false;
   }
 
-  /** Receives an entry read from disk. Returns false for an unrelated load. */
+  /**
+   * Receives an entry read from disk. Returns false if the disk read was not started by this
+   * object.
+   */
   boolean onLoaded(long id, List<Entry> entries) {
     if (id != loadId) {
       return false;

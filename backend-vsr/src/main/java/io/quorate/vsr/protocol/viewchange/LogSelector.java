@@ -78,8 +78,8 @@ public final class LogSelector {
   }
 
   /**
-   * Keeps the logs with the highest last normal view. An older one may lack committed ops even if
-   * it is longer.
+   * Keeps the logs with the highest last normal view. A log from an earlier view may lack committed
+   * ops even if it is longer.
    */
   private static List<DoViewChange> ofLatestNormalView(List<DoViewChange> changes) {
     long latest = 0;

@@ -47,7 +47,7 @@ public final class ViewChange {
   /** The view that this replica is voting for, or 0 for none. */
   private long campaign;
 
-  /** Creates the view change state for one start of the replica. */
+  /** Creates the view change state when the replica starts. */
   public ViewChange(
       VsrConfig config,
       VsrLog log,
@@ -69,7 +69,7 @@ public final class ViewChange {
 
   /** Determines the initial status from the restored state. */
   public void start(Now now, Effects out) {
-    // With leases, a promise may have been made just before the restart.
+    // This replica may have granted a lease just before the restart.
     lease.renew(now);
     timer.start(now);
     if (log.muted()) {
@@ -87,7 +87,8 @@ public final class ViewChange {
       announce(out);
       sendLog(now);
     } else if (group.leads(log.view())) {
-      // It may have lost ops that it had already sent to backups. Rule: Never lead a view twice.
+      // A restarted primary may have lost ops that it had already sent to backups.
+      // Rule: Never lead a view twice.
       stepDown("restarted as the primary of view " + log.view(), now, out);
     } else {
       state.become(Status.BACKUP, null, "restarted as a backup");
@@ -150,7 +151,10 @@ public final class ViewChange {
     }
   }
 
-  /** Returns true if the message's later view must wait because the primary may hold a lease. */
+  /**
+   * Returns true if this replica must delay entering the message's view because the current primary
+   * may hold a lease.
+   */
   public boolean postpones(NodeId from, VsrMessage message, Now now) {
     return state.status() != Status.PRIMARY
         && lease.postpones(from, message, group.primaryOf(log.view()), now);
@@ -170,7 +174,7 @@ public final class ViewChange {
         log.view());
     campaign = view;
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
-    // A primary gives up its lease before it yields.
+    // A primary gives up its lease before it gives up leadership.
     boolean yields =
         group.leads(log.view()) && (collector.gaveUp() || state.status() == Status.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
@@ -306,7 +310,10 @@ public final class ViewChange {
     }
   }
 
-  /** Resumes log selection with an entry read from disk. Returns false for an unrelated load. */
+  /**
+   * Resumes log selection with an entry read from disk. Returns false if the disk read was not
+   * started by this object.
+   */
   public boolean onLoaded(long id, List<Entry> entries, Now now, Effects out) {
     if (!installer.onLoaded(id, entries)) {
       return false;

@@ -52,7 +52,8 @@ final class ViewChangeTimer {
   }
 
   /**
-   * Returns true if the primary has been silent long enough to join another replica's view change.
+   * Returns true if the primary has been silent long enough for this replica to join another
+   * replica's view change.
    */
   boolean isQuiet(Now now) {
     return now.monotonicNanos() - quietSinceNanos >= timeout.minNanos(now);
