@@ -81,7 +81,7 @@ public record PaxosConfig(
    *     lease is shortened by this fraction
    */
   public record Leases(boolean reads, double clockDriftMax) {
-    /** Validates that the clock drift leaves a usable lease. */
+    /** Validates that the clock drift is small enough for leases to be usable. */
     public Leases {
       CHECK.clockDrift(clockDriftMax);
     }
@@ -109,7 +109,10 @@ public record PaxosConfig(
       int batchesInFlightMax,
       long uncommittedBytesMax,
       long logWindowBytes) {
-    /** Keeps the hard state small enough for storage to hold a second copy outside the log. */
+    /**
+     * The size limit for out-of-order entries. It keeps the hard state small enough for storage to
+     * hold a second copy outside the log.
+     */
     private static final int AHEAD_BYTES_MAX = 24 << 10;
 
     /** Validates that the limits are in range. */

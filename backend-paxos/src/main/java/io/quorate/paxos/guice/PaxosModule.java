@@ -9,7 +9,7 @@ import io.quorate.node.BackendModule;
  * Its settings come from the section {@code quorate.paxos} of the configuration.
  */
 public final class PaxosModule extends BackendModule {
-  /** Creates the module for the group without a binding annotation. */
+  /** Creates a module for the default group, which has no binding annotation. */
   public PaxosModule() {
     super(new PaxosPlugin().name());
   }

@@ -21,7 +21,7 @@ import io.quorate.paxos.backend.PaxosBackend;
 import java.time.Duration;
 
 /**
- * Reads the section {@code quorate.paxos}:
+ * The plugin that reads the configuration section {@code quorate.paxos}:
  *
  * <pre>
  * election-timeout = 150 ms .. 300 ms  time without a leader before starting phase 1

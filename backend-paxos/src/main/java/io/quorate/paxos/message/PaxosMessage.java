@@ -12,7 +12,10 @@ import java.util.List;
  * that must be durable before it is sent.
  */
 public sealed interface PaxosMessage extends ProtocolMessage {
-  /** The attempt in a {@link Prepare} or {@link Promise} of a release that does not send one. */
+  /**
+   * The attempt ID of a {@link Prepare} or {@link Promise} from an older release, which does not
+   * send this field.
+   */
   long NO_ATTEMPT = 0;
 
   /** The ballot that the message belongs to. */
@@ -60,7 +63,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    */
   record Prepare(long ballot, long last, long commit, boolean insists, long attempt)
       implements PaxosMessage {
-    /** Creates the message as an older release sends it. */
+    /** Creates a message without an attempt ID, as sent by older releases. */
     public Prepare(long ballot, long last, long commit, boolean insists) {
       this(ballot, last, commit, insists, NO_ATTEMPT);
     }
@@ -85,7 +88,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    */
   record Promise(long ballot, long commit, long commitEpoch, List<Vote> votes, long attempt)
       implements PaxosMessage {
-    /** Creates the message as an older release sends it. */
+    /** Creates a message without an attempt ID, as sent by older releases. */
     public Promise(long ballot, long commit, long commitEpoch, List<Vote> votes) {
       this(ballot, commit, commitEpoch, votes, NO_ATTEMPT);
     }
@@ -130,7 +133,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
    * @param through the slot up to which the acceptor's log matches the leader's
    * @param beyond additional slots accepted after a gap
    * @param round the heartbeat round that this message acknowledges, or 0
-   * @param diskFull whether the disk has free space for little more than promises
+   * @param diskFull whether the disk is too full to store new commands
    */
   record Accepted(long ballot, long through, List<Long> beyond, long round, boolean diskFull)
       implements ToLeader {}
@@ -158,11 +161,11 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   /**
    * Acceptor to proposer: the requested entries, in ascending order and possibly with gaps.
    *
-   * @param commit the sender's commit slot when it read the entries; later ones are only votes.
-   *     {@link Long#MAX_VALUE} from an older release, which does not send it
+   * @param commit the sender's commit slot when it read the entries; entries after it are accepted
+   *     but may be undecided. {@link Long#MAX_VALUE} from an older release, which does not send it
    */
   record FetchResponse(long ballot, List<Entry> entries, long commit) implements PaxosMessage {
-    /** Creates the message as an older release sends it. */
+    /** Creates a message without a commit slot, as sent by older releases. */
     public FetchResponse(long ballot, List<Entry> entries) {
       this(ballot, entries, Long.MAX_VALUE);
     }

@@ -43,9 +43,9 @@ final class AcceptorRecovery {
   private long goal;
 
   /**
-   * Creates the recovery state for one start of the replica.
+   * Creates the recovery state when the replica starts.
    *
-   * @param nonce a random value, so that replies from before this start are ignored
+   * @param nonce a random value, so that replies to requests sent before a restart are ignored
    */
   AcceptorRecovery(PaxosLog log, SoftState state, long nonce, long retryNanos) {
     this.log = log;
@@ -63,7 +63,8 @@ final class AcceptorRecovery {
 
   /**
    * Returns the possible proposers that have not reported their ballots yet. A member that is
-   * joining or leaving here may be a voter according to its own log, and hold a lost promise.
+   * joining or leaving according to the local log may be a voter according to its own log, and may
+   * hold a promise that this replica has forgotten.
    */
   private List<NodeId> pendingPeers() {
     List<NodeId> pendingPeers = new ArrayList<>();
@@ -94,19 +95,21 @@ final class AcceptorRecovery {
 
   /** Handles a reply to a recovery request. */
   void onRecoveryResponse(NodeId from, RecoveryResponse response, Effects out) {
-    long round = response.nonce() - nonce; // replies received when the request was sent
+    // The round is the number of peers that had replied when the request was sent.
+    long round = response.nonce() - nonce;
     if (state.isIntact() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
       return;
     }
     if (answered.add(from)) {
-      // It may have won a ballot after the others answered, and then lost its own disk.
+      // This peer may have won a ballot after the others answered, and then lost its own disk.
       confirmed.clear();
     } else if (round == answered.size()) {
       confirmed.add(from);
     }
     if (withholdsAcks() && response.ballot() > log.promised()) {
-      log.promise(response.ballot(), null); // a lost promise may have been this high
+      // This replica may have promised this ballot before it lost its disk.
+      log.promise(response.ballot(), null);
     }
     if (response.last() >= 0 && response.ballot() == log.promised()) {
       goalBallot = response.ballot();

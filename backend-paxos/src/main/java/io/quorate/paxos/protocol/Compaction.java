@@ -24,7 +24,7 @@ final class Compaction {
   /**
    * Compacts the log after a snapshot has been saved.
    *
-   * @param pinned the last slot that snapshot transfers in progress allow to be dropped
+   * @param pinned the last slot that can be dropped without disrupting a snapshot transfer
    */
   void compact(SnapshotRef saved, boolean diskFull, long pinned) {
     SnapshotRef before = log.snapshot();

@@ -166,7 +166,10 @@ final class EntrySender {
     }
   }
 
-  /** Sends a snapshot to a follower whose damaged, unapplied entry has been compacted elsewhere. */
+  /**
+   * Sends a snapshot to a follower whose damaged, unapplied entry has been compacted by another
+   * replica.
+   */
   void onSnapshotWanted(AcceptorProgress peer, long slot, Now now, Effects out) {
     SnapshotRef newest = log.snapshot();
     if (peer.snapshot() == null && newest != null && newest.slot() >= slot) {

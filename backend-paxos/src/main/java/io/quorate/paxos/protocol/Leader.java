@@ -74,7 +74,7 @@ final class Leader implements LeaderProtocol {
         config.pipeline().uncommittedBytesMax());
   }
 
-  /** Proposes every slot that phase 1 has left undecided. */
+  /** Starts phase 2 for every slot that is still undecided after phase 1. */
   void start(Now now, Effects out) {
     updatePeers(now);
     for (long slot = log.commit() + 1; slot <= log.last(); slot++) {
@@ -89,7 +89,10 @@ final class Leader implements LeaderProtocol {
     peers.update(log.activeConfigurations().widest(), node -> new AcceptorProgress(node, now));
   }
 
-  /** Phase 2a: gives a batch its slot, and sends it before it is durable here. */
+  /**
+   * Phase 2a: assigns a slot to a batch, and sends it to the acceptors in parallel with the local
+   * write.
+   */
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
     Entry entry = log.append(proposal, now);
@@ -98,11 +101,14 @@ final class Leader implements LeaderProtocol {
     sendAccept(entry.slot(), out);
   }
 
-  /** Sends a slot once to each acceptor that keeps up. One that misses it fetches it later. */
+  /**
+   * Sends a slot's entry once to each acceptor that is not lagging. An acceptor that misses the
+   * entry fetches it later.
+   */
   private void sendAccept(long slot, Effects out) {
     Entry entry = log.window().get(slot);
     if (entry == null) {
-      return; // It is read from disk for acceptors that fetch it.
+      return; // The entry is not in memory. It is read from disk when an acceptor fetches it.
     }
     Accept message =
         new Accept(log.promised(), log.epochAt(slot - 1), log.commit(), List.of(entry));
@@ -135,8 +141,8 @@ final class Leader implements LeaderProtocol {
 
   /**
    * Advances the commit slot. Slots may be decided in any order, but are applied in order. Each
-   * slot is decided by the configuration before it, and a configuration entry also by its own
-   * voters.
+   * slot is decided by a quorum of the preceding configuration. A configuration entry also needs a
+   * quorum of the voters that it lists.
    *
    * <p>Rule: Count one ballot alone. Rule: Apply in order.
    */
@@ -157,7 +163,8 @@ final class Leader implements LeaderProtocol {
     }
     duties.commitTo(decided, out);
     if (decided >= firstSlot) {
-      heartbeats.startServing(now, out); // All earlier leaders' commits are now covered.
+      // The commit slot now covers everything that earlier leaders committed.
+      heartbeats.startServing(now, out);
     }
     if (!singleConfiguration) {
       updatePeers(now);
@@ -198,7 +205,7 @@ final class Leader implements LeaderProtocol {
     return quorums.reached(log.activeConfigurations().after(log.commit()), valueOf);
   }
 
-  /** Sends heartbeats, or resigns if it cannot lead. */
+  /** Sends heartbeats, or steps down if this replica can no longer lead. */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
       duties.resign("the disk is stalled, full or corrupt");
@@ -249,7 +256,9 @@ final class Leader implements LeaderProtocol {
     out.send(new Outgoing(successor, new TakeOver(log.promised())));
   }
 
-  /** Discards what an acceptor has reported, because its disk has lost entries or was replaced. */
+  /**
+   * Discards an acceptor's recorded progress, because its disk has lost entries or was replaced.
+   */
   void resetProgress(AcceptorProgress peer, Now now) {
     peer.reset();
     peers.reportDisk(peer.node(), false, now);

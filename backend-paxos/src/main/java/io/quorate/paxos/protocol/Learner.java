@@ -31,7 +31,10 @@ final class Learner {
   private final long retryNanos;
   private long ballot;
 
-  /** The leader's last slot as of the previous heartbeat. It should have arrived by now. */
+  /**
+   * The leader's last slot as of the previous heartbeat. All entries up to this slot should have
+   * arrived by now.
+   */
   private long expected;
 
   private long fetchFromSlot;
@@ -66,7 +69,8 @@ final class Learner {
   void onHeartbeat(NodeId leader, Heartbeat message, Now now, Effects out) {
     learn(message.ballot(), message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // The message's delay is unknown, but it was sent after our acknowledgement.
+      // The network delay is unknown, but the message was sent after this replica acknowledged the
+      // echoed heartbeat round.
       long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }

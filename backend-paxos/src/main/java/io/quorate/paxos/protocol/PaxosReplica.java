@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One Paxos replica, acting as proposer, acceptor and learner. It compares ballots and dispatches
- * each message to its role. A step ends with at most one write, which holds back the messages that
- * depend on it.
+ * each message to its role. A step ends with at most one write. Messages that depend on the write
+ * are sent only once it is durable.
  *
  * <p>Invariant: a {@link Leader} exists exactly while the replica leads the promised ballot.
  */
@@ -199,7 +199,8 @@ public final class PaxosReplica implements ReplicaCore {
     if (first > reply.base()) {
       return;
     }
-    // The sender has compacted it. If it is not needed, our own next snapshot will cover it.
+    // The sender has compacted the damaged entry. If the entry is no longer needed, the next local
+    // snapshot will cover it.
     SnapshotRef own = log.snapshot();
     long needed = log.faulty().firstFrom(unneeded + 1);
     if (own != null && own.slot() >= first) {
@@ -209,7 +210,10 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
-  /** Requests damaged entries. A leader that cannot get them gives up leadership. */
+  /**
+   * Requests copies of damaged entries from peers. A leader that cannot obtain them gives up
+   * leadership.
+   */
   private void repairLog(Now now, Effects out) {
     repair.tick(now, out);
     Leader leading = leader;
@@ -288,7 +292,8 @@ public final class PaxosReplica implements ReplicaCore {
     if (refusal != null) {
       out.trace(new Trace.Noted("paxos no promise", from + " is rejected: " + refusal));
       if (state.leader() == null && isTooFarBehind(request)) {
-        // Others may promise this ballot. This replica must lead instead, so it has to exceed it.
+        // Other acceptors may promise this ballot, but its proposer is too far behind to lead.
+        // Record the ballot so that this replica's next attempt uses a higher one.
         proposer.observeBallot(request.ballot());
       }
       acceptor.reject(from, request, out);

@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * its promised ballot.
  */
 final class Proposer {
-  /** The id of this class's reads from the log; those of {@link EntrySender} are positive. */
+  /**
+   * The ID of this class's disk reads. It cannot collide with the IDs of {@link EntrySender}, which
+   * are positive.
+   */
   static final long PREDECESSOR_LOAD = -1;
 
   /** Maximum number of times the election timeout doubles after failed attempts. */
@@ -87,7 +90,7 @@ final class Proposer {
   private long lastAttempt;
   private int unanswered;
 
-  /** Attempts since a leader was last known, however they ended. */
+  /** Number of phase 1 attempts since a leader was last known, regardless of their outcome. */
   private int attempts;
 
   private boolean deferred;
@@ -96,7 +99,7 @@ final class Proposer {
   /**
    * Creates a proposer.
    *
-   * @param nonce random, so that the attempts of this start differ from those of earlier ones
+   * @param nonce a random value that keeps attempt IDs distinct across restarts
    */
   Proposer(
       PaxosConfig config,
@@ -247,7 +250,8 @@ final class Proposer {
     deferred = false;
     restartTimer(now);
     if (current != null && current.valuesWritten) {
-      return; // waiting for the local disk, as a new attempt would be
+      // This attempt is waiting for the local disk, and a new attempt would have to wait too.
+      return;
     }
     if (canCampaign(diskStalled, out)) {
       startPhase1(false, now, out);
@@ -349,8 +353,9 @@ final class Proposer {
   }
 
   /**
-   * Handles a promise. One for an earlier attempt at the same ballot may come from a disk that has
-   * been lost since. Rule: Count a promise only for the attempt that asked for it.
+   * Handles a promise. A promise for an earlier attempt at the same ballot is ignored, because the
+   * acceptor may have lost its disk since then. Rule: Count a promise only for the attempt that
+   * asked for it.
    */
   void onPromise(NodeId from, Promise promise, Now now, Effects out) {
     Campaign current = campaign;
@@ -363,16 +368,16 @@ final class Proposer {
       out.trace(new Trace.Ignored(from, promise.name(), "reply to an earlier attempt"));
       return;
     }
-    // The first promise stays: a FetchResponse in flight was read under its commit slot, or a later
-    // one.
+    // Keep the acceptor's first promise. A FetchResponse in flight may predate the commit slot of a
+    // later promise, but not that of the first.
     current.promises.putIfAbsent(from, promise);
     selectValues(current, now, out);
   }
 
   /**
-   * Handles entries from an acceptor. Those above the commit slot in its own promise are only its
-   * votes, even if another acceptor has reported these slots as decided. Rule: Learn only what the
-   * sender knows to be decided.
+   * Handles entries from an acceptor. Entries above the commit slot in that acceptor's promise
+   * count as accepted but not decided, even if another acceptor has reported these slots as
+   * decided. Rule: Learn only what the sender knows to be decided.
    */
   void onFetched(NodeId from, FetchResponse response, Now now, Effects out) {
     Campaign current = campaign;
@@ -415,7 +420,8 @@ final class Proposer {
     TreeMap<Long, Entry> values = new TreeMap<>();
     boolean own = true; // the local log matches the values selected so far
     long kept = log.commit();
-    // No value can link to a new no-op, so every slot after the first no-op gets one, too.
+    // No existing value can follow a new no-op in the hash chain, so all slots after the first
+    // no-op are also filled with no-ops.
     for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
       Vote vote = Objects.requireNonNull(latest.get(slot));
       own &= log.matches(slot, vote.epoch());
@@ -450,10 +456,10 @@ final class Proposer {
   }
 
   /**
-   * Returns the members at the end of the log that the ballot would propose. Rule: Lead only as a
-   * voter.
+   * Returns the latest configuration in the log that this replica would propose. Rule: Lead only as
+   * a voter.
    *
-   * @param kept last slot of this replica's log that is proposed as it is
+   * @param kept the last slot of the local log that is proposed unchanged
    */
   private Configuration membersAfter(long kept, TreeMap<Long, Entry> values) {
     for (Entry value : values.tailMap(kept, false).descendingMap().values()) {
@@ -465,8 +471,8 @@ final class Proposer {
   }
 
   /**
-   * Returns true if a value is known not to link to the value chosen for the slot before it. Such a
-   * value was never committed. Rule: Drop a value that does not link.
+   * Returns true if a value is known not to continue the hash chain from the value selected for the
+   * previous slot. Such a value was never committed. Rule: Drop a value that does not link.
    */
   private boolean breaksChain(Entry value, TreeMap<Long, Entry> chosen) {
     Entry before = chosen.get(value.slot() - 1);
@@ -510,9 +516,10 @@ final class Proposer {
   }
 
   /**
-   * Promises the ballot just below this attempt's. The slots that a promise reports as decided were
-   * decided in that ballot at the latest, and an earlier leader may have proposed other values. A
-   * quorum has promised this attempt's ballot, so this deposes no working leader.
+   * Fences earlier leaders by promising the ballot just below this attempt's ballot. The slots that
+   * a promise reports as decided were decided in that ballot at the latest, and an earlier leader
+   * may have proposed other values. A quorum has promised this attempt's ballot, so this deposes no
+   * working leader.
    *
    * <p>Rule: Refuse leaders older than what was learned.
    */
@@ -648,8 +655,8 @@ final class Proposer {
   }
 
   /**
-   * Reads the entry before a slot for the next attempt. After a restart, memory holds no entry
-   * before a damaged one.
+   * Loads the entry before {@code slot} from disk for use in the next attempt. After a restart,
+   * entries that precede a damaged entry are not in memory.
    */
   private void loadPredecessor(long slot, Effects out) {
     long before = slot - 1;

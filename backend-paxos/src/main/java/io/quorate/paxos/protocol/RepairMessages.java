@@ -10,7 +10,7 @@ import io.quorate.paxos.message.PaxosMessage.SnapshotWanted;
 import io.quorate.paxos.protocol.log.PaxosLog;
 import java.util.List;
 
-/** The requests of {@link LogRepair} in Paxos. */
+/** Builds the Paxos messages that {@link LogRepair} sends. */
 record RepairMessages(PaxosLog log) implements LogRepair.Messages {
   @Override
   public RepairRequest fetch(List<FaultySlot> slots) {

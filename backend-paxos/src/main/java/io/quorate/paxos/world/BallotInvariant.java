@@ -42,7 +42,7 @@ public final class BallotInvariant implements ProtocolInvariant {
   private final Map<Long, Entry> decided = new HashMap<>();
   private final Map<NodeId, Long> through = new HashMap<>();
 
-  /** By acceptor and slot, the highest ballot in which the slot was acknowledged. */
+  /** For each acceptor and slot, the highest ballot in which the slot was acknowledged. */
   private final Map<NodeId, TreeMap<Long, Long>> accepted = new HashMap<>();
 
   private final boolean decidesAlone;
@@ -107,9 +107,9 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Checks that if other voters accepted a membership change, at least one has the log up to it
-   * without gaps. This holds for any quorum size. Rule: Change members only with the log before the
-   * change.
+   * Checks that if other voters accepted a membership change, at least one of them has every entry
+   * up to that change. This holds for any quorum size. Rule: Change members only with the log
+   * before the change.
    */
   private void checkSecondCopy(NodeId leader, Entry change) {
     boolean helped = false;
@@ -165,7 +165,8 @@ public final class BallotInvariant implements ProtocolInvariant {
 
   /**
    * Returns true if the vote is for the decided value or from a later ballot. An acceptor that has
-   * since accepted another value did not help: others decided the slot in a later ballot.
+   * since accepted another value was not part of the deciding quorum: other acceptors decided the
+   * slot in a later ballot.
    */
   private static boolean covers(Vote vote, Entry decided, long ballot) {
     return vote.epoch() == decided.epoch() || vote.in() > ballot;

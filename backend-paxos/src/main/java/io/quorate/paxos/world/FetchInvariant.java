@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that a proposer commits fetched entries only if their sender has committed them. Any other
- * entry is only a vote. Most votes equal the decided value, so comparing logs rarely reveals the
- * mistake.
+ * entry is accepted but may be undecided. Most such entries equal the decided value, so comparing
+ * logs rarely reveals the mistake.
  *
- * <p>Decided entries may close a gap in the proposer's log. It may then go on to the commit slot
- * that another promise names.
+ * <p>Decided entries may close a gap in the proposer's log. The proposer may then advance to the
+ * commit slot reported in another promise.
  */
 final class FetchInvariant implements ProtocolInvariant {
   private record Fetch(NodeId proposer, NodeId acceptor) {}
@@ -29,7 +29,7 @@ final class FetchInvariant implements ProtocolInvariant {
   private final Map<NodeId, Long> commits = new HashMap<>();
   private final Set<Long> promisedCommits = new HashSet<>();
 
-  /** The answer that is handled in the current step; null in any other step. */
+  /** The fetch whose response is being handled in the current step, or null if there is none. */
   private @Nullable Fetch fetch;
 
   private long firstInStep;
@@ -44,7 +44,8 @@ final class FetchInvariant implements ProtocolInvariant {
     if (event instanceof Event.Received received) {
       if (received.message() instanceof PaxosMessage.Promise promise) {
         promisedCommits.add(promise.commit());
-        // The sender may have this from a snapshot, of which onCommitted reports nothing.
+        // The sender may have reached this commit slot through a snapshot, which onCommitted does
+        // not report.
         commits.merge(received.from(), promise.commit(), Math::max);
       } else if (received.message() instanceof PaxosMessage.FetchResponse) {
         fetch = new Fetch(node, received.from());
@@ -58,7 +59,8 @@ final class FetchInvariant implements ProtocolInvariant {
     commits.put(node, Math.max(before, entry.slot()));
     if (fetch != null && fetch.proposer().equals(node)) {
       firstInStep = firstInStep == 0 ? entry.slot() : firstInStep;
-      if (entry.slot() > before) { // A restart commits slots again, outside of any step.
+      // A restarting replica commits its slots again, outside of any protocol step.
+      if (entry.slot() > before) {
         committedInStep = entry.slot();
       }
     }

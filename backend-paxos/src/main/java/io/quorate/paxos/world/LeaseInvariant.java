@@ -9,7 +9,9 @@ import io.quorate.paxos.message.PaxosMessage;
 import io.quorate.sim.oracle.LeaseChecker;
 import io.quorate.sim.oracle.ProtocolInvariant;
 
-/** Checks that no replica helps to elect a leader while a lease that it granted may hold. */
+/**
+ * Checks that no replica helps to elect a leader while a lease that it granted may still be valid.
+ */
 final class LeaseInvariant implements ProtocolInvariant {
   private final LeaseChecker leases;
 

@@ -17,8 +17,9 @@ import java.util.function.ToLongFunction;
 /** Sets up Paxos for the simulator, with a configuration per seed and invariant checks. */
 public final class PaxosWorlds {
   /**
-   * A decided entry need not be in a quorum of logs, because an acceptor may hold it after a gap in
-   * its hard state. {@link BallotInvariant} checks the votes instead.
+   * The properties that the simulator may assume. A decided entry need not be in a quorum of logs,
+   * because an acceptor may hold it after a gap in its hard state. {@link BallotInvariant} checks
+   * the votes instead.
    */
   private static final Traits TRAITS = new Traits(false, true, false, true, true);
 

@@ -23,23 +23,26 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no leader owes its quorum to a promise that the acceptor has forgotten. An acceptor
- * has forgotten a promise if it answers the leader of a lower ballot afterwards, as it may after it
- * lost its disk. It then accepts values that the promise does not report.
+ * Checks that no leader's phase 1 quorum depends on a promise that the acceptor has forgotten. An
+ * acceptor has forgotten a promise if it answers the leader of a lower ballot afterwards, as it may
+ * after it lost its disk. It then accepts values that the promise does not report.
  */
 final class PromiseInvariant implements ProtocolInvariant {
   private record ProposerBallot(NodeId proposer, long ballot) {}
 
   private record SentPromise(NodeId acceptor, NodeId proposer, Promise promise) {}
 
-  /** By acceptor, its promises since it last answered the leader of its current ballot. */
+  /**
+   * For each acceptor, the promises that it has sent since it last replied to the leader of its
+   * current ballot.
+   */
   private final Map<NodeId, List<SentPromise>> open = new HashMap<>();
 
   private final Set<SentPromise> forgotten = new HashSet<>();
   private final Map<ProposerBallot, List<SentPromise>> received = new HashMap<>();
   private final int acceptQuorum;
 
-  /** The fewest promises that any committed configuration needs; 0 while none is committed. */
+  /** The smallest phase 1 quorum of any committed configuration, or 0 if none is committed yet. */
   private int promisesMin;
 
   /** Creates the check for the given phase 2 quorum size, where 0 means a majority. */
@@ -62,7 +65,8 @@ final class PromiseInvariant implements ProtocolInvariant {
     switch (message) {
       case Promise promise -> {
         SentPromise given = new SentPromise(from, to, promise);
-        forgotten.remove(given); // An equal promise makes the old one true again.
+        // Sending an identical promise makes the forgotten promise valid again.
+        forgotten.remove(given);
         open.computeIfAbsent(from, acceptor -> new ArrayList<>()).add(given);
       }
       case PaxosMessage.FromLeader led -> checkQuorum(new ProposerBallot(from, led.ballot()));
@@ -71,8 +75,8 @@ final class PromiseInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Compares with the durable ballot, because one write may release a promise and then an older
-   * reply.
+   * Checks for forgotten promises. It uses the durable ballot, because a promise and an older reply
+   * may be sent in that order after the same write.
    */
   @Override
   public void onPromise(

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent state of one acceptor: its promise and accepted entries. {@link #flush} batches
- * changes into one write and holds back the messages that depend on them. Rule: Promise only what
- * is durable.
+ * changes into one write and delays dependent messages until that write is durable. Rule: Promise
+ * only what is durable.
  *
  * <p>Entries form a hash chain, so accepting one that links to the log accepts all earlier entries
  * in the same ballot. Entries that do not link yet are buffered in {@code ahead}.
@@ -57,7 +57,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /** The last decided position, kept because its entry may be evicted from memory. */
   private @Nullable LogHead decided;
 
-  /** An entry that was read back because a value must be linked to it. */
+  /**
+   * The position of an entry that was loaded from disk so that the next proposal can be chained to
+   * it.
+   */
   private @Nullable LogHead readBack;
 
   /** The snapshot that most recently became the base of the log. */
@@ -90,7 +93,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (found.compareTo(memory) > 0) {
       remember(found);
     }
-    // A renewal names slots, not entries, and lost writes may have replaced the entries there.
+    // An accepted prefix refers to slots rather than to specific entries, and lost writes may have
+    // replaced the entries there.
     // Rule: Distrust the log after lost writes.
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
@@ -98,13 +102,15 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     // Keep a buffered entry even if the log has its slot: it was accepted later and is also a vote.
     hard.ahead().forEach(each -> ahead.put(each.entry().slot(), each));
     if (entries.lastEpoch() > promised) {
-      // A snapshot of a later ballot was stored before the ballot was; nothing was promised in it.
+      // A snapshot from a later ballot was stored before the ballot itself. No promise was sent in
+      // that ballot.
       promised = entries.lastEpoch();
       promisedTo = null;
       hardStateChanged = true;
     }
     if (memory.isWhole() && state.committed() > commit()) {
-      commitTo(state.committed()); // no writes were lost, so the marker describes this log
+      // No writes were lost, so the stored commit marker is valid for this log.
+      commitTo(state.committed());
     }
   }
 
@@ -118,7 +124,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return promisedTo;
   }
 
-  /** Promises a higher ballot, or assigns the current one to its leader. */
+  /** Promises a higher ballot, or records the leader of the ballot that is already promised. */
   public void promise(long ballot, @Nullable NodeId to) {
     Check.that(
         ballot >= promised, "cannot promise ballot %s after promising ballot %s", ballot, promised);
@@ -189,9 +195,9 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Returns the ballot in which the entry of a slot in the log was accepted last. The leader that
-   * sealed the last entry proposed all entries before it, and {@link #through} acknowledges them to
-   * it. Rule: Report every vote in the ballot that counted it.
+   * Returns the latest ballot in which the entry at {@code slot} was accepted. The leader that
+   * created the last entry also proposed all earlier entries, and {@link #through} acknowledges
+   * them in that leader's ballot. Rule: Report every vote in the ballot that counted it.
    */
   private long acceptedIn(long slot) {
     Map.Entry<Long, Long> renewal = renewals.ceilingEntry(slot);
@@ -301,7 +307,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /** Stores and commits a decided entry that directly follows the commit slot. */
   public void learn(Entry entry, Now now, Effects out) {
     if (entry.epoch() > promised) {
-      promise(entry.epoch(), null); // that ballot has had a leader
+      promise(entry.epoch(), null); // The entry proves that a leader was elected in that ballot.
     }
     accept(promised, entry, epochAt(commit()), now, out);
     commitTo(entry.slot());
@@ -440,7 +446,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
         : LogHead.behind(base(), behind);
   }
 
-  /** Accepts the entire log in this replica's own ballot, in which it proposes that log. */
+  /**
+   * Marks the entire log as accepted in this replica's own ballot, because it proposes the log
+   * again in that ballot.
+   */
   public void renewAll() {
     renew(through(promised), last(), promised);
   }
@@ -477,7 +486,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     Entry last = window().get(slot);
     decided = last == null ? decided : LogHead.of(last);
     entries.commitTo(slot);
-    // The renewals stay: after a crash the commit marker may be older than the hard state.
+    // Keep the accepted prefixes, because after a crash the commit marker may be older than the
+    // hard state.
     ahead.headMap(slot, true).clear();
   }
 
@@ -490,7 +500,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   @Override
   public void resetToSnapshot(SnapshotRef received) {
     if (!entries.beginBehind(received)) {
-      renewals.clear(); // their entries are gone
+      renewals.clear(); // The entries in the accepted prefixes have been discarded.
     }
     baseSnapshot = received;
     ahead.headMap(received.slot(), true).clear();
