@@ -11,9 +11,9 @@ import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A small file of a data directory that is replaced as a whole.
+ * A small file in a data directory that is replaced as a whole.
  *
- * @param sync whether a replacement is durable when it returns
+ * @param sync whether each write is synced to disk before it returns
  */
 record AtomicFile(Path path, boolean sync) implements SmallFile {
   @Override

@@ -48,7 +48,7 @@ public final class DataDirectory implements AutoCloseable {
 
   private static final String RECOVERING = "recovering";
 
-  /** Names of the files that show that a replica has used the directory. */
+  /** Names of the files whose presence shows that a replica has used the directory. */
   private static final List<String> REPLICA_FILES =
       List.of("identity", "log", "marker", "members", "snapshots");
 
@@ -193,8 +193,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Returns the names of the replica files in {@code path}, or none if a replica can be created
-   * there.
+   * Returns the names of the replica files in {@code path}, or an empty list if a replica can be
+   * created there.
    */
   static List<String> filesOfReplica(Path path) {
     boolean interrupted =

@@ -55,7 +55,10 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private final Set<String> saving = new HashSet<>();
   private final Map<String, Path> damaged = new LinkedHashMap<>();
 
-  /** Snapshots fully read before the first {@link #list}, which need not verify them again. */
+  /**
+   * Snapshots that were read in full before the first {@link #list} call and need not be verified
+   * again.
+   */
   private final Set<SnapshotRef> verified = new HashSet<>();
 
   private @Nullable List<SnapshotRef> complete;
@@ -226,7 +229,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
       add(snapshot);
       return snapshot.sizeBytes();
     } catch (IOException e) {
-      closeReceiving(); // its writes may not be on disk, so do not append to them
+      // Earlier writes to the partial file may not have reached the disk, so do not append to it.
+      closeReceiving();
       if (DiskSpace.isFull(e)) {
         deleteQuietly(path);
       }
@@ -290,7 +294,9 @@ public final class DiskSnapshotStore implements SnapshotStore {
         }
         damaged.clear();
       }
-      if (keep == 0) { // the snapshots may be wrong, so a power loss must not bring them back
+      if (keep == 0) {
+        // Sync the deletions. The snapshots may hold incorrect state and must not reappear after a
+        // power loss.
         DurableFiles.syncDirectory(directory);
       }
       discardIncoming();

@@ -59,8 +59,8 @@ public final class DiskStorage implements AutoCloseable {
   }
 
   /**
-   * Returns the names of the replica files in {@code path}, or none if a replica can be created
-   * there.
+   * Returns the names of the replica files in {@code path}, or an empty list if a replica can be
+   * created there.
    */
   public static List<String> filesOfReplica(Path path) {
     return DataDirectory.filesOfReplica(path);
@@ -96,13 +96,14 @@ public final class DiskStorage implements AutoCloseable {
     return directory;
   }
 
-  /** Returns the file with the hashes of the latest results. */
+  /** Returns the file that stores the hashes of the latest command results. */
   public SmallFile results() {
-    // It is replaced every second, has a checksum, and losing it only weakens the replay check.
+    // The file is not synced. It is replaced every second and has a checksum, and losing it only
+    // weakens the replay check.
     return new AtomicFile(directory.results(), /* sync= */ false);
   }
 
-  /** Durably deletes the file of {@link #results}, if it exists. */
+  /** Durably deletes the file returned by {@link #results}, if it exists. */
   public void deleteResults() {
     try {
       Files.deleteIfExists(directory.results());

@@ -129,9 +129,9 @@ public final class DurableLog implements LogStore {
   }
 
   /**
-   * Fails if synced writes were dropped that the marker does not cover. RocksDB stops replaying its
-   * write-ahead log at the first corrupt record. If that precedes data known to be synced and the
-   * marker is too old, there is no record of what was lost.
+   * Fails if the log has lost synced writes that are newer than the sync marker. RocksDB stops
+   * replaying its write-ahead log at the first corrupt record. If that record precedes data known
+   * to be synced and the marker is too old, there is no record of what was lost.
    */
   private static void checkNothingDropped(
       LogFiles files, SyncMarker.@Nullable SyncedState markerState) {
@@ -225,8 +225,9 @@ public final class DurableLog implements LogStore {
   }
 
   /**
-   * Records the loss in the marker before the repair. The repair makes the log's last group as new
-   * as the marker's, so after a crash nothing else would show that writes were lost.
+   * Records the data loss in the sync marker before the log is repaired. The repair advances the
+   * log's write group number to match the marker, so the loss could not otherwise be detected after
+   * a crash.
    */
   private void recordLoss(TailRecoveryPlan verdict) {
     if (markerAtOpen != null && markerAtOpen.memory() != verdict.memory()) {
@@ -235,7 +236,7 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Restores the state that the marker recorded for the lost write groups. */
+  /** Restores the state that the sync marker recorded for the lost write groups. */
   private void repair(TailRecoveryPlan verdict) {
     long keep = verdict.keepThrough();
     DurableWrite write =
@@ -331,7 +332,7 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Records the latest synced state in the marker. */
+  /** Records the latest synced state in the sync marker. */
   private void updateMarker() {
     writeMarker(
         new SyncMarker.SyncedState(

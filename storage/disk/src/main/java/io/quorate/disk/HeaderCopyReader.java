@@ -9,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads header copies sequentially while the entries are scanned. Corruption does not stop the
- * scan: an unreadable copy is treated as missing.
+ * Reads the redundant copies of entry headers sequentially while the entries are scanned.
+ * Corruption does not stop the scan: an unreadable copy is treated as missing.
  */
 final class HeaderCopyReader {
   private static final int WINDOW = 1024;

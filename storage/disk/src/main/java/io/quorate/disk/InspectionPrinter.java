@@ -17,7 +17,7 @@ public final class InspectionPrinter implements LogInspector.Visitor {
 
   private final PrintWriter out;
 
-  /** Writes to {@code out}; the caller flushes it. */
+  /** Creates a printer that writes to {@code out}. The caller is responsible for flushing it. */
   public InspectionPrinter(PrintWriter out) {
     this.out = out;
   }

@@ -38,8 +38,8 @@ public final class LogInspector {
     void unreadable(long firstSlot, long lastSlot, String damage);
 
     /**
-     * Reports the last synced write group according to the marker, and the last one in the log. The
-     * marker's values are -1 if it is missing or unreadable.
+     * Reports the last synced write group according to the sync marker, and the last one in the
+     * log. The marker's values are -1 if it is missing or unreadable.
      */
     void marker(long markerGroup, long markerSlot, long logGroup);
 

@@ -7,7 +7,10 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Counters of a log store. The writer thread updates them, and any thread may read them. */
 public final class LogMetrics {
-  /** Time since the last marker sync after which the next write also syncs the marker. */
+  /**
+   * The interval between fsyncs of the sync marker. The first write after the interval has elapsed
+   * syncs it.
+   */
   private static final long MARKER_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final AtomicLong groups = new AtomicLong();

@@ -31,7 +31,7 @@ public record LogOptions(
    */
   public static final LogOptions DEFAULT = new LogOptions(null, true, 64L << 20, 2, 64L << 20);
 
-  /** Rejects invalid segment sizes, and sizes that RocksDB would silently adjust. */
+  /** Rejects invalid segment sizes, and memtable sizes that RocksDB would silently adjust. */
   public LogOptions {
     Check.that(memtableBytes >= 64 << 10, "memtable of %s bytes is too small", memtableBytes);
     Check.that(

@@ -10,8 +10,9 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Tracks the total size of the entries after the log's base, using four bytes of memory per slot.
- * RocksDB's file sizes are no substitute: they are inaccurate for a new log and include compacted
- * entries that are not yet deleted. One thread updates the total, and any thread may read it.
+ * RocksDB's file sizes cannot be used, because they are inaccurate for a new log and include
+ * compacted entries that are not yet deleted. One thread updates the total, and any thread may read
+ * it.
  */
 final class LogSizeTracker {
   private int[] ring = new int[64];

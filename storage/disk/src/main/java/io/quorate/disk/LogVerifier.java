@@ -160,7 +160,8 @@ final class LogVerifier {
   }
 
   /**
-   * Returns true if the next slot, or the head record for the last slot, links to this header copy.
+   * Returns true if the hash chain confirms this header copy. The copy is checked against the next
+   * slot, or against the head record if this is the last slot.
    */
   private boolean continues(long slot, EntryHeader copy) {
     if (slot == head.slot()) {

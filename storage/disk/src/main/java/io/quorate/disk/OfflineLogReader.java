@@ -17,7 +17,7 @@ public final class OfflineLogReader implements LogInspector.Visitor {
     this.entries = entries;
   }
 
-  /** Passes the undamaged entries to {@code entries}, in order. The verdict names any damage. */
+  /** Passes the undamaged entries to {@code entries}, in order. The result describes any damage. */
   public static LogInspector.InspectionResult read(Path directory, Consumer<Entry> entries) {
     return LogInspector.inspectLogOnly(directory, new OfflineLogReader(entries));
   }

@@ -31,7 +31,7 @@ final class SnapshotFile {
   /** Data bytes in every block except the last. */
   static final int BLOCK_BYTES = 1 << 20;
 
-  /** Length and checksum before each block. */
+  /** Size of the length and checksum fields that precede each block. */
   static final int BLOCK_HEADER_BYTES = 8;
 
   private static final int FORMAT = 1;
@@ -83,7 +83,7 @@ final class SnapshotFile {
     }
   }
 
-  /** Reads all blocks and checks each. */
+  /** Reads all blocks and verifies their checksums. */
   static void verifyBlocks(Path path, SnapshotRef ref) throws IOException {
     try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
       for (long number = 0; number < blocksOf(ref.sizeBytes()); number++) {
@@ -92,7 +92,7 @@ final class SnapshotFile {
     }
   }
 
-  /** Reads one block of a stream of {@code sizeBytes} and checks it. */
+  /** Reads and verifies one block of a snapshot whose total size is {@code sizeBytes}. */
   static byte[] readBlock(RandomAccessFile file, Path path, long number, long sizeBytes)
       throws IOException {
     int length = (int) Math.min(BLOCK_BYTES, sizeBytes - number * BLOCK_BYTES);

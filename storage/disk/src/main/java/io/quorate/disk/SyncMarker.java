@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *      8      8  serial number of the record; the higher one wins
  *     16      8  write group number
  *     24      8  last slot of the log
- *     32     16  H(last slot)
+ *     32     16  chain hash of the last slot
  *     48      8  sequence number of the log files after the group
  *     56      8  0 if nothing was lost, −1 if even promises may have been lost,
  *                any positive value if the tail of the log was lost
@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe.
  */
 final class SyncMarker implements AutoCloseable {
-  /** Longest hard state that is copied here. */
+  /** Maximum size of a hard state that is copied into the marker. */
   static final int HARD_STATE_BYTES_MAX = 32_000;
 
   private static final int RECORD_STRIDE = 32 * 1024;
@@ -62,7 +62,7 @@ final class SyncMarker implements AutoCloseable {
    *
    * @param group the last write group known to be synced, or 0 before the first
    * @param slot the last slot of the log after that group
-   * @param hash H(slot)
+   * @param hash the chain hash of the log up to and including {@code slot}
    * @param sequence the sequence number of the log files after that group
    * @param memory the data loss detected at the last start; reset once the protocol writes a hard
    *     state
@@ -98,7 +98,7 @@ final class SyncMarker implements AutoCloseable {
     this.serial = serial;
   }
 
-  /** Durably creates the marker for an empty log. */
+  /** Durably creates the sync marker for an empty log. */
   static void create(Path path) throws IOException {
     byte[] bytes = new byte[2 * RECORD_STRIDE];
     encode(SyncedState.EMPTY, 1, bytes);
@@ -115,7 +115,8 @@ final class SyncMarker implements AutoCloseable {
   /** Opens a marker for writing. Corrupt records are tolerated and will be overwritten. */
   static SyncMarker open(Path path) throws IOException {
     if (!Files.isRegularFile(path)) {
-      // Write no record: the marker must count as lost until the log has been recovered.
+      // Leave both records empty, so that the marker is treated as lost until the log has been
+      // recovered.
       DurableFiles.replace(path, new byte[2 * RECORD_STRIDE]);
     }
     byte[] bytes = Files.readAllBytes(path);

@@ -82,7 +82,8 @@ final class WriteGroupBuilder {
   }
 
   /**
-   * Advances the base. Entries up to it are no longer read, but remain until their file is dropped.
+   * Advances the start of the log. Entries up to the new base are no longer read, but remain until
+   * their file is dropped.
    */
   private void rebase(LogWriteBatch changes, LogBase next) {
     Check.that(

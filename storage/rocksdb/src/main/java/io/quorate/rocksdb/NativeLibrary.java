@@ -42,7 +42,8 @@ final class NativeLibrary {
    */
   static synchronized void load(Path log) {
     if (failure != null) {
-      throw new StorageFault(failure); // on a retry RocksDB would wait forever for the first load
+      // Do not retry, because RocksDB would wait forever for the failed load to finish.
+      throw new StorageFault(failure);
     }
     if (!loaded) {
       Path beside = log.resolveSibling("native");
@@ -145,7 +146,10 @@ final class NativeLibrary {
     return found.getValue() == crc;
   }
 
-  /** Extracts the library. Concurrent processes are safe: each renames its own identical copy. */
+  /**
+   * Extracts the library. Several processes may do this concurrently, because each renames its own
+   * identical copy into place.
+   */
   private static void unpack(URL resource, Path library) throws IOException {
     Path fresh = Files.createTempFile(library.getParent(), "unpacking", ".tmp");
     URLConnection connection = resource.openConnection();

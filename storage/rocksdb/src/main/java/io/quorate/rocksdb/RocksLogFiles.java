@@ -176,8 +176,8 @@ final class RocksLogFiles implements LogFiles {
     return new DBOptions()
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
-        // The marker detects whether this mode dropped synced data. It is the only mode that allows
-        // recycling log files (docs/adr/0002-rocksdb-log.md).
+        // The sync marker detects whether this recovery mode dropped synced data. It is the only
+        // mode that allows recycling log files (docs/adr/0002-rocksdb-log.md).
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setRecycleLogFileNum(options.recycledLogFiles())
         // Flush the write-ahead log to new, synced files on open. After a failed sync, its tail may
@@ -432,7 +432,10 @@ final class RocksLogFiles implements LogFiles {
         () -> db.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables"));
   }
 
-  /** Returns the value found by scanning the write-ahead logs before RocksDB opened them. */
+  /**
+   * Returns the last synced sequence number, found by scanning the write-ahead logs before RocksDB
+   * opened them.
+   */
   @Override
   public long syncedSequence() {
     return syncedSequence;
@@ -490,7 +493,8 @@ final class RocksLogFiles implements LogFiles {
     }
 
     /**
-     * Deletes only repairs. The entries are no longer read, but remain until their file is dropped.
+     * Deletes the repair records up to {@code slot}. The original entries are no longer read, but
+     * remain until their file is dropped.
      */
     @Override
     public void forgetThrough(long slot) {

@@ -42,8 +42,8 @@ public final class RocksState implements AutoCloseable {
 
   /**
    * A reserved key that marks the state as unchanged since its capture. Its value is the digest.
-   * The next change deletes it first, so a checkpoint that contains it has no later changes. User
-   * keys are never empty.
+   * The next change deletes this key first, so a checkpoint that contains the key has no later
+   * changes. User keys are never empty, so they cannot collide with it.
    */
   private static final byte[] MARK = {};
 
@@ -100,7 +100,8 @@ public final class RocksState implements AutoCloseable {
       NativeLibrary.load(opened.live());
       opened.clearLive();
       RocksState state = new RocksState(opened, cacheBytes, largeBytes);
-      // Class loading dominates the first capture, so do it now, while no command is waiting.
+      // The first capture is slow because it loads classes. Run one now, while no command is
+      // waiting.
       state.table.view(true).close();
       state.capture().close();
       whole = true;
@@ -187,7 +188,8 @@ public final class RocksState implements AutoCloseable {
       if (!restoreFromCheckpoint(wanted)) {
         load(snapshot, wanted);
       }
-    } catch (IOError e) { // not fatal outside a command: another snapshot may work
+    } catch (IOError e) {
+      // A failed restore is not fatal, because another snapshot may still be usable.
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
     }
     digest = wanted;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * final class Accounts implements TypedStateMachine<Pay, Balance, String>, RocksStateMachine {
  *   private final RocksState state;
  *
- *   Accounts(Path folder) { state = RocksState.open(folder); }
+ *   Accounts(Path directory) { state = RocksState.open(directory); }
  *
  *   public RocksState state() { return state; }
  *   public Balance applyTyped(Pay pay, ApplyContext context) { … state.put(key, value) … }
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 public interface RocksStateMachine extends StateMachine {
 
   /**
-   * Returns the state. It must always be the same instance, and commands must modify nothing else.
+   * Returns the state, which must always be the same instance. Commands must not modify any other
+   * state.
    */
   RocksState state();
 

@@ -265,7 +265,7 @@ final class StateDatabase implements AutoCloseable {
         });
   }
 
-  /** Waits for pending flushes. Returns false on timeout or if the table is closing. */
+  /** Waits for pending flushes. Returns false on timeout or if the database is closing. */
   private boolean isFlushed() {
     for (int polls = 0; polls < POLLS_MAX && !closing; polls++) {
       if (guarded("measure", () -> db.getLongProperty("rocksdb.num-immutable-mem-table")) == 0) {

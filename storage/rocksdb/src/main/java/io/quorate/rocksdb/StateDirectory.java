@@ -156,7 +156,7 @@ final class StateDirectory implements AutoCloseable {
   }
 
   /**
-   * Creates a checkpoint from the table's files. A failure is only logged, because a missing
+   * Creates a checkpoint from the database's files. A failure is only logged, because a missing
    * checkpoint merely slows down a restart.
    *
    * @return the new checkpoint, or null if it could not be created or already existed

@@ -21,8 +21,8 @@ import java.util.stream.Stream;
  *
  * <p>Only a small part of the format is parsed. A file consists of 32 KiB blocks of fragments. Each
  * fragment has a masked CRC32C, a length, a type and, in recycled files, a log number that
- * identifies stale data. A batch starts with its sequence number. An unknown layout yields no
- * evidence rather than false evidence.
+ * identifies stale data. A batch starts with its sequence number. Data in an unknown layout is
+ * ignored, so it cannot cause a false report of corruption.
  */
 final class WalScanner {
   private static final int BLOCK_BYTES = 32 * 1024;

@@ -15,7 +15,10 @@ import java.nio.file.Path;
  * fails.
  */
 public final class DiskSpace {
-  /** Space that commands may not use. Small disks reserve less. */
+  /**
+   * Maximum disk space that is reserved and unavailable to commands. Less is reserved on small
+   * disks.
+   */
   private static final long RESERVED_BYTES_MAX = 64L << 20;
 
   /**
@@ -23,7 +26,7 @@ public final class DiskSpace {
    */
   private static final long MARGIN_BYTES_MAX = 16L << 20;
 
-  /** The reserve and the margin are each limited to {@code 1 / PART} of the disk. */
+  /** The reserve and the margin are each limited to {@code 1 / DISK_DIVISOR} of the disk. */
   private static final int DISK_DIVISOR = 12;
 
   private final File directory;
@@ -48,7 +51,10 @@ public final class DiskSpace {
     return Math.min(RESERVED_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }
 
-  /** Returns the number of bytes that must be available to commands for new ones to be accepted. */
+  /**
+   * Returns the minimum free space outside the reserve, in bytes, that is required to accept new
+   * commands.
+   */
   public long margin() {
     return Math.min(MARGIN_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }

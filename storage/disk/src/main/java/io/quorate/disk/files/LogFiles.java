@@ -84,17 +84,18 @@ public interface LogFiles extends AutoCloseable {
    */
   long write(BatchBuilder builder);
 
-  /** Reclaims the files that contain no slot above {@code slot}, without reading them. */
+  /** Reclaims the files whose slots are all at or below {@code slot}. The files are not read. */
   void dropThrough(long slot);
 
   /**
-   * Returns the sequence number of the last change present. It increases with every write group.
+   * Returns the sequence number of the last change in the files. It increases with every write
+   * group.
    */
   long sequence();
 
   /**
-   * Returns the sequence number of the last change that the files prove was synced, even if that
-   * change is now lost.
+   * Returns the sequence number of the last change known from the files' contents to have been
+   * synced, even if that change is now lost.
    */
   long syncedSequence();
 

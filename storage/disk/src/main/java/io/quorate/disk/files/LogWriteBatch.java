@@ -7,7 +7,7 @@ package io.quorate.disk.files;
  * {@link LogFiles#write}. Arrays passed in must not be modified afterwards.
  */
 public interface LogWriteBatch {
-  /** Replaces a record. */
+  /** Replaces a metadata record. */
   void putRecord(MetadataRecord record, byte[] value);
 
   /** Appends an entry after the last one, or after the base if that is beyond the last entry. */

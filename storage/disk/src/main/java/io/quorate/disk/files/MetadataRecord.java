@@ -13,7 +13,10 @@ public enum MetadataRecord {
   BASE(2, "base"),
   /** The number of the last write group, and the log's last slot and hash after that group. */
   HEAD(3, "head"),
-  /** Incarnation of the data directory, so that a log moved between directories is noticed. */
+  /**
+   * The incarnation of the data directory, used to detect a log that was moved from another
+   * directory.
+   */
   OWNER(4, "owner");
 
   private final int number;

@@ -12,14 +12,16 @@ import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoragePlugin;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the section {@code quorate.disk}. */
+/** The plugin that reads the configuration section {@code quorate.disk}. */
 public final class DiskStoragePlugin implements StoragePlugin {
 
   /** The point at which a write counts as durable. */
   enum Durability {
-    /** After it is synced to disk. */
+    /** A write is durable once it has been synced to disk. */
     FSYNC,
-    /** After it reaches the page cache. It may be lost in a power failure. */
+    /**
+     * A write counts as durable once it reaches the page cache. It may be lost in a power failure.
+     */
     OS
   }
 

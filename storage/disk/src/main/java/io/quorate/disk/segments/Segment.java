@@ -34,7 +34,7 @@ final class Segment implements AutoCloseable {
     this.size = channel.size();
   }
 
-  /** Opens files. Tests substitute a disk that loses writes. */
+  /** Opens file channels. Tests replace it to simulate a disk that loses writes. */
   interface Opener {
     FileChannel open(Path path, OpenOption... options) throws IOException;
   }

@@ -49,7 +49,10 @@ import org.jspecify.annotations.Nullable;
  * background, with exclusive access to its file.
  */
 final class SegmentAllocator {
-  /** Accepts any Unicode digits, because earlier releases formatted the serial number by locale. */
+  /**
+   * Matches segment file names. It accepts any Unicode digits, because earlier releases formatted
+   * the serial number by locale.
+   */
   private static final Pattern SEGMENT = Pattern.compile("(\\p{Nd}{10})-([0-9a-f]{8})\\.segment");
 
   private static final String SPARE = ".spare";
@@ -58,7 +61,7 @@ final class SegmentAllocator {
   private static final String RESERVE = "reserve" + SPARE;
   private static final long RESERVE_BYTES = 256 << 10;
 
-  /** A file that may be overwritten. */
+  /** A preallocated file that can be used for a new segment. */
   private record SpareFile(Path path, long bytes) {}
 
   private final Path path;
@@ -316,7 +319,10 @@ final class SegmentAllocator {
     }
   }
 
-  /** Waits for the running step and hands the allocation, if any, to the caller. */
+  /**
+   * Waits for the background allocation step to finish. Returns the preallocation, which the caller
+   * now owns, or null if there is none.
+   */
   private @Nullable FilePreallocation stopAllocating() {
     step.join();
     @Nullable FilePreallocation begun = ahead;
@@ -330,8 +336,9 @@ final class SegmentAllocator {
   }
 
   /**
-   * Turns obsolete segments into spares. If more are freed at once than the configured number, that
-   * many are kept, because the log will need as many again before the next compaction.
+   * Turns obsolete segments into spares. The configured limit on spares is raised to the number of
+   * segments freed in this call if that is higher, because the log will need as many again before
+   * the next compaction.
    */
   void recycle(List<Segment> segments) throws IOException {
     for (Segment segment : segments) {

@@ -218,7 +218,9 @@ public final class SegmentFiles implements LogFiles {
                 index.locations(next, through, false, SLOTS_AT_ONCE, BYTES_AT_ONCE);
             try {
               if (version >= 0 && version != locations.version()) {
-                return false; // truncated concurrently: the rest may not match the visited prefix
+                // The log was truncated concurrently, so later slots may not match those already
+                // visited.
+                return false;
               }
               version = locations.version();
               if (!visit(locations, visitor)) {
@@ -395,7 +397,10 @@ public final class SegmentFiles implements LogFiles {
     return block.groupBytes;
   }
 
-  /** The first group of a segment has all records. */
+  /**
+   * Returns the metadata records to store with a write group. The first group of a segment repeats
+   * all of them.
+   */
   private Map<MetadataRecord, byte[]> recordsOf(SegmentWriteBatch group) {
     return position == 0 ? allRecords(group) : group.records();
   }

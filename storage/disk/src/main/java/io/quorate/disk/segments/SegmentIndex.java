@@ -186,7 +186,7 @@ final class SegmentIndex {
     return records.get(record);
   }
 
-  /** Returns a copy of the current records. */
+  /** Returns a copy of the current metadata records. */
   synchronized Map<MetadataRecord, byte[]> records() {
     return new EnumMap<>(records);
   }

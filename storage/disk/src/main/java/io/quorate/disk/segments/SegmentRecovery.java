@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
  * Scans all segments in order, rebuilds the index and determines where the log ends.
  *
  * <p>A write group is written only after its predecessor was synced, so any trace of a group proves
- * that all earlier groups were synced. Bad data in those is corruption rather than a torn write,
- * and log verification handles it using the header copies. Only the last group can be torn. It is
- * kept if it is intact or the marker records it as synced. Otherwise it is treated as never
- * acknowledged.
+ * that all earlier groups were synced. Bad data in an earlier group is corruption rather than a
+ * torn write, and log verification handles it using the header copies. Only the last group can be
+ * torn. It is kept if it is intact or the marker records it as synced. Otherwise it is treated as
+ * never acknowledged.
  *
- * <p>If both blocks of a group are unreadable and later groups follow in the same segment, the
- * group's contents are unknown, which is a storage fault. However, if another segment follows, the
- * log restarts there, since each segment begins with all records. Log verification then detects any
- * missing entry.
+ * <p>If both metadata blocks of a group are unreadable and later groups follow in the same segment,
+ * the group's contents are unknown, which is a storage fault. However, if another segment follows,
+ * the log restarts there, since each segment begins with all metadata records. Log verification
+ * then detects any missing entry.
  */
 final class SegmentRecovery {
   private static final int CRC_STEP_BYTES = 128 << 10;
@@ -96,8 +96,8 @@ final class SegmentRecovery {
   }
 
   /**
-   * Searches forward from {@code from} for either block of a later group. Returns null if there is
-   * none.
+   * Searches forward from {@code from} for the leading or trailing metadata block of a later write
+   * group. Returns null if there is none.
    */
   private @Nullable WriteGroupHeader search(
       BufferedSegmentReader window, Segment segment, long from) throws IOException {
@@ -177,12 +177,12 @@ final class SegmentRecovery {
     return (int) crc.getValue() == group.bodyCrc;
   }
 
-  /** Returns the number of the last group before any gap. */
+  /** Returns the number of the last write group before any gap. */
   long number() {
     return lostAfter >= 0 ? lostAfter : number;
   }
 
-  /** Returns the number of the last group that the scan shows to have been synced. */
+  /** Returns the number of the last write group that the scan shows to have been synced. */
   long syncedNumber() {
     return Math.max(highestSeen - 1, number());
   }
@@ -197,7 +197,7 @@ final class SegmentRecovery {
     return end;
   }
 
-  /** Throws if a group is missing from the middle of the log. */
+  /** Throws if a write group is missing from the middle of the log. */
   void failIfGap(Path path) {
     if (lostAfter >= 0) {
       throw new StorageFault(

@@ -28,7 +28,7 @@ final class SegmentWriteBatch implements LogWriteBatch {
   private long truncateFrom;
   private long baseSlot;
 
-  /** Creates an empty group for a log whose last slot is {@code lastStored}. */
+  /** Creates an empty write group for a log whose last slot is {@code lastStored}. */
   SegmentWriteBatch(long lastStored) {
     this.lastStored = lastStored;
   }

@@ -144,7 +144,7 @@ final class WriteGroupHeader {
     }
   }
 
-  /** Returns the size of a block with the given contents. */
+  /** Returns the size of a metadata block with the given contents. */
   static int blockBytes(int entries, int repaired, Map<MetadataRecord, byte[]> records) {
     long bytes = TABLE_AT + 4L * entries + 16L * repaired + CRC_BYTES;
     for (byte[] value : records.values()) {
@@ -153,7 +153,7 @@ final class WriteGroupHeader {
     return Math.toIntExact(bytes);
   }
 
-  /** Returns the size of a group with the given block and body sizes. */
+  /** Returns the size of a write group with the given block and body sizes. */
   static int groupBytes(int blockBytes, long bodyBytes) {
     return Math.toIntExact(2L * padded(blockBytes) + padded(bodyBytes));
   }
