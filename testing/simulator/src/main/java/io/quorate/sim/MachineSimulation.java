@@ -103,9 +103,9 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   }
 
   /**
-   * Returns a simulation that deploys new code during each run: to all replicas but one, back
-   * again, and then to all. The run fails if the two versions cannot work in one group. The group's
-   * members do not change in these runs.
+   * Returns a simulation that deploys new code during each run: it upgrades all replicas but one,
+   * rolls them back, and then upgrades all replicas. The run fails if the two versions cannot work
+   * in one group. The group's members do not change in these runs.
    *
    * <p>Invariants are also checked on the new code if it has the type that they take.
    *
@@ -187,7 +187,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     return failed.problem();
   }
 
-  /** The replica that keeps the old code must remain a voter, or a rollback would be too late. */
+  /**
+   * Disables membership changes in upgrade runs. The replica that keeps the old code must remain a
+   * voter, or the new version could become active before the rollback.
+   */
   private SimPlan withFixedMembers(SimPlan plan) {
     return setup.upgrade() == null
         ? plan

@@ -82,7 +82,7 @@ public record SimPlan(
     return withCluster(cluster.withPeerLink(cluster.peerLink().withoutFaults()));
   }
 
-  /** Whether {@link #withCalmNetwork} would change nothing. */
+  /** Returns true if {@link #withCalmNetwork} would change nothing. */
   boolean hasCalmNetwork() {
     return cluster.peerLink().equals(cluster.peerLink().withoutFaults());
   }

@@ -25,12 +25,18 @@ import org.jspecify.annotations.Nullable;
 final class SimRun {
   private static final long EVENTS_MAX = 3_000_000;
 
-  /** Far above the rate of the busiest groups. Sustaining it indicates a livelock. */
+  /**
+   * A sustained event rate above this limit indicates a livelock. Even the busiest groups stay far
+   * below it.
+   */
   private static final long EVENTS_PER_SECOND_MAX = 50_000;
 
   private static final long RESPONSE_TIMEOUT_NANOS = 20_000_000_000L;
 
-  /** After a long pause, a leader waits a while before it expires sessions. */
+  /**
+   * The time allowed for a session to expire. It is long because a leader delays expiry after a
+   * long pause.
+   */
   private static final long SESSION_EXPIRY_TIMEOUT_NANOS = 90_000_000_000L;
 
   private final SimPlan plan;
@@ -76,7 +82,7 @@ final class SimRun {
       workload.start();
       injector.plan(plan.faults());
       world.runUntil(plan.timeNanos());
-      if (world.failure() == null) { // otherwise the trace should end at the failure
+      if (world.failure() == null) { // after a failure, stop here so that the trace ends with it
         injector.stop();
         checkLiveness();
       }
@@ -150,7 +156,9 @@ final class SimRun {
         && !MembershipChangeRules.steps(members).getLast().equals(members);
   }
 
-  /** Checks that all timers fire that were due when the dead client's session expired. */
+  /**
+   * Checks that every timer that was due when the dead client's session expired eventually fires.
+   */
   private void checkTimersFire() {
     long timeNanos = cluster.oracle().lastTimeNanos();
     world.runUntil(() -> workload.overdue(timeNanos) == null, world.now() + RESPONSE_TIMEOUT_NANOS);

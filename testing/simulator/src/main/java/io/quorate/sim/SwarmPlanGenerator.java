@@ -31,7 +31,9 @@ final class SwarmPlanGenerator {
 
   private SwarmPlanGenerator() {}
 
-  /** The kind of protocol that a plan targets. Its mark is the prefix of the plan's base. */
+  /**
+   * The kind of protocol that a plan targets. It is encoded as a prefix of {@code SimPlan.base()}.
+   */
   enum StorageModel {
     /** Protocols that replicate to their members' disks. */
     DISKS(""),
@@ -136,8 +138,8 @@ final class SwarmPlanGenerator {
   }
 
   /**
-   * Draws the number of replicas that commit an entry; 0 is a majority. A group whose members
-   * change keeps majorities, because a fixed number does not fit every size.
+   * Returns a random commit quorum size, or 0 for a majority. A group whose members change keeps
+   * majorities, because a fixed number does not fit every size.
    */
   static int quorum(SimPlan plan) {
     SimRandom random = new SimRandom(plan.seed()).child("swarm").child("quorum");

@@ -117,8 +117,8 @@ record KeyHistory(List<Operation> operations, int[] events) {
   }
 
   /**
-   * Ranks by log index if all completed commands have one, otherwise by period. Indeterminate
-   * operations without a hint come last.
+   * Ranks the operations by log index if all completed commands have one, otherwise by their {@code
+   * ValueIntervals} period. Indeterminate operations without a hint come last.
    */
   private int[] ranks(
       Model<?> model,

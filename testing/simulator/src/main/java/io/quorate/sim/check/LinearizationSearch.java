@@ -189,7 +189,7 @@ final class LinearizationSearch {
     return stepsDone;
   }
 
-  /** The order with the fewest determinate operations left out. */
+  /** Returns the partial linearization that omits the fewest determinate operations. */
   SearchProgress best() {
     return best;
   }

@@ -192,7 +192,7 @@ public final class Models {
         return null;
       }
       long before = after - Long.parseLong(call.argument(0));
-      // A key without a value counts as 0, so 0 before may have been either.
+      // An absent key counts as 0, so a previous value of 0 may also mean that the key was absent.
       return new Touch(before == 0 ? null : "=" + before, "=" + after);
     }
 
@@ -396,7 +396,7 @@ public final class Models {
         return responseMatches(answer, "held") ? state : null;
       }
       if (answer == null) {
-        // Its token is unknown, but later ones must be above it and so above the last known one.
+        // The new token is unknown. Keep the last known token as a lower bound for later tokens.
         return new LockState(Optional.of(owner), state.token());
       }
       String value = answer.value();

@@ -51,7 +51,7 @@ final class TransitionTable<S> {
     return symbols.size() - 1;
   }
 
-  /** Whether the symbol never changes a state. */
+  /** Returns true if the symbol never changes a state. */
   boolean isRead(int symbol) {
     return reads.get(symbol);
   }
@@ -60,7 +60,7 @@ final class TransitionTable<S> {
     return symbols.size();
   }
 
-  /** The state that follows, or {@link #IMPOSSIBLE}. State 0 is the initial one. */
+  /** Returns the next state, or {@link #IMPOSSIBLE}. State 0 is the initial state. */
   int next(int state, int symbol) {
     long key = (long) state << 32 | symbol;
     int at = place(key);

@@ -116,7 +116,7 @@ final class ValueIntervals {
     return unwritten;
   }
 
-  /** Two periods that contradict each other. */
+  /** Returns two periods that must each precede the other, or null if there are none. */
   @Nullable OrderingConflict conflict() {
     return conflict;
   }
@@ -127,7 +127,7 @@ final class ValueIntervals {
     return period == null ? Long.MAX_VALUE : period.leastIndex;
   }
 
-  /** Whether an operation wrote the value of its period. */
+  /** Returns true if an operation wrote the value of its period. */
   boolean isWriter(int place, Operation operation) {
     ValueInterval period = periodOf.get(place);
     return period != null && operation.equals(period.writer);
@@ -240,7 +240,7 @@ final class ValueIntervals {
     return value.startsWith("=") ? value.substring(1) : value;
   }
 
-  /** A point within the period that lies outside of all forward periods but its own. */
+  /** Returns a point within the given period that lies outside all other forward periods. */
   private long position(ValueInterval period) {
     long[] starts = forwardStarts;
     long end = period.endedAt();

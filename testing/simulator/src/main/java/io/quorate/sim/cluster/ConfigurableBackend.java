@@ -27,7 +27,7 @@ public record ConfigurableBackend<C>(
     /**
      * Returns the protocol with the traits and invariants that fit its configuration.
      *
-     * @param quorum number of replicas that commit an entry; 0: a majority
+     * @param quorum number of replicas that commit an entry; 0 means a majority
      * @param clocks reads the monotonic clock of a replica, in nanoseconds
      */
     SimBackend create(C config, int quorum, ToLongFunction<NodeId> clocks);
@@ -48,7 +48,10 @@ public record ConfigurableBackend<C>(
     return factory.create(defaults, quorum, clocks);
   }
 
-  /** Returns only the backend, with majority quorums; no invariant is built that reads a clock. */
+  /**
+   * Creates a randomly configured backend with majority quorums. Its invariants are not used, so no
+   * clocks are needed.
+   */
   @Override
   public Backend apply(SimRandom random) {
     return drawn(random, 0, node -> 0).create().apply(random);

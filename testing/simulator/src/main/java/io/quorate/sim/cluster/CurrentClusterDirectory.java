@@ -8,7 +8,7 @@ import io.quorate.core.port.Gateway;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** The connections of a client whose addresses lead to a new group after each recovery. */
+/** Routes a client's calls to the current group, which changes after each recovery. */
 final class CurrentClusterDirectory implements GatewayDirectory {
   private final Supplier<SimCluster> current;
   private final String client;

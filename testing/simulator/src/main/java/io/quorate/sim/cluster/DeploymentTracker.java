@@ -25,7 +25,7 @@ public final class DeploymentTracker {
   private final Supplier<List<SimNode>> nodes;
   private final Map<NodeId, Integer> installed = new TreeMap<>();
 
-  /** The activations that any replica has applied, by index. */
+  /** The version activations that any replica has applied, by index. */
   private final TreeMap<Long, VersionActivation> activations = new TreeMap<>();
 
   private boolean used;
@@ -37,7 +37,10 @@ public final class DeploymentTracker {
     this.nodes = nodes;
   }
 
-  /** Returns the version that a machine starts. A new machine gets the newest one. */
+  /**
+   * Returns the state machine version installed on a machine. A new machine gets the newest
+   * version.
+   */
   public int versionOf(NodeId node) {
     return installed.computeIfAbsent(node, id -> newest);
   }

@@ -35,7 +35,10 @@ public final class PerNodeSettings {
     readOnlyAt.clear();
   }
 
-  /** Returns the refusal that the transport's access check would send, or null if it allows it. */
+  /**
+   * Returns the refusal that the transport's access check would send, or null if the write is
+   * allowed.
+   */
   @Nullable Refusal refusalOfWrite(String client, NodeId node) {
     return node.equals(readOnlyAt.get(client))
         ? Refusal.of(RefusalCode.UNSUPPORTED, client + " may not write at " + node)

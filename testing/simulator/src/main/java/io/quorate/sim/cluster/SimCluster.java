@@ -199,7 +199,7 @@ public final class SimCluster {
     return left.get(Math.max(0, members.indexOf(node.id())) % left.size()).id().value();
   }
 
-  /** Returns the remaining members whose disks are reserved for permanent damage. */
+  /** Returns the remaining members whose disks the simulation may damage permanently. */
   public List<NodeId> expended() {
     return expendable.stream().filter(id -> !node(id).isGone()).toList();
   }
@@ -250,7 +250,7 @@ public final class SimCluster {
   }
 
   /**
-   * Reserves a machine's disk for permanent damage.
+   * Allows faults to damage a machine's disk permanently.
    *
    * @return false if that would leave no quorum of intact copies
    */
@@ -312,8 +312,8 @@ public final class SimCluster {
   }
 
   /**
-   * Returns a client that, like a real one, does not know the machines that wait to be added.
-   * Dozens of them can pile up, and a watch would wait at each in turn.
+   * Creates a client that, like a real client, does not know the machines that are waiting to join.
+   * There can be dozens of them, and a watch would wait on each in turn.
    */
   public LogClient clientOfMembers(String name, ClientOptions clientOptions) {
     return client(name, clientOptions, new SimConnections(this, name, this::admitted));
@@ -324,7 +324,9 @@ public final class SimCluster {
     return admitted.isEmpty() ? present() : admitted;
   }
 
-  /** A client that outlives groups: each call goes to the group that is current at that time. */
+  /**
+   * Creates a client that sends each call to the current group, even after the group is replaced.
+   */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {
     return current.get().client(name, clientOptions, new CurrentClusterDirectory(current, name));
@@ -392,7 +394,7 @@ public final class SimCluster {
     return backend.name();
   }
 
-  /** Returns the protocol as all replicas run it. */
+  /** Returns the backend that all replicas run. */
   public Backend backend() {
     return backend;
   }

@@ -264,7 +264,10 @@ public final class SimNode implements SimActorHost.HostMachine {
     }
   }
 
-  /** Retries handshakes until all peers are connected, and continues if members may disconnect. */
+  /**
+   * Retries handshakes until all peers are connected. Keeps retrying after that if members may
+   * disconnect.
+   */
   private void connect(int started) {
     SimTransport own = transport;
     if (incarnation != started || own == null || replica == null) {
@@ -348,7 +351,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     return known != null && known.isMembershipUnconfirmed();
   }
 
-  /** Returns what the running replica knows of its group; null if it does not run. */
+  /** Returns the replica's view of the membership, or null if the replica is down or paused. */
   public @Nullable Membership membership() {
     return replica == null || paused ? null : members;
   }
@@ -497,13 +500,13 @@ public final class SimNode implements SimActorHost.HostMachine {
     mayHalt = true;
   }
 
-  /** Allows a halt, after which the process stays as it is instead of being restarted. */
+  /** Allows the replica to halt, and does not restart it afterwards. */
   public void expectHaltWithoutRestart() {
     mayHalt = true;
     staysHalted = true;
   }
 
-  /** Returns why the running replica has halted; null if it has not, or if none runs. */
+  /** Returns the reason why the replica halted, or null if it is down or has not halted. */
   public @Nullable String haltReason() {
     Replica running = replica;
     return running == null ? null : running.haltReason();
@@ -515,7 +518,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Installs the newest code and returns true if the replica stopped because its own is too old.
+   * If the replica stopped because its code is too old, installs the newest version and returns
+   * true.
    */
   boolean redeployIfTooOld(String reason) {
     boolean tooOld = cluster.deployments().isTooOld(codeVersion, reason);

@@ -4,7 +4,7 @@ package io.quorate.sim.disk;
 
 /** Decides when a disk loses a truncation, see {@link SimDisk#loseNextTruncation}. */
 final class LostTruncationFault {
-  /** Writes from the truncation to the loss; 0 if no loss is pending. */
+  /** The number of writes after the truncation until it is lost, or 0 if no loss is pending. */
   private int writesLeft;
 
   private boolean truncated;

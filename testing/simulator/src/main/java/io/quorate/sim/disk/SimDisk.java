@@ -171,7 +171,7 @@ public final class SimDisk {
   }
 
   /**
-   * Restores a copy. For the oracle, the newer entries still count as held, because they were on
+   * Restores a copy. The oracle still treats the newer entries as durable, because they were on
    * disk when the protocol counted them.
    */
   public void putBack(Copy copy) {
@@ -350,8 +350,8 @@ public final class SimDisk {
 
   /**
    * Loses all writes to the log from its most recent truncation on, so that the truncated entries
-   * are back. The hard state, the commit marker and the snapshots stay the newest, as in the real
-   * stores, and the head is uncertain.
+   * reappear. The hard state, the commit marker and the snapshots are not rolled back, as in the
+   * real stores, and the end of the log is reported as uncertain.
    *
    * @return false if there is no truncation to undo
    */
@@ -371,11 +371,11 @@ public final class SimDisk {
   }
 
   /**
-   * Makes the disk lose the next truncation of conflicting entries. It takes {@code writes} more
-   * writes and fails the last of them, so the replica halts. The next start finds the log as after
-   * {@link #undoLastTruncation}.
+   * Makes the disk lose the next truncation of conflicting entries. The disk accepts {@code writes}
+   * more writes and fails the last of them, so the replica halts. The next start finds the log as
+   * after {@link #undoLastTruncation}.
    *
-   * <p>A loss at a random time rarely shows anything, because by then a snapshot has replaced the
+   * <p>A loss at a random time rarely exposes a bug, because by then a snapshot has replaced the
    * revived entries, on this disk or on the leader's.
    */
   public void loseNextTruncation(int writes) {
@@ -418,8 +418,8 @@ public final class SimDisk {
   }
 
   /**
-   * Replaces the disk with a new one. For the oracle, its entries still count as held, because they
-   * were on disk when the protocol counted them.
+   * Replaces the disk with a new one. The oracle still treats the old entries as durable, because
+   * they were on disk when the protocol counted them.
    *
    * @param record the hard state that the operator writes to the new disk
    */

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * write-ahead log.
  */
 public final class SimLogStore implements LogStore {
-  /** The reserve below which no entry fits. */
+  /** The minimum free space needed to append an entry. */
   private static final long MIN_FREE_BYTES = 1_000;
 
   private final SimDisk disk;

@@ -9,8 +9,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Stalls the disk of a replica until it has received more messages. What it sends in reply then
- * overtakes the messages that wait for the sync, even on a connection that keeps its order.
+ * Stalls the disk of a replica until the replica has received more messages. Its replies then
+ * overtake the messages that wait for the sync, even on an ordered connection.
  */
 final class DiskStallInjector {
   /** A stall cannot be shortened, so it is extended in steps. */
@@ -25,7 +25,10 @@ final class DiskStallInjector {
     this.world = world;
   }
 
-  /** Stalls the disk, or gives its current stall a new number of messages to wait for. */
+  /**
+   * Stalls the disk until the replica has received the given number of messages. If the disk is
+   * already stalled, only resets the count.
+   */
   void stall(SimNode node, int messages) {
     if (messagesLeft.put(node.id().value(), messages) == null) {
       world.tell(TraceKind.FAULT, "world", null, "the storm stalls the disk of " + node.id(), 0);

@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which messages an {@link ElectionStorm} holds. Only messages between replicas without a
- * leader are eligible. Short holds swap neighbouring steps of one election. At most one long hold
- * per round keeps a message across a random sequence of events, so that it arrives in a state for
- * which it was not meant.
+ * Decides which messages an {@link ElectionStorm} delays (holds). Only messages between replicas
+ * without a leader are eligible. A short hold swaps adjacent steps of one election. A long hold, at
+ * most one per round, delays a message until a random sequence of events has occurred, so that the
+ * receiver's state has changed when it arrives.
  */
 final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.Listener {
   private static final long MILLI = 1_000_000;
 
-  /** Time that a long hold allows for each of its events. */
+  /** The maximum time that a long hold waits per release event. */
   private static final long EVENT_NANOS_MAX = 1_200 * MILLI;
 
   private static final List<ReleaseCondition> SHORT_HOLDS =
@@ -54,20 +54,26 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private final double slowDiskRate;
   private final double restartRate;
 
-  /** The events for the long hold of this round; empty if it has none, or has started it. */
+  /**
+   * The events that release this round's long hold. Empty if no long hold is planned or it has
+   * already started.
+   */
   private List<ReleaseCondition> longHoldEvents = List.of();
 
-  /** Whether only a message from a later epoch is eligible; it changes its receiver the most. */
+  /**
+   * Whether to hold only a message from an epoch later than the receiver's. Such messages change
+   * the receiver's state the most.
+   */
   private boolean holdsLaterEpoch;
 
-  /** Eligible messages that pass before the long hold starts. */
+  /** The number of eligible messages to let through before the long hold starts. */
   private int passing;
 
   private @Nullable HeldMessage longHold;
   private boolean stopped;
 
   /**
-   * Draws the rates of one storm.
+   * Creates an interceptor with random rates for one election storm.
    *
    * @param onLongHold called with true when a long hold starts, and with false when it ends
    */
@@ -93,7 +99,10 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     this.holds = new MessageDelayer(world, cluster.network(), this::onProgress);
   }
 
-  /** Draws the long hold of the next election, and the message that it applies to. */
+  /**
+   * Randomly chooses which message of the next election gets a long hold, and which events release
+   * it.
+   */
   void planRound(boolean withLongHold) {
     if (withLongHold) {
       boolean leaderReturnsEarly = random.chance(earlyReturnRate);
@@ -109,7 +118,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     longHoldEvents = List.of();
   }
 
-  /** Delivers everything that is held. */
+  /** Stops intercepting and delivers all held messages. */
   void stop() {
     stopped = true;
     holds.releaseAll();
@@ -152,13 +161,17 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     return false;
   }
 
-  /** Prefers senders whose disk may be lost, because a plain restart forgets much less. */
+  /**
+   * Decides whether to hold a message until its sender restarts. Prefers senders whose disk may be
+   * wiped, because a plain restart loses much less state.
+   */
   private boolean outlivesSender(SimNode sender) {
     return random.chance(restartRate) && (restarts.reserveDisk(sender) || random.chance(0.1));
   }
 
   /**
-   * A receiver with a leader ignores messages of elections, so most holds wait for the next one.
+   * Returns the release events for a message that is held across a restart. Most holds wait for the
+   * next election, because a receiver that has a leader ignores election messages.
    */
   private List<ReleaseCondition> afterRestart() {
     return random.chance(0.8)
@@ -174,7 +187,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     return sent instanceof ProtocolMessage message && message.bringsEntries();
   }
 
-  /** Draws one or two different events, and rarely more. */
+  /** Picks distinct release events at random, usually one or two. */
   private List<ReleaseCondition> drawEvents() {
     List<ReleaseCondition> left = new ArrayList<>(LONG_HOLDS);
     List<ReleaseCondition> events = new ArrayList<>();

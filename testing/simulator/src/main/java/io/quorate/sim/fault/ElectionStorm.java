@@ -14,22 +14,29 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Causes one election after the other. Each round disrupts the leader, lets {@link
+ * Causes repeated elections. Each round disrupts the leader, lets {@link
  * ElectionMessageInterceptor} reorder the election, and brings the old leader back during or after
  * it.
  *
  * <p>Rounds advance by protocol events, so they fit any protocol and any election timeout. Each
- * storm draws its own rates, because several similar rounds in a row are rare in a uniform mix.
+ * storm uses its own random fault rates, because several similar rounds in a row are rare in a
+ * uniform mix.
  */
 final class ElectionStorm implements World.Listener {
   private static final long MILLI = 1_000_000;
 
-  /** Ends a wait for events that do not come, for example because no quorum is reachable. */
+  /**
+   * The timeout for an awaited event, which may never occur if, for example, no quorum is
+   * reachable.
+   */
   private static final long WAIT_NANOS_MAX = 800 * MILLI;
 
   private static final long LONG_HOLD_NANOS_MAX = 5_000 * MILLI;
 
-  /** Elections make adaptive timeouts grow, which slows the storm down. A restart resets them. */
+  /**
+   * The probability of a restart. Restarts reset the adaptive election timeouts, which would
+   * otherwise grow and slow the storm down.
+   */
   private static final double RESTART_RATE = 0.3;
 
   private enum AwaitedEvent {
@@ -121,7 +128,7 @@ final class ElectionStorm implements World.Listener {
     await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::endRoundLate);
   }
 
-  /** The round lasts as long as its long hold, which has its own timeout. */
+  /** Extends the round while a message is on a long hold. The hold has its own timeout. */
   private void onLongHold(boolean active) {
     if (active) {
       await(AwaitedEvent.END_OF_HOLD, 1, LONG_HOLD_NANOS_MAX, this::endRoundLate);
@@ -130,7 +137,7 @@ final class ElectionStorm implements World.Listener {
     }
   }
 
-  /** Keeps the old leader away during the first steps of the new one. */
+  /** Delays the end of the round, so that the old leader misses the new leader's first steps. */
   private void endRoundLate() {
     messages.cancelLongHold();
     await(AwaitedEvent.MESSAGE, random.logBetween(1, 60), 100 * MILLI, this::endRound);
@@ -141,7 +148,10 @@ final class ElectionStorm implements World.Listener {
     letLead();
   }
 
-  /** A short term leaves replicas that disagree on what is committed. */
+  /**
+   * Lets the new leader run until the next round. A short term leaves the replicas with different
+   * commit slots.
+   */
   private void letLead() {
     SimNode node = random.pick(cluster.nodes());
     if (random.chance(lagRate) && !node.isLeader()) {
@@ -182,7 +192,7 @@ final class ElectionStorm implements World.Listener {
 
   private void signal(AwaitedEvent signal) {
     if (signal == awaited && --signalsLeft == 0) {
-      scheduleNext(0); // The replica finishes its turn first.
+      scheduleNext(0); // Let the replica finish its turn first.
     }
   }
 

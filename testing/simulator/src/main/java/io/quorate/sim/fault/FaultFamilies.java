@@ -56,7 +56,7 @@ public final class FaultFamilies {
   /**
    * Families for protocols that repair lost data from other replicas. An entry is never corrupted
    * on more disks than the group can lose, including disks that other families damaged permanently.
-   * No replica halts because of it.
+   * These faults must not halt a replica.
    */
   public static final List<String> REPAIRED = List.of("log-rot", "disk-lost");
 

@@ -193,12 +193,18 @@ public final class FaultInjector {
     }
   }
 
-  /** Reserves a disk for permanent damage; returns false if the group might not survive that. */
+  /**
+   * Allows permanent damage to a node's disk. Returns false if the group might not survive the
+   * damage.
+   */
   private boolean expend(SimNode node) {
     return hasMajorityQuorums() && cluster.expend(node.id());
   }
 
-  /** The cluster allows damage to a minority of the disks, which only majority quorums survive. */
+  /**
+   * Returns true if the run uses majority quorums. Other quorums may not survive damage to a
+   * minority of the disks.
+   */
   private boolean hasMajorityQuorums() {
     int quorum = cluster.oracle().traits().committedOnDisks();
     return quorum == 0 || quorum == cluster.members().size() / 2 + 1;

@@ -32,7 +32,8 @@ public enum FaultKind {
   /** Holds all messages on one link, then releases them in a burst. */
   CLOG("clog", "clog"),
   /**
-   * Holds messages to a replica until {@code amount} nanoseconds after another one becomes leader.
+   * Holds messages to a replica until {@code amount} nanoseconds after another replica becomes
+   * leader.
    */
   HOLD_UP("hold-up", "takeover"),
   /** Delays all messages to and from a replica by {@code amount} nanoseconds. */
@@ -45,25 +46,24 @@ public enum FaultKind {
   CUT_CLIENT("cut-client", "client"),
   /** Blocks writes to a disk temporarily. */
   STALL_DISK("stall-disk", "disk-stall"),
-  /** The next sync of a disk fails: the replica halts, and is restarted. */
+  /** Fails the next sync of a disk. The replica halts and is restarted. */
   FAIL_SYNC("fail-sync", "disk-error"),
   /** The next read of old entries from a disk fails its checksum once. */
   FAIL_READ("fail-read", "disk-error"),
-  /** A disk is full for a while. */
+  /** Makes a disk full for the duration of the fault. */
   FILL_DISK("fill-disk", "disk-error"),
-  /** A bit of a stored entry flips, {@code amount} slots before the end. */
+  /** Flips a bit in the entry {@code amount} slots before the end of the log. */
   ROT("rot", "disk-rot"),
-  /** A bit of the newest snapshot flips. */
+  /** Flips a bit in the newest snapshot. */
   ROT_SNAPSHOT("rot-snapshot", "disk-rot"),
   /**
-   * A crash after which the last {@code amount} synced entries are gone, or all writes from the
-   * most recent truncation on. The disk also loses its next truncation, {@code amount} writes after
-   * it.
+   * Crashes a replica and drops its last {@code amount} synced entries, or all writes from the most
+   * recent truncation on. The next truncation is also lost, after {@code amount} further writes.
    */
   LOSE_TAIL("lose-tail", "disk-tail"),
   /**
-   * Like {@code LOSE_TAIL}, but also loses the marker. The disk has an older hard state, and the
-   * extent of the loss is unknown.
+   * Like {@code LOSE_TAIL}, but also loses the marker stored next to the log. The disk has an older
+   * hard state, and the extent of the loss is unknown.
    */
   LOSE_MARKER("lose-marker", "disk-tail"),
   /** Crashes a replica and destroys its disk. It restarts on a new disk prepared for recovery. */
@@ -104,13 +104,18 @@ public enum FaultKind {
    * delete}, {@code put}, {@code any}), and executes them when the fault ends.
    */
   STORE_HOLD("store-hold", "store-hold"),
-  /** Cuts the power of a replica, and takes its disk away; it restarts with an empty one. */
+  /** Crashes a replica and restarts it with an empty disk. */
   WIPE("wipe", "wipe"),
-  /** A bit of a stored entry flips, {@code amount} slots before the end; its header is known. */
+  /**
+   * Flips a bit in the entry {@code amount} slots before the end of the log. The header copy stays
+   * intact.
+   */
   ROT_ENTRY("rot-entry", "log-rot"),
-  /** The copy of the header of an entry is damaged, {@code amount} slots before the end. */
+  /** Corrupts the header copy of the entry {@code amount} slots before the end of the log. */
   ROT_HEADER("rot-header", "log-rot"),
-  /** An entry is overwritten by the one before it, {@code amount} slots before the end. */
+  /**
+   * Overwrites the entry {@code amount} slots before the end of the log with the preceding entry.
+   */
   MISDIRECT("misdirect", "log-rot"),
   /** Makes the object store run out of space. */
   STORE_FULL("store-full", "store-full"),
@@ -143,9 +148,15 @@ public enum FaultKind {
   READ("read", "call"),
   /** Causes elections and holds their messages until later events; {@code amount} is its seed. */
   ELECTION_STORM("election-storm", "election"),
-  /** The clocks of a replica run fast by {@code amount} millionths, or slow if it is negative. */
+  /**
+   * Makes a replica's clocks drift by {@code amount} parts per million. A negative value slows them
+   * down.
+   */
   DRIFT("drift", "drift"),
-  /** Replicas of another group with the same names connect; {@code amount} is its seed. */
+  /**
+   * Connects replicas from another group that uses the same names. The random seed is {@code
+   * amount}.
+   */
   OTHER_GROUP("other-group", "other-group"),
   /** Stops a replica; it restarts with version {@code amount} of the state machine. */
   DEPLOY("deploy", "upgrade");

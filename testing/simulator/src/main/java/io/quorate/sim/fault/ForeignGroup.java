@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A second group with the same names and a random history, whose replicas connect to a replica
- * under test. Each must be refused and leave no trace. Only their handshakes are simulated, since
- * nothing may pass after a refusal.
+ * under test. Each must be refused and must not change that replica's state. Only their handshakes
+ * are simulated, since no message may follow after a refusal.
  */
 final class ForeignGroup {
   /** One data directory of the other group, and the replica that runs on it. */
@@ -89,7 +89,10 @@ final class ForeignGroup {
     }
   }
 
-  /** Lets every replica connect to the node. A node without a group id cannot check them yet. */
+  /**
+   * Connects every foreign replica to the node, unless the node has no group id to check them
+   * against yet.
+   */
   void connectTo(SimNode node, World world) {
     Membership target = node.membership();
     if (target == null || !target.identity().isKnown()) {

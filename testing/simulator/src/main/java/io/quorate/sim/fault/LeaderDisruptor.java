@@ -13,7 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The faults with which an {@link ElectionStorm} causes elections. They last until it ends them.
+ * Injects the faults that an {@link ElectionStorm} uses to cause elections. Each fault lasts until
+ * the storm ends it.
  */
 final class LeaderDisruptor {
   /** A way to make followers look for another leader. */

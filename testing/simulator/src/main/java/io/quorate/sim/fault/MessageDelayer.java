@@ -41,7 +41,10 @@ final class MessageDelayer implements World.Listener {
     this.onProgress = onProgress;
   }
 
-  /** Starts a hold. It needs a timeout, because its events may depend on the held message. */
+  /**
+   * Starts holding a message. The timeout is needed because the release events may depend on that
+   * message being delivered.
+   */
   void add(HeldMessage hold, long timeoutNanos) {
     holds.add(hold);
     world.after(timeoutNanos, () -> release(hold));
@@ -123,7 +126,7 @@ final class MessageDelayer implements World.Listener {
       if (hold.awaits(event, at)) {
         hold.awaited.removeFirst();
         world.coverage().hit("storm.held until " + event);
-        world.after(0, () -> proceed(hold)); // The replica finishes its turn first.
+        world.after(0, () -> proceed(hold)); // Let the replica finish its turn first.
       }
     }
   }

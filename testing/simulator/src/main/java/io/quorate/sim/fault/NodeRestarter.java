@@ -6,7 +6,7 @@ import io.quorate.sim.cluster.SimNode;
 
 /** Restarts replicas for an {@link ElectionStorm}, within the limit on lost disks. */
 interface NodeRestarter {
-  /** Reserves the disk of a replica for being lost; returns false if the group needs it. */
+  /** Allows a replica's disk to be wiped. Returns false if the group cannot tolerate the loss. */
   boolean reserveDisk(SimNode node);
 
   /** Restarts a replica at once, with an empty disk if {@link #reserveDisk} allows it. */

@@ -6,7 +6,9 @@ import io.quorate.sim.world.SimRandom;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Draws the family {@code upgrade}: rolling deployments of newer versions, and rollbacks. */
+/**
+ * Generates the {@code upgrade} fault family: rolling deployments of newer versions, and rollbacks.
+ */
 final class RolloutGenerator {
   private static final long MILLI = 1_000_000;
 

@@ -2,7 +2,7 @@
 
 package io.quorate.sim.fault;
 
-/** Makes the calls that a script asks for by {@code write} and {@code read}. */
+/** Executes the {@code write} and {@code read} lines of a script. */
 public interface ScriptedClient {
 
   /** Submits a write of the given value. */

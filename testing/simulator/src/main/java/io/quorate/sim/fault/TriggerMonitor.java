@@ -20,7 +20,10 @@ final class TriggerMonitor {
   private final Consumer<Fault> injector;
   private final List<PendingFault> waiting = new ArrayList<>();
 
-  /** A pending fault, and the leader when it was armed, which {@code another} excludes. */
+  /**
+   * A fault that waits for its trigger. It records the leader at the time of arming, because the
+   * target {@code another} excludes that replica.
+   */
   private static final class PendingFault {
     final Fault fault;
     final Trigger trigger;

@@ -21,7 +21,7 @@ public final class CommandFailureTracker {
   private final Set<Integer> versionsWithSuccess = new TreeSet<>();
   private long failures;
 
-  /** Starts with no commands. */
+  /** Creates an empty tracker. */
   public CommandFailureTracker() {}
 
   void add(AppliedCommand applied, ExecutionLog log) {
@@ -34,7 +34,9 @@ public final class CommandFailureTracker {
     }
   }
 
-  /** Returns true if so many commands have thrown, and none succeeded, that chance is ruled out. */
+  /**
+   * Returns true if no command has succeeded and too many have thrown for this to be a coincidence.
+   */
   public boolean isConclusive() {
     return failures >= CONCLUSIVE_FAILURES && versionsWithSuccess.isEmpty();
   }

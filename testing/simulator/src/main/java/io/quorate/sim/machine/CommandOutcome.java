@@ -44,7 +44,10 @@ record CommandOutcome(
     return requests.equals(other.requests) ? null : "timer, effect or event";
   }
 
-  /** The JIT compiler drops the message of frequent exceptions, such as a null dereference. */
+  /**
+   * Compares two exception texts, allowing for a missing message. The JIT compiler drops the
+   * message of frequent exceptions, such as a null dereference.
+   */
   private static boolean isSameException(@Nullable String one, @Nullable String other) {
     if (one == null || other == null) {
       return one == null && other == null;

@@ -96,8 +96,8 @@ final class DivergenceAnalyzer {
         captured.close();
         return finding;
       }
-      // Apply to the copy first: if a clock tick separates it from the model, it also separates it
-      // from later copies.
+      // Apply to the copy first. If the clock ticks before the model runs, later copies also see a
+      // different time than this copy.
       ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
       ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
       if (!Arrays.equals(before, StateSerializer.written(captured))) {

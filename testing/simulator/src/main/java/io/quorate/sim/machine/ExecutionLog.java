@@ -71,7 +71,7 @@ final class ExecutionLog {
     return states.get(index);
   }
 
-  /** The command at an index; null if none was applied there. */
+  /** Returns the command applied at an index, or null if there is none. */
   @Nullable AppliedCommand at(long index) {
     return commands.get(index);
   }

@@ -10,19 +10,28 @@ import java.util.Locale;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Replays the start of the log with another default time zone or locale, as servers may have. */
+/**
+ * Replays the start of the log with a different default time zone or locale, since these can vary
+ * between servers.
+ */
 final class JvmDefaultsCheck {
-  /** Limits how long other threads see the changed locale. */
+  /**
+   * The number of commands to replay. It is small because other threads see the changed locale
+   * during the replay.
+   */
   private static final int COMMANDS_MAX = 256;
 
-  /** A difference must repeat this often, or it may come from randomness or a clock. */
+  /** How many times a difference must recur to rule out randomness or a clock as its cause. */
   private static final int REPETITIONS = 16;
 
-  /** The first two never have the same date, and the third differs in its minutes. */
+  /**
+   * The time zones to try. The first two never have the same date, and the third has a
+   * fractional-hour offset.
+   */
   private static final List<String> ZONES =
       List.of("Pacific/Kiritimati", "Pacific/Pago_Pago", "Asia/Kathmandu");
 
-  /** Has a decimal comma and its own case rules for the letter i. */
+  /** A locale with a decimal comma and its own case rules for the letter i. */
   private static final Locale TURKISH = Locale.forLanguageTag("tr-TR");
 
   /** Held for every replay, so that parallel checks neither see nor restore each other's values. */
@@ -40,7 +49,7 @@ final class JvmDefaultsCheck {
     this.commands = log.commands().stream().limit(COMMANDS_MAX).toList();
   }
 
-  /** Returns how the state machine depends on the default time zone; null if it does not. */
+  /** Returns a diagnosis if the state machine depends on the default time zone, otherwise null. */
   static @Nullable Diagnosis timeZone(Supplier<? extends StateMachine> factory, ExecutionLog log) {
     JvmDefaultsCheck check = new JvmDefaultsCheck(factory, log);
     for (String zone : ZONES) {
@@ -53,7 +62,7 @@ final class JvmDefaultsCheck {
     return null;
   }
 
-  /** Returns how the state machine depends on the default locale; null if it does not. */
+  /** Returns a diagnosis if the state machine depends on the default locale, otherwise null. */
   static @Nullable Diagnosis locale(Supplier<? extends StateMachine> factory, ExecutionLog log) {
     JvmDefaultsCheck check = new JvmDefaultsCheck(factory, log);
     synchronized (LOCK) {

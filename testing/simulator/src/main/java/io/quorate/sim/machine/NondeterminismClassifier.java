@@ -16,7 +16,10 @@ final class NondeterminismClassifier {
   private static final int PAIRS = 16;
   private static final int TRIES_MAX = 4 * PAIRS;
 
-  /** Longer than any system clock's tick. Limits the wait if the clock has stopped. */
+  /**
+   * The maximum wait for a clock tick, in case the clock has stopped. It exceeds the resolution of
+   * any system clock.
+   */
   private static final long STEP_NANOS_MAX = 100_000_000;
 
   private final LongSupplier millis;

@@ -16,15 +16,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Deploys new code by rolling restarts: to all replicas but one, back again, and then to all. The
- * replica that is left out is upgraded last, so the new version cannot become active while any
- * replica runs the old code.
+ * Deploys new code by rolling restarts. Upgrades all replicas but one, rolls them back, and then
+ * upgrades all replicas. The replica that is left out is upgraded last, so the new version cannot
+ * become active while any replica runs the old code.
  */
 final class RollingUpgrade {
   private static final long FAST_STEP_NANOS = 200_000_000;
   private static final int DOWNTIME_NANOS_MAX = 100_000_000;
 
-  /** A lost replica prevents the activation, so the wait for it is limited. */
+  /**
+   * The maximum number of steps to wait for the new version to activate. A lost replica can prevent
+   * activation.
+   */
   private static final int ACTIVATION_STEPS_MAX = 25;
 
   private static final int NEW_COMMANDS_KEPT = 256;
@@ -54,7 +57,8 @@ final class RollingUpgrade {
 
   /** Schedules the restarts over the first two thirds of the time. */
   void start(SimCluster cluster) {
-    // Sessions keep the texts of exceptions, and new code may write other bytes in the old format.
+    // Snapshots may differ: sessions store exception texts, and the new code may encode the old
+    // format differently.
     cluster.oracle().allowDifferentSnapshots();
     List<SimNode> order = new ArrayList<>(cluster.nodes());
     Collections.rotate(order, random.below(order.size()));
@@ -115,7 +119,10 @@ final class RollingUpgrade {
     return log.activeVersion() == upgrade.newVersion() || ++activationSteps > ACTIVATION_STEPS_MAX;
   }
 
-  /** A group without commands, or one that does not know all replicas, would upgrade too early. */
+  /**
+   * Returns true if the deployment can start. A group that has applied no commands, or does not
+   * know all its replicas yet, would upgrade too early.
+   */
   private boolean isEstablished(SimCluster cluster) {
     SimNode leader = cluster.leader();
     if (leader == null || !log.hasCommands()) {
@@ -133,7 +140,7 @@ final class RollingUpgrade {
     } else {
       upgraded.remove(node.id());
     }
-    if (node.isUp()) { // otherwise the fault that stopped it also starts it
+    if (node.isUp()) { // a replica that is down is restarted by the fault that stopped it
       node.crash();
       node.breakConnections(random);
       world.after(1_000_000L + random.below(DOWNTIME_NANOS_MAX), node::start);

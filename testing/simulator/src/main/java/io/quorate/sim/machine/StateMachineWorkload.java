@@ -82,7 +82,10 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     afterRollout(() -> clients.forEach(StateMachineClient::startLivenessCheck));
   }
 
-  /** Faults can delay an upgrade, and the clients must go on until they have used it. */
+  /**
+   * Runs the action after any upgrade has finished. Faults can delay the upgrade, and clients must
+   * keep running until they have used the new version.
+   */
   private void afterRollout(Runnable action) {
     if (rollout == null) {
       action.run();
@@ -146,7 +149,10 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
     }
   }
 
-  /** Looks for differences between servers and between versions, which a run may not show. */
+  /**
+   * Checks for behavior that depends on JVM defaults or on the code version, which the run itself
+   * may not expose.
+   */
   private @Nullable Diagnosis checkDeployment(boolean withLocale) {
     Diagnosis found = JvmDefaultsCheck.timeZone(setup.latest(), log);
     if (found == null && withLocale) {
@@ -165,7 +171,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
         finding = DivergenceAnalyzer.of(setup.latest(), log);
       }
       return finding;
-    } catch (RuntimeException e) { // from the user's code; it must not hide the run's own failure
+    } catch (RuntimeException e) { // an exception in user code must not hide the run's own failure
       return null;
     }
   }

@@ -8,8 +8,8 @@ import java.util.TimeZone;
 import java.util.function.Supplier;
 
 /**
- * A default time zone that differs for one thread only, so that tests that run in parallel keep
- * theirs. It relies on {@link TimeZone#getDefault} returning a clone of the installed zone.
+ * A default time zone that differs for one thread only, so that tests running in parallel are
+ * unaffected. It relies on {@link TimeZone#getDefault} returning a clone of the installed zone.
  */
 final class ThreadTimeZone extends TimeZone {
   private static final long serialVersionUID = 1L;

@@ -11,8 +11,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replays the commands of the old version on the old and the new code side by side. This names the
- * mistake behind a failed run, and finds those that a run survived because of its timing.
+ * Replays the commands of the old version on the old and the new code side by side. This identifies
+ * the incompatibility that failed a run, and finds incompatibilities that the run's timing did not
+ * expose.
  */
 final class UpgradeCheck {
   /** Snapshots are exchanged after each of the first commands, and then at this interval. */
@@ -64,7 +65,10 @@ final class UpgradeCheck {
     return commands.isEmpty() ? null : tryNewCommands(newCommands, commands.getLast());
   }
 
-  /** Applies those that a leader with the new code would log while the old version is active. */
+  /**
+   * Applies the new commands that a leader with the new code would log while the old version is
+   * active.
+   */
   private @Nullable Diagnosis tryNewCommands(List<byte[]> commands, AppliedCommand last) {
     long index = last.index();
     for (byte[] command : commands) {

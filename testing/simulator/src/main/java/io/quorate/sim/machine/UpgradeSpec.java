@@ -21,7 +21,7 @@ public final class UpgradeSpec {
   private final StateMachine newSample;
 
   /**
-   * Creates the description.
+   * Creates the specification of an upgrade.
    *
    * @param newCommands generates bytes or typed commands of the new code; null if there are none
    */
@@ -36,7 +36,7 @@ public final class UpgradeSpec {
     this.newSample = newCode.get();
   }
 
-  /** Returns why the deployment cannot work, whatever the commands are; null if it may. */
+  /** Returns the reason why the upgrade cannot work with any commands, or null if none is found. */
   public @Nullable String problem() {
     if (!oldSample.name().equals(newSample.name())) {
       return "name() is \""

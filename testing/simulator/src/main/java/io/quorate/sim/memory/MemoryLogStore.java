@@ -81,7 +81,10 @@ public final class MemoryLogStore implements LogStore {
       return headers.containsKey(slot);
     }
 
-    /** Overwrites the entry at a slot with another one; returns false if that is missing. */
+    /**
+     * Overwrites the entry at a slot with the entry at {@code other}. Returns false if there is no
+     * entry at {@code other}.
+     */
     public synchronized boolean misdirect(long slot, long other) {
       byte[] frame = frames.get(other);
       if (frame == null) {

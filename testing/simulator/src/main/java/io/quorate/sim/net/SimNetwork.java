@@ -26,9 +26,12 @@ public final class SimNetwork {
     void arrive(NodeId from, Frame frame);
   }
 
-  /** Sees each frame between replicas just before it arrives, and may keep it. */
+  /** Inspects each frame between replicas just before delivery, and may hold it back. */
   public interface Interceptor {
-    /** Returns true if it keeps the frame, to pass it to {@link SimNetwork#deliver} later. */
+    /**
+     * Returns true to hold the frame back. The interceptor then passes it to {@link
+     * SimNetwork#deliver} later.
+     */
     boolean keeps(NodeId from, NodeId to, Frame frame);
   }
 
@@ -139,7 +142,7 @@ public final class SimNetwork {
   /**
    * Sends a frame from one replica to another.
    *
-   * @param ahead whether it may arrive before what was sent earlier
+   * @param ahead whether the frame may overtake earlier frames
    */
   void send(NodeId from, NodeId to, Frame frame, boolean ahead) {
     Link link = link(from.value(), to.value());

@@ -91,8 +91,8 @@ public final class SimBucket {
   }
 
   /**
-   * Writes an object directly, as an operator could, or deletes it if {@code bytes} is null. For
-   * scenarios.
+   * Writes an object directly, as an operator could, or deletes it if {@code bytes} is null. Used
+   * by test scenarios.
    */
   public void plant(String key, byte @Nullable [] bytes) {
     if (bytes == null) {

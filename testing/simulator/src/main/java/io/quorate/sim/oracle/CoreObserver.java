@@ -50,7 +50,7 @@ public final class CoreObserver {
   private @Nullable Configuration configured;
   private @Nullable ReplicaStatus lastStatus;
 
-  /** Watches one incarnation of {@code node}. */
+  /** Creates an observer for one incarnation of {@code node}. */
   public CoreObserver(World world, Oracle oracle, NodeId node, List<ProtocolInvariant> invariants) {
     this.world = world;
     this.oracle = oracle;

@@ -10,9 +10,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no replica votes in a later epoch while a lease that it granted may hold. A stale
- * read also needs a quorum of such votes, a write and a read in the same interval, so this check
- * fails much sooner. A {@link ProtocolInvariant} reports the messages of its protocol to it.
+ * Checks that no replica votes in a later epoch while a lease that it granted may still be valid. A
+ * stale read also needs a quorum of such votes, a write and a read in the same interval, so this
+ * check fails much sooner. A {@link ProtocolInvariant} reports the messages of its protocol to this
+ * checker.
  *
  * <p>A replica grants a lease by answering a heartbeat round. The lease starts when the round first
  * leaves the leader, and is measured on the leader's clock.
@@ -58,7 +59,10 @@ public final class LeaseChecker {
     }
   }
 
-  /** Records that a replica gives up any lease of this epoch: it hands over, or campaigns. */
+  /**
+   * Records that a replica gives up any lease of this epoch, because it transfers leadership or
+   * starts an election.
+   */
   public void onRelease(NodeId node, long nodeEpoch) {
     if (node.equals(holder) && nodeEpoch >= epoch) {
       holder = null;

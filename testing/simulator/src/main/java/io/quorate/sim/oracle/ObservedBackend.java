@@ -17,7 +17,7 @@ public final class ObservedBackend extends ForwardingBackend {
   private final Consumer<ReplicaCore> made;
 
   /**
-   * Watches the cores of one incarnation of one replica.
+   * Creates a backend that observes the cores of one incarnation of one replica.
    *
    * @param made receives the core when it is created
    */

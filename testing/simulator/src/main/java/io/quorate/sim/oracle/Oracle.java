@@ -74,7 +74,7 @@ public final class Oracle {
   }
 
   /**
-   * Starts with the log of the group from which this one was recovered.
+   * Initializes the committed log from the group that this group was recovered from.
    *
    * @param log all entries from slot 1 on, including those that a snapshot covers
    * @param lastIndex the index after which commands continue
@@ -350,7 +350,7 @@ public final class Oracle {
     boolean conflict = false;
     for (Entry entry : discarded) {
       if (base != null && entry.slot() <= base.slot()) {
-        continue; // a snapshot takes its place, in the same write
+        continue; // the same write replaces the entry with a snapshot
       }
       conflict = true;
       Entry known = entry(entry.slot());

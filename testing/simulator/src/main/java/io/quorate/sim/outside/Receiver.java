@@ -133,7 +133,7 @@ public final class Receiver {
     refuses = true;
   }
 
-  /** Heals the receiver and sets the options of all effect types. For scenarios. */
+  /** Heals the receiver and sets the options of all effect types. Used by test scenarios. */
   public void begin(EffectOptions options) {
     heal();
     types.replaceAll((type, drawn) -> options);

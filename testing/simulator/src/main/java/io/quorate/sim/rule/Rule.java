@@ -13,25 +13,32 @@ import org.jspecify.annotations.Nullable;
  * the protocols, which {@code ./quorate sim --without} and the lab load.
  */
 public enum Rule {
-  /** Raft, §5.4.2: figure 8 of the paper. */
+  /**
+   * A leader counts replicas only for entries of its own term (Raft paper, §5.4.2 and Figure 8).
+   */
   OWN_TERM(
       "own-term",
       "Count only entries of your own term",
       "a leader commits an entry of an older term as soon as a majority has it",
       "raft"),
-  /** Raft, §5.4.1. */
+  /** Voters compare logs by last term before length (Raft paper, §5.4.1). */
   LAST_TERM(
       "last-term",
       "Prefer the later term to the longer log",
       "voters prefer the longest log, regardless of its last term",
       "raft"),
-  /** VRR, §4.2. */
+  /**
+   * A view change selects the log by last normal view before length (Viewstamped Replication
+   * Revisited, §4.2).
+   */
   LAST_NORMAL_VIEW(
       "last-normal-view",
       "Choose the log by view before length",
       "a new primary chooses the longest log, regardless of its view",
       "vsr"),
-  /** Applies to all protocols that keep their log on disks. */
+  /**
+   * Replicas acknowledge only durable state. Applies to all protocols that keep their log on disks.
+   */
   SYNC(
       "sync",
       "Promise only what is durable",
@@ -39,13 +46,15 @@ public enum Rule {
       "raft",
       "vsr",
       "paxos"),
-  /** Fences the previous leader. */
+  /** A new leader seals the previous epoch, which fences the previous leader. */
   SEAL(
       "seal",
       "Seal before taking over",
       "a new leader does not seal the old epoch, so the old leader's late writes still succeed",
       "s3"),
-  /** A 412 may be caused by the leader's own earlier attempt. */
+  /**
+   * The leader reads the object back after HTTP 412, which its own earlier attempt may have caused.
+   */
   READ_BACK(
       "read-back",
       "Read back what is unclear",
@@ -58,7 +67,7 @@ public enum Rule {
       "a leader commits each entry when its PUT succeeds, even though an earlier PUT may still"
           + " fail",
       "s3"),
-  /** Paxos Made Simple, P2c. */
+  /** A new leader proposes the accepted value with the highest ballot (Paxos Made Simple, P2c). */
   HIGHEST_BALLOT(
       "highest-ballot",
       "Propose what was accepted last",

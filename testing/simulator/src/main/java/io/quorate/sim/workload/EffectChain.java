@@ -26,7 +26,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
   private static final int STEP_BITS = 4;
   private static final int MILLIS_MAX = 30_000;
 
-  /** The first of the keys that only errands modify. Clients do not use them. */
+  /** The first of the keys that only effect chains modify. Clients do not use them. */
   private static final int FIRST_KEY = 2_000;
 
   private static final int DEPTH_SHIFT = 48;
@@ -62,7 +62,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
     record Emit(Effect effect, KvCommand command) implements Request {}
   }
 
-  /** Returns a random errand for a client command. */
+  /** Returns a random effect chain for a client command. */
   static EffectChain draw(SimRandom random) {
     int steps = 0;
     for (int i = 1 + random.below(STEPS_MAX); i > 0; i--) {
@@ -72,12 +72,12 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
     return new EffectChain(CommandSource.CLIENT, random.below(NAMES), steps, millis);
   }
 
-  /** Returns an errand that schedules a single timer. */
+  /** Returns an effect chain that schedules a single timer. */
   static EffectChain timer(int name, int millis) {
     return new EffectChain(CommandSource.CLIENT, name, Step.SCHEDULE.ordinal(), millis);
   }
 
-  /** Returns an errand that emits a single effect with the given ordering key. */
+  /** Returns an effect chain that emits a single effect with the given ordering key. */
   static EffectChain effect(int line) {
     return new EffectChain(CommandSource.CLIENT, line, Step.EMIT_IN_LINE.ordinal(), 0);
   }

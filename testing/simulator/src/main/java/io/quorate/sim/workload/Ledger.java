@@ -44,7 +44,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** How far a replica's clock may fall behind over the longest staleness bound. */
   private static final long CLOCK_SLACK_NANOS = 5_000_001;
 
-  /** The slack under the {@code drift} family, whose clocks run slow by up to 0.5%. */
+  /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
   private record AppliedOperation(long id, KvResult answer) {}
@@ -128,7 +128,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     world.tell(TraceKind.CALL, operation.client, null, operation.lazyDescription(), operation.id);
   }
 
-  /** Records how the future of a command ended. */
+  /** Records the result or failure of a command. */
   void ended(Operation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
       done(operation, receipt.index(), KvResult.decode(receipt.result()));

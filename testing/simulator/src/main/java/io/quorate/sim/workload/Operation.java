@@ -45,7 +45,10 @@ final class Operation {
   /** The ID in the history, or negative if the operation is not recorded there. */
   int historyId = -1;
 
-  /** Whether it repeats the ticket of another operation, and so has the same id and effect. */
+  /**
+   * Whether this operation resubmits the ticket of another operation, and so has the same id and
+   * effect.
+   */
   boolean repetition;
 
   Status status = Status.OPEN;
@@ -76,7 +79,7 @@ final class Operation {
     this.knownIndex = knownIndex;
   }
 
-  /** Returns the operation of a client that repeats this one's ticket. */
+  /** Returns the operation in which another client resubmits this operation's ticket. */
   Operation repeatedBy(String other, long nanos) {
     Operation again = new Operation(other, id, command, null, key, 0, false, 0, nanos, knownIndex);
     again.repetition = true;

@@ -14,7 +14,10 @@ import io.quorate.sim.world.World;
 final class SettingsRandomizer {
   private static final long MILLI = 1_000_000;
 
-  /** Leaves space for the runtime's own commands, such as the answers to effects. */
+  /**
+   * The smallest command size limit. The runtime's own commands, such as effect responses, must
+   * still fit.
+   */
   private static final int COMMAND_BYTES_MIN = 128;
 
   private final World world;
@@ -23,7 +26,10 @@ final class SettingsRandomizer {
   private final SimRandom random;
   private boolean stopped;
 
-  /** Must be created before the replicas start, because they read their limits then. */
+  /**
+   * Randomizes the settings. Call this before the replicas start, because they read their limits at
+   * startup.
+   */
   SettingsRandomizer(World world, SimCluster cluster, WorkloadOptions options) {
     this.world = world;
     this.cluster = cluster;

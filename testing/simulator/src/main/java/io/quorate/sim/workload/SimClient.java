@@ -279,7 +279,10 @@ final class SimClient {
     withoutSession(command, log::submitIdempotent);
   }
 
-  /** Submits under the epoch of the last receipt, which may have ended since. */
+  /**
+   * Submits a command that is valid only in the epoch of the last receipt. That epoch may already
+   * have ended.
+   */
   private void underEpoch() {
     world.coverage().hit("submitted.under an epoch");
     long id = nextId();

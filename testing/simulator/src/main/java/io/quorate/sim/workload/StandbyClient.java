@@ -10,14 +10,17 @@ import io.quorate.sim.world.World;
 import java.time.Duration;
 
 /**
- * A client that repeats the tickets of other clients. It does so before or after they have their
- * answer, like a standby process that wrongly believes that the primary is dead.
+ * A client that resubmits the tickets of other clients, before or after those clients get a
+ * response. It acts like a standby process that wrongly considers the primary dead.
  */
 final class StandbyClient {
   private static final String NAME = "standby";
   private static final long MILLI = 1_000_000;
 
-  /** Short pauses, so that it skips missing commands while their client still waits for them. */
+  /**
+   * Options with short retry delays, so that the standby skips missing commands while the original
+   * client is still waiting for them.
+   */
   private static final ClientOptions OPTIONS =
       new ClientOptions(
           Duration.ofSeconds(5),
@@ -43,7 +46,7 @@ final class StandbyClient {
     this.random = world.random(NAME);
   }
 
-  /** Stores the ticket of an operation, and repeats it after a random delay. */
+  /** Stores the ticket of an operation, and resubmits it after a random delay. */
   void keep(Operation operation, byte[] ticket) {
     world.after(random.logBetween(MILLI, 5_000 * MILLI), () -> repeat(operation, ticket));
   }

@@ -12,15 +12,15 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the state machine, and checks that it gets exactly the events of the log, in order. It
- * polls, because nothing may block in the simulator.
+ * A client that watches the state machine and checks that the watch delivers exactly the events of
+ * the log, in order. It polls, because nothing may block in the simulator.
  */
 final class WatchClient {
   private static final long POLL_MEAN_NANOS = 50_000_000;
 
   /**
-   * Chance that it resumes with a new watch after an event. It never does so without progress: a
-   * new watch starts its search for a useful replica from the beginning.
+   * The probability of reopening the watch after an event. The watch is never reopened without
+   * progress, because a new watch restarts the search for a usable replica.
    */
   private static final double REOPEN_RATE = 0.01;
 
@@ -30,11 +30,11 @@ final class WatchClient {
   private final SimRandom random;
   private Watch watch;
 
-  // The position of the first event that it has not seen.
+  // The position of the next expected event.
   private long index = 1;
   private int ordinal;
 
-  /** The last index whose events it must see before the run ends. */
+  /** The last index whose events this client must receive before the run ends. */
   private long targetIndex = Long.MAX_VALUE;
 
   WatchClient(World world, ReplicatedLog log, PublishedEvents events) {
@@ -49,12 +49,14 @@ final class WatchClient {
     world.after(1_000 + random.exponential(POLL_MEAN_NANOS), this::poll);
   }
 
-  /** Makes it stop once it has seen the events that are published by now. */
+  /** Stops this client once it has received all events published so far. */
   void stop() {
     targetIndex = events.lastIndex();
   }
 
-  /** Describes the event that it still has to see, or returns null if there is none. */
+  /**
+   * Describes the event that this client is still waiting for, or returns null if there is none.
+   */
   @Nullable String waiting() {
     Event next = events.firstFrom(index, ordinal);
     return next == null || next.index() > targetIndex
