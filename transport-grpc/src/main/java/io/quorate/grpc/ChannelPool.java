@@ -77,8 +77,8 @@ public final class ChannelPool {
   }
 
   /**
-   * Returns a handle to the pooled connection. If there is none, pools {@code made}, or returns
-   * null if that is null.
+   * Returns a handle to the pooled connection. If there is none, adds {@code made} to the pool, or
+   * returns null if {@code made} is null.
    */
   private synchronized @Nullable ManagedChannel acquire(
       Endpoint endpoint, @Nullable ManagedChannel made) {

@@ -26,7 +26,10 @@ public final class DrainLoop {
     this.abort = abort;
   }
 
-  /** Drains on the event loop, if there is one yet. Requests that arrive before then are merged. */
+  /**
+   * Schedules a drain on the event loop, unless the loop is null. Requests made before the drain
+   * runs are coalesced.
+   */
   public void schedule(@Nullable Executor eventLoop) {
     if (eventLoop != null && !scheduled.getAndSet(true)) {
       eventLoop.execute(() -> {
@@ -46,7 +49,7 @@ public final class DrainLoop {
       try {
         write.run();
       } catch (Throwable e) {
-        fail(e); // Otherwise the counter stays above 0, and the stream hangs while it looks alive.
+        fail(e); // Rethrowing would leave the counter above 0, and the stream would hang silently.
       }
       seen = requests.addAndGet(-seen);
     } while (seen != 0);

@@ -145,8 +145,8 @@ public final class EventLoops {
   }
 
   /**
-   * Stops the threads for good, in a process that is about to exit. Otherwise the JVM waits 300 ms
-   * for them, because they are blocked in native code.
+   * Stops the threads permanently, in a process that is about to exit. Otherwise the JVM waits 300
+   * ms for them, because they are blocked in native code.
    */
   public void shutDown() {
     boolean unused =

@@ -28,7 +28,9 @@ public record AccessRules(
     rights = Map.copyOf(rights);
   }
 
-  /** Returns true if a certificate may operate the group, and so change its members. */
+  /**
+   * Returns true if a certificate has the {@code operate} right, which includes membership changes.
+   */
   public boolean mayOperate(CertificateNames certificate) {
     return of(certificate.all()) == AccessLevel.OPERATE;
   }

@@ -75,8 +75,8 @@ public record CertificateNames(Set<String> all) {
   }
 
   /**
-   * Returns true if a replica may use this certificate. For a member, it must name the replica or
-   * the host of its address. Any other replica must share the certificate of a member.
+   * Returns true if a replica may use this certificate. For a member, the certificate must name the
+   * replica or the host of its address. Any other replica must share the certificate of a member.
    */
   public boolean matchesReplica(NodeId replica, SortedMap<NodeId, Endpoint> members) {
     Endpoint listens = members.get(replica);

@@ -210,7 +210,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
   }
 
-  /** Sends the group of the following session commands, if it differs from the last one. */
+  /** Sends the group ID for the session commands that follow, unless it equals the last ID sent. */
   private RecordSender.OfferResult announce(@Nullable GroupIdentity openedIn) {
     if (openedIn == null || openedIn.value() == announced) {
       return RecordSender.OfferResult.ACCEPTED;

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Batches records from multiple threads into frames and writes them to one stream. Writes are
  * serialized and respect flow control.
  *
- * <p>Once the pump is open, the stream's event loop sends the frames. All records queued by the
+ * <p>Once the sender is open, the stream's event loop sends the frames. All records queued by the
  * time the loop runs are sent together, regardless of the number of flushes. Batches therefore grow
  * when the loop is busy or the link is slow, but a flushed record never waits for a batch to fill.
  *
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class RecordSender {
   private static final int SPARE_FRAMES_MAX = 2;
 
-  /** The stream operations that the pump needs. Called by one thread at a time. */
+  /** The stream operations that the sender needs. Called by one thread at a time. */
   public interface FrameSink {
     /** Returns true if the stream can accept a frame without excessive buffering. */
     boolean isReady();
@@ -72,7 +72,7 @@ public final class RecordSender {
   private boolean closed; // accessed only in the drain loop
 
   /**
-   * Creates a pump that sends only the handshake until it is opened.
+   * Creates a sender that sends only the handshake until it is opened.
    *
    * @param frameBytes the size at which a frame is sent without a flush
    * @param bytesMax the queue limit; a larger record is accepted if the queue is empty

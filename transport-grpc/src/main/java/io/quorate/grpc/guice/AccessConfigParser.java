@@ -30,7 +30,10 @@ final class AccessConfigParser {
 
   private AccessConfigParser() {}
 
-  /** Whether a replica needs a certificate that names it, or may use any that the CA has signed. */
+  /**
+   * Whether a replica's certificate must contain its name, or may be any certificate signed by the
+   * CA.
+   */
   private enum PeerCertificatePolicy {
     NAMED,
     ANY

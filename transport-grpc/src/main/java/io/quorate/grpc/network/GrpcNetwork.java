@@ -191,7 +191,8 @@ public final class GrpcNetwork implements Network {
       try {
         server.drainClients().get(DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        // The remaining calls fail when the connections close, commands with an unknown outcome.
+        // The remaining calls fail when the connections close. Commands then have an unknown
+        // outcome.
         return;
       } catch (ExecutionException e) {
         throw new IllegalStateException("unexpected failure while draining client connections", e);

@@ -21,7 +21,7 @@ import java.util.TreeMap;
  * Carries messages between the replicas of a group over gRPC.
  *
  * <p>Each pair of replicas shares one bidirectional stream, dialed by the replica whose name sorts
- * first. If it does not connect for a while, the other replica dials, because that replica's
+ * first. If no connection arrives for a while, the other replica dials instead, because its own
  * address may have changed without all members knowing yet. It dials immediately if {@link
  * #members} provides the peer's address. The stream starts with a handshake. If the group, version
  * or settings do not match, both replicas log the problem once and retry slowly (see {@link

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Checks that a peer's certificate belongs to a replica, if the access rules require it.
  *
  * <p>A lagging replica may not know a new member yet. The peer's own claim proves nothing, since
- * every client also has a certificate that names it, so the known members are asked to confirm. If
- * none of them remains, an operator can grant the certificate the {@code operate} right.
+ * every client also has a certificate that names it, so the known members are asked to confirm the
+ * peer's membership. If none of them remains, an operator can grant the certificate the {@code
+ * operate} right.
  */
 final class PeerAuthenticator {
   private static final CompletableFuture<Optional<ConnectionProblem>> VALID =
@@ -71,7 +72,10 @@ final class PeerAuthenticator {
     }
   }
 
-  /** Shares a lookup that is in flight, so that unknown peers cannot multiply the requests. */
+  /**
+   * Asks the known members for their member lists. Reuses a lookup that is in flight, so that
+   * unknown peers cannot cause a flood of requests.
+   */
   private synchronized List<CompletableFuture<Optional<ServerInfo>>> askMembers(
       SortedMap<NodeId, Endpoint> known) {
     if (lookup.stream().allMatch(CompletableFuture::isDone)) {

@@ -31,7 +31,10 @@ final class PeerRegistry {
   private boolean started; // guarded by this
   private boolean closed; // guarded by this
 
-  /** Starts with the configured members, until the replica reports a different membership. */
+  /**
+   * Creates a registry that uses the configured members, until the replica reports a different
+   * membership.
+   */
   PeerRegistry(PeerConfig config, ChannelPool channels, PeerInbox inbox, TransportStats stats) {
     this.channels = channels;
     this.config = config;
@@ -73,7 +76,8 @@ final class PeerRegistry {
   /**
    * Dials the unconnected members whose address the group has announced, instead of waiting for
    * them to dial. They may not know this replica even if it is in their configuration: S3 replicas
-   * forget a member that shuts down, and on its return it would replace a leader it cannot hear.
+   * forget a member that shuts down, so after a restart that member would get no heartbeats and
+   * depose a healthy leader.
    */
   private void dialAnnouncedMembers() {
     for (Member member : latest) {

@@ -31,7 +31,8 @@ final class PeerStream {
   static final int READY_BELOW_BYTES = 256 << 10;
 
   /**
-   * The amount of regular data above which it would delay priority messages sent with or after it.
+   * The number of bytes of regular messages above which priority messages would be delayed behind
+   * them.
    */
   private static final int CONGESTION_BYTES = 64 << 10;
 

@@ -262,7 +262,8 @@ final class SharedServerPort {
         String name, ServerMethodDefinition<Q, R> any, Metadata headers) {
       String group = GroupHeader.read(headers);
       ServiceRegistry services = group == null ? null : groups.get(group);
-      // For an unknown group, any other group's handshake reports the mismatch.
+      // If the group is unknown, route the call to any group, whose handshake then reports the
+      // mismatch.
       return services == null ? any : (ServerMethodDefinition<Q, R>) services.method(name);
     }
 
