@@ -13,7 +13,7 @@ import java.util.Locale;
 final class CompareProgress implements Comparison.Progress, AutoCloseable {
   private static final int BAR_WIDTH = 20;
 
-  /** A line that wraps cannot be redrawn. */
+  /** The maximum line width. A line that wraps cannot be redrawn. */
   private static final int LINE_WIDTH = 79;
 
   private static final String CLEAR_LINE = "\r\033[K";

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * The number and length of the rounds of {@code compare}. A baseline provides the defaults, if
- * there is one.
+ * The number and length of the rounds of {@code compare}. If a baseline is given, it provides the
+ * defaults.
  */
 final class RoundOptions {
   private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);

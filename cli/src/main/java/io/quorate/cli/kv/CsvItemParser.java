@@ -24,7 +24,9 @@ final class CsvItemParser implements ItemParser {
   private static final List<Character> SEPARATORS = List.of(',', ';', '\t');
   private static final int TITLE_LINES_MAX = 20;
 
-  /** Maximum cell length. A longer cell fits no command and probably lacks a closing quote. */
+  /**
+   * Maximum cell length. A longer cell cannot fit in a command and probably lacks a closing quote.
+   */
   private static final int CELL_CHARS_MAX = 1 << 24;
 
   private static final int END = -1;

@@ -68,7 +68,10 @@ public final class KvCommands extends CommandGroup {
       out().println(json ? object.toString() : text);
     }
 
-    /** Prints the reason, or with {@code --json} the object if there is one. Returns status 1. */
+    /**
+     * Prints the reason for a failure and returns exit status 1. With {@code --json}, prints only
+     * {@code object}, or nothing if it is null.
+     */
     int fail(String reason, @Nullable ObjectNode object) {
       if (!json) {
         err().println("quorate: " + reason);

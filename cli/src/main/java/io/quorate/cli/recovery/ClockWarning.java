@@ -7,14 +7,18 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** Warns when a recovery, whose numbering depends on the time, runs with a clock that is behind. */
+/**
+ * Warns if the local clock is behind during a recovery, which derives the new indexes from the
+ * time.
+ */
 final class ClockWarning {
   private static final Duration SKEW_MAX = Duration.ofMinutes(1);
 
   private ClockWarning() {}
 
   /**
-   * Prints a warning to standard error if the recovery seems to happen before its data was written.
+   * Prints a warning to standard error if the current time is earlier than the time at which the
+   * data was written.
    *
    * @param data a description of the data, for the message
    */

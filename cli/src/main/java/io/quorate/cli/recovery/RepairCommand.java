@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code quorate admin repair}: gives a diverged replica the state of a healthy peer. */
+/**
+ * {@code quorate admin repair}: replaces a diverged replica's state with that of a healthy peer.
+ */
 @Command(
     name = "repair",
     description = "Replaces the state of a stopped, diverged replica with that of a healthy peer.",

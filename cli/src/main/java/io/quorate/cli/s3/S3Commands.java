@@ -185,7 +185,7 @@ public final class S3Commands extends CommandGroup {
       return report.passed() ? 0 : 1;
     }
 
-    /** Prints the requirement that is being probed, because the races take a while. */
+    /** Prints the requirement that is being probed, because the concurrency checks take a while. */
     private void printProgress(StoreRequirement requirement) {
       err()
           .printf(

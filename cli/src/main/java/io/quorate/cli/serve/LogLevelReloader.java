@@ -28,7 +28,7 @@ final class LogLevelReloader {
   private long changed;
 
   /**
-   * Starts with the level that the file currently specifies.
+   * Creates a reloader with the level that the file currently specifies.
    *
    * @param reader reloads the settings from the file
    */

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.ReplicaStatus;
  * replay of the log may still halt the replica.
  */
 final class ReadinessCheck {
-  /** The end of the log when a leader was first known; -1 before that. */
+  /** The last slot of the log when the replica first learned of a leader, or -1 until then. */
   private long targetSlot = -1;
 
   /** Returns true if the replica serves clients and has applied the log that it started with. */

@@ -26,12 +26,14 @@ final class MutantClassLoader extends ClassLoader {
     super(NAME, parent);
   }
 
-  /** Returns true if this code is already running in the class loader with the copies. */
+  /** Returns true if this code is already running in a {@code MutantClassLoader}. */
   static boolean isActive() {
     return NAME.equals(MutantClassLoader.class.getClassLoader().getName());
   }
 
-  /** Lists the rules, or reruns the command with the copies. Returns the exit status. */
+  /**
+   * Lists the rules, or reruns the command in a {@code MutantClassLoader}. Returns the exit status.
+   */
   static int run(String rule, CommandSpec command) {
     if (rule.equals("list")) {
       PrintWriter out = command.commandLine().getOut();

@@ -160,7 +160,7 @@ public final class SimCommand extends Subcommand {
   @Option(names = "--json", description = "Print one JSON object per seed.")
   private boolean json;
 
-  /** Uses all backends on the class path that provide a simulator plugin. */
+  /** Creates the command with all backends on the class path that provide a simulator plugin. */
   SimCommand() {
     this(
         ServiceLoader.load(SimPlugin.class, SimCommand.class.getClassLoader()).stream()
@@ -168,7 +168,7 @@ public final class SimCommand extends Subcommand {
             .collect(Collectors.toMap(SimBackend::name, backend -> backend)));
   }
 
-  /** Uses the given backends, keyed by name. */
+  /** Creates the command with the given backends, keyed by name. */
   SimCommand(Map<String, SimBackend> backends) {
     this.backends = new TreeMap<>(backends);
   }

@@ -222,14 +222,18 @@ public final class StatusCommand extends Subcommand {
     return table;
   }
 
-  /** Returns "-" for a replica of an earlier release, which reports no versions. */
+  /**
+   * Returns a version from the report, or "-" if the replica runs an earlier release that reports
+   * none.
+   */
   private static String version(ReplicaReport report, String counter) {
     Long version = report.counters().get(counter);
     return version == null ? "-" : version.toString();
   }
 
   /**
-   * Returns the health text, followed by the reason for the role unless it already ends with that.
+   * Returns the health text, followed by the reason for the role unless the text already ends with
+   * that reason.
    */
   private static String health(ReplicaReport report) {
     String reason = report.protocol().roleReason();

@@ -2,7 +2,7 @@
 
 package io.quorate.cli.support;
 
-/** A command that only has subcommands. Without one, it prints its help. */
+/** A command that only has subcommands. If no subcommand is given, it prints its help. */
 public abstract class CommandGroup extends Subcommand {
   @Override
   public final Integer call() {

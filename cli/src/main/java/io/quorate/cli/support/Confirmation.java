@@ -8,7 +8,7 @@ import java.io.InputStreamReader;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 
-/** Asks the operator before a step that cannot be undone. */
+/** Asks the operator for confirmation before a step that cannot be undone. */
 public final class Confirmation {
   private Confirmation() {}
 

@@ -70,7 +70,7 @@ public final class GroupOptions {
     private @Nullable String connect;
   }
 
-  /** Connects; the caller closes the client. */
+  /** Connects to the group. The caller must close the returned client. */
   public QuorateClient connect() {
     // The option accepts zero, but ClientSettings does not.
     Duration limit = timeout.isZero() ? Duration.ofNanos(1) : timeout;

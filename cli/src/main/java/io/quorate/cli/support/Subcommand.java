@@ -29,7 +29,10 @@ public abstract class Subcommand implements Callable<Integer> {
     return spec.commandLine().getErr();
   }
 
-  /** Runs an action on SIGTERM or SIGINT, and returns a latch that opens after it. */
+  /**
+   * Runs an action on SIGTERM or SIGINT, and returns a latch that is released when the action has
+   * finished.
+   */
   protected static CountDownLatch onShutdown(Runnable action, String threadName) {
     CountDownLatch done = new CountDownLatch(1);
     Runnable hook =
