@@ -21,7 +21,10 @@ import java.nio.file.Path;
 public final class AccountsMain {
   private AccountsMain() {}
 
-  /** Takes the data directory and the listen address: {@code data 127.0.0.1:7101}. */
+  /**
+   * Runs the sample. The arguments are the data directory and the listen address: {@code data
+   * 127.0.0.1:7101}.
+   */
   public static void main(String[] arguments) {
     run(Path.of(arguments[0]), arguments[1], System.out);
   }

@@ -13,7 +13,10 @@ public final class Service {
 
   private Service() {}
 
-  /** Takes the configuration of the group, and the name of the service. */
+  /**
+   * Starts the service. The arguments are the configuration of the group, and the name of the
+   * service.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     GroupConfig group = GroupConfig.load(Path.of(arguments[0]), Map.of());
     try (QuorateClient client = QuorateClient.connect(group);

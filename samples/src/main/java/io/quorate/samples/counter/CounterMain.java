@@ -19,7 +19,10 @@ import java.nio.file.Path;
 public final class CounterMain {
   private CounterMain() {}
 
-  /** Takes the configuration file and the node: {@code samples/conf/raft-1.conf n1}. */
+  /**
+   * Runs the sample. The arguments are the configuration file and the node: {@code
+   * samples/conf/raft-1.conf n1}.
+   */
   public static void main(String[] arguments) {
     run(Path.of(arguments[0]), NodeId.of(arguments[1]), System.out);
   }

@@ -22,7 +22,10 @@ import java.nio.file.Path;
 public final class ShopMain {
   private ShopMain() {}
 
-  /** Takes the backend, the data directory and the address: {@code raft data 127.0.0.1:7101}. */
+  /**
+   * Runs the sample. The arguments are the backend, the data directory and the address: {@code raft
+   * data 127.0.0.1:7101}.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     if (arguments.length != 3) {
       throw new IllegalArgumentException("usage: ShopMain raft|vsr|paxos|s3 DIRECTORY HOST:PORT");

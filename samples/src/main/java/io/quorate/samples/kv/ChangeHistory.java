@@ -13,7 +13,10 @@ final class ChangeHistory {
   static final int CHANGES_MAX = 8192;
   static final long CHARACTERS_MAX = 4L << 20;
 
-  /** A recovery skips about a million indexes per second elapsed since the previous recovery. */
+  /**
+   * The smallest index gap that indicates a recovery. A recovery skips about a million indexes per
+   * second elapsed since the previous recovery.
+   */
   private static final long SKIPPED_MIN = 500_000;
 
   private final ArrayDeque<Change> changes = new ArrayDeque<>();

@@ -100,7 +100,10 @@ public final class KvClient implements AutoCloseable {
     return ask(new KvQuery.Scan(prefix, after, limit), consistency, Page.class);
   }
 
-  /** Reads what changed after a revision; pass {@link Changes#upTo} for the next ones. */
+  /**
+   * Reads the changes after a revision. For the next page, pass {@link Changes#upTo} as {@code
+   * since}.
+   */
   public CompletableFuture<Changes> changes(
       String prefix, long since, int limit, ReadConsistency consistency) {
     return ask(new KvQuery.ChangesSince(prefix, since, limit), consistency, Changes.class);

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 public final class LockReplica {
   private LockReplica() {}
 
-  /** Takes the configuration file and the node ID. */
+  /** Starts a replica. The arguments are the configuration file and the node ID. */
   public static void main(String[] arguments) throws InterruptedException {
     QuorateConfig config = QuorateConfig.load(Path.of(arguments[0]), NodeId.of(arguments[1]));
     QuorateNode node = QuorateNode.start(config, new LockService());

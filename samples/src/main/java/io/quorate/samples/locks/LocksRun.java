@@ -21,7 +21,9 @@ public final class LocksRun {
     this.run = run;
   }
 
-  /** Takes the sample's directory and the options of {@code run.sh}. */
+  /**
+   * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
+   */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new LocksRun(run).runScenario()));
   }

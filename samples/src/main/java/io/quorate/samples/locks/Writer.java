@@ -26,7 +26,7 @@ public final class Writer {
 
   private Writer() {}
 
-  /** Takes the configuration and the address of the storage. */
+  /** Starts a writer. The arguments are the configuration and the address of the storage. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
     URI storage = URI.create(arguments[1]);
     HttpClient http = HttpClient.newHttpClient();

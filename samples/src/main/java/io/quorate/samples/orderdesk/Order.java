@@ -19,7 +19,7 @@ public record Order(String id, long cents, State state, long heldUntilNanos, Str
     EXPIRED,
     /** Accepted by the customer. The payment is in progress. */
     ACCEPTED,
-    /** The provider has charged for it. */
+    /** The provider has charged for the order. */
     PAID,
     /** The provider declined the payment. */
     DECLINED

@@ -27,7 +27,10 @@ public final class OrderDeskReplica {
 
   private OrderDeskReplica() {}
 
-  /** Takes the configuration, the node, and the address of the payment provider. */
+  /**
+   * Starts a replica. The arguments are the configuration, the node, and the address of the payment
+   * provider.
+   */
   public static void main(String[] arguments) throws InterruptedException {
     QuorateConfig config = QuorateConfig.load(Path.of(arguments[0]), NodeId.of(arguments[1]));
     QuorateNode node =

@@ -45,7 +45,9 @@ public final class OrderDeskRun {
     this.port = run.freePort();
   }
 
-  /** Takes the sample's directory and the options of {@code run.sh}. */
+  /**
+   * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
+   */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new OrderDeskRun(run).runScenario()));
   }

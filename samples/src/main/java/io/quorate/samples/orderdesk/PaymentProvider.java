@@ -28,7 +28,7 @@ public final class PaymentProvider {
     this.ledger = ledger;
   }
 
-  /** Takes the listen port and the ledger file. */
+  /** Starts the provider. The arguments are the listen port and the ledger file. */
   public static void main(String[] arguments) throws IOException {
     PaymentProvider provider = new PaymentProvider(PaymentLedger.open(Path.of(arguments[1])));
     InetSocketAddress address =

@@ -36,7 +36,9 @@ public final class QueueRun {
     this.run = run;
   }
 
-  /** Takes the sample's directory and the options of {@code run.sh}. */
+  /**
+   * Runs the sample. The arguments are the sample's directory and the options of {@code run.sh}.
+   */
   public static void main(String[] arguments) {
     System.exit(Run.of(List.of(arguments), System.out, run -> new QueueRun(run).runScenario()));
   }

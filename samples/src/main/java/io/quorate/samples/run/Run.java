@@ -155,7 +155,7 @@ public final class Run implements AutoCloseable {
     return child;
   }
 
-  /** Kills all its processes and deletes their files. */
+  /** Kills all child processes and deletes their files. */
   @Override
   public void close() {
     synchronized (children) {
