@@ -228,7 +228,7 @@ final class DirectoryStorage implements ContentStorage {
     try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       properties.load(in);
     } catch (IllegalArgumentException e) {
-      return false; // truncated, so its object was never published
+      return false; // the metadata file is truncated, so its object was never published
     }
     String key = properties.getProperty("key", "");
     StoredObject object = objects.get(key);
@@ -352,7 +352,7 @@ final class DirectoryStorage implements ContentStorage {
         Files.deleteIfExists(metadataFile(key, old));
       }
     } catch (IOException e) {
-      // It belongs to no object, and the next start deletes it.
+      // No object refers to the file, and it is deleted at the next start.
     }
   }
 

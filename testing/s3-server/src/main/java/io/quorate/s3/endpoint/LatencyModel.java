@@ -6,13 +6,13 @@ import java.util.random.RandomGenerator;
 
 /**
  * A model of the delay of S3 requests: log-normal with a given median and p99, for any object size.
- * The numbers are our own choice within the ranges that Amazon describes. Others report higher
- * ones, see {@code docs/object-stores.md}.
+ * The numbers are our own choice within the ranges that Amazon describes. Third parties report
+ * higher latencies; see {@code docs/object-stores.md}.
  */
 public enum LatencyModel {
   /** No added latency. */
   NONE(0, 0, 0, 0),
-  /** Models S3 Standard: tens of milliseconds, tails of 100 to 200. */
+  /** Models S3 Standard: tens of milliseconds, with a tail latency of 100 to 200 ms. */
   STANDARD(20, 120, 30, 160),
   /** Models S3 Express One Zone: single-digit milliseconds. */
   EXPRESS(4, 10, 5, 14);
