@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 
 /** Waits in real time for other threads and processes, and fails the test after a timeout. */
 public final class Await {
-  /** Long enough for a busy machine, so that only a failing test reaches it. */
+  /**
+   * The default timeout. It is long enough that only a failing test reaches it, even on a busy
+   * machine.
+   */
   public static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private Await() {}
@@ -51,7 +54,7 @@ public final class Await {
     }
   }
 
-  /** Returns false after the timeout or an interrupt. */
+  /** Polls until the condition holds. Returns false after the timeout or an interrupt. */
   static boolean poll(Duration timeout, long intervalNanos, BooleanSupplier condition) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!condition.getAsBoolean()) {

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * The part of {@link LogStoreContract} that damages stored bytes. A store never returns damaged
- * data, identifies it by the copy of its header, and accepts a repair.
+ * The part of {@link LogStoreContract} that damages stored bytes. A store must never return a
+ * damaged entry. It must identify the entry by its header copy and accept a repair.
  */
 public abstract class DamagedLogContract {
   final LogFixture log = LogFixture.empty();

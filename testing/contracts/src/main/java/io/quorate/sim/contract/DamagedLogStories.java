@@ -57,9 +57,9 @@ public final class DamagedLogStories {
 
   /**
    * An old leader replaces its uncommitted entries, and then its disk loses that truncation and all
-   * later writes to the log. It must recover from its peers and apply none of the revived entries.
-   * Runs with a revived log that is longer and one that is shorter than the lost one, and with a
-   * snapshot that is newer than the revived entries.
+   * later writes to the log. The replica must recover from its peers and apply none of the revived
+   * entries. Runs with a revived log that is longer and one that is shorter than the lost one, and
+   * with a snapshot that is newer than the revived entries.
    *
    * @param backend returns the backend for each new group
    */
@@ -141,7 +141,10 @@ public final class DamagedLogStories {
     return old;
   }
 
-  /** After the first start the store no longer reports the loss; only the hard state does. */
+  /**
+   * Starts the replica the given number of times and checks that it recovers. After the first
+   * start, the loss is recorded only in the hard state, and the store no longer reports it.
+   */
   private static void recover(Scenario s, SimNode node, int starts) {
     s.isolate(node);
     for (int i = 0; i < starts; i++) {

@@ -90,7 +90,7 @@ final class DisasterClients {
     writers.forEach(writer -> writer.renew = true);
   }
 
-  /** Returns true once all writers have written, and the watcher reads, in the current group. */
+  /** Returns true once the current group has served all writers and the watcher. */
   boolean allServed() {
     return writers.stream()
             .allMatch(writer -> writer.servedAfterRecoveries == recoveryFloors.size())
@@ -136,7 +136,7 @@ final class DisasterClients {
 
   /**
    * Checks a fencing token. A call that began before the last recovery may get its original index
-   * again, but no index may ever be acknowledged for two things.
+   * again, but no index may ever be acknowledged for two different operations.
    */
   private void checkIndex(long index, String what, boolean begunInThisGroup) {
     String other = acknowledged.putIfAbsent(index, what);

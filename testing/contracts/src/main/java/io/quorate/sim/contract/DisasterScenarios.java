@@ -16,7 +16,10 @@ public interface DisasterScenarios {
   /** Returns the backend under test. */
   SimBackend backend();
 
-  /** Returns how a group is restored into a bucket; null if the log is on the replicas' disks. */
+  /**
+   * Returns the procedure that restores a group into a bucket, or null if the log is on the
+   * replicas' disks.
+   */
   default DisasterSimulation.@Nullable BucketRestore bucketRestore() {
     return null;
   }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks how a group handles a state machine that diverges, crashes or is upgraded. Each test
- * starts with three replicas and a sum of 1. A halt that a test does not expect fails it.
+ * starts with three replicas and a sum of 1. An unexpected halt fails the test.
  */
 public interface DivergenceContract {
   /** Returns the backend under test. */

@@ -17,7 +17,10 @@ import java.util.stream.Stream;
  * takes the port of a replica that has not started yet or is restarting.
  */
 public final class FreePorts {
-  /** A port that was returned earlier may be unbound while its replica starts or restarts. */
+  /**
+   * The ports returned so far. They are never reused, because a port looks free while its replica
+   * is starting or restarting.
+   */
   private static final Set<Integer> RETURNED = ConcurrentHashMap.newKeySet();
 
   private FreePorts() {}

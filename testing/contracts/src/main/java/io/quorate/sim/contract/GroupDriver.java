@@ -123,7 +123,7 @@ final class GroupDriver {
 
   /**
    * Changes the membership. This takes over a second, because the epoch numbering after a recovery
-   * assumes that a VSR reconfiguration does.
+   * assumes that a VSR reconfiguration takes at least a second.
    */
   private void change(MemberChange change, NodeId added, int size) {
     world.coverage().hit("disaster.members changed");

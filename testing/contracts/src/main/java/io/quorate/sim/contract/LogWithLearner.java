@@ -12,7 +12,10 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 
-/** Three entries of epoch 1; the second adds the learner n4 to the voters n1, n2 and n3. */
+/**
+ * A sample log with three entries in epoch 1. The second entry adds the learner n4 to a group with
+ * the voters n1, n2 and n3.
+ */
 public final class LogWithLearner {
   /** The configuration in the second entry. */
   public static final Configuration MEMBERS =

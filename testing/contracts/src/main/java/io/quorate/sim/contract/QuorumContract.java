@@ -10,7 +10,10 @@ import org.junit.jupiter.api.Test;
 
 /** The scenarios for a backend that keeps its log on the disks of a quorum. */
 public interface QuorumContract extends BackendContract, MemberStories, DisasterScenarios {
-  /** Returns a backend that sends entries one by one, so that a restart can fall between two. */
+  /**
+   * Returns a backend that sends entries one by one, so that a restart can occur between two
+   * entries.
+   */
   SimBackend withSingleEntries();
 
   /** Returns true if a voter redirects waiting commands before the election has ended. */

@@ -115,7 +115,10 @@ final class SumGroup {
     return ByteBuffer.wrap(result).getLong();
   }
 
-  /** Asks the leader to activate the newest version, and returns "done" or why it refuses. */
+  /**
+   * Asks the leader to activate the newest version, and returns "done" or the reason for the
+   * refusal.
+   */
   String upgrade() {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     byte[] request = new UpgradeRequest(0, false, false).encode();

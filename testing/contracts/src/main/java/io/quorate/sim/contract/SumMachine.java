@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * A state machine that sums one-byte commands. Once version 2 is active, it multiplies each by ten.
  */
 final class SumMachine implements StateMachine {
-  /** The command on which faulty {@link Variant} misbehaves. */
+  /** The command on which a faulty {@link Variant} misbehaves. */
   static final byte TRIGGER = 7;
 
   /** A release of the state machine. The faulty ones have version 1. */
@@ -32,9 +32,9 @@ final class SumMachine implements StateMachine {
     THROWS,
     /** Throws an error. */
     CRASHES,
-    /** Counts the command twice, without a new version. */
+    /** Counts the command twice, without declaring a new version. */
     CHANGED_RULE,
-    /** Changes state that only the digest shows. */
+    /** Changes state that affects the digest but not the results. */
     HIDDEN_STATE,
     /** Cannot decode the command. */
     CANNOT_DECODE

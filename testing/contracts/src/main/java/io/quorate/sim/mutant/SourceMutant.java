@@ -212,7 +212,10 @@ public final class SourceMutant {
     return mutated;
   }
 
-  /** Ignores white space if there is no exact match, so that rewrapping a line breaks no mutant. */
+  /**
+   * Returns a pattern that finds the quotation in the source. Ignores white space if there is no
+   * exact match, so that rewrapping a line breaks no mutant.
+   */
   private static Pattern patternOf(String quotation, String source) {
     if (source.contains(quotation)) {
       return Pattern.compile(quotation, Pattern.LITERAL);
