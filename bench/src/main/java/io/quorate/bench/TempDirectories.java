@@ -18,7 +18,10 @@ public final class TempDirectories {
   private static final String PROPERTY = "quorate.bench.run";
   private static final int DELETE_ATTEMPTS = 50;
 
-  /** The same in all JVMs of a run, so that the parent can clean up after a crashed fork. */
+  /**
+   * The directory name prefix. It is the same in all JVMs of a run, so that the parent can clean up
+   * after a crashed fork.
+   */
   private static final String PREFIX =
       System.getProperty(PROPERTY, "quorate-bench-" + UUID.randomUUID() + "-");
 

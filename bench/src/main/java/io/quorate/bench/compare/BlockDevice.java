@@ -23,7 +23,10 @@ final class BlockDevice {
 
   private static final int FLUSHES = 18;
 
-  /** Guards against cycles. A volume on a mapper on a partition needs only three layers. */
+  /**
+   * The maximum depth of stacked devices, which guards against cycles. A mapped volume on a
+   * partition has only three layers.
+   */
   private static final int LAYERS_MAX = 8;
 
   private final Path statistics;

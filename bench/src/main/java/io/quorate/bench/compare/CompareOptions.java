@@ -59,7 +59,10 @@ public record CompareOptions(
 
   static final int PAYLOAD_BYTES_MAX = 1 << 20;
 
-  /** A running group stores one payload per key, so this bounds the growth of its state. */
+  /**
+   * The maximum payload size for an existing group. Such a group stores one payload per key, so
+   * this bounds the growth of its state.
+   */
   private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 4096;
 
   /**

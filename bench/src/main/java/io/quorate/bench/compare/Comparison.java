@@ -37,10 +37,16 @@ public final class Comparison {
 
   private static final int WARM_UP_SECONDS_MAX = 30;
 
-  /** The limit for other libraries and for new processes. Apache Ratis needs about a minute. */
+  /**
+   * The warm-up time limit for other libraries and for new processes. Apache Ratis needs about a
+   * minute.
+   */
   private static final int SLOW_WARM_UP_SECONDS_MAX = 90;
 
-  /** Just long enough to load and compile the code that handles the fault. */
+  /**
+   * The duration of the discarded round. It is just long enough to load and compile the code that
+   * handles the fault.
+   */
   private static final Duration DISCARDED_DURATION = Duration.ofSeconds(1);
 
   private final CompareOptions options;

@@ -16,7 +16,7 @@ public interface Contender {
     return 0;
   }
 
-  /** Describes its configuration for the report. */
+  /** Describes the contender's configuration for the report. */
   ContenderDescription describe(GroupSetup setup);
 
   /**

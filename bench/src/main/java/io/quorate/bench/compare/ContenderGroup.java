@@ -10,7 +10,7 @@ interface ContenderGroup extends AutoCloseable {
   /** Returns the group's network client. */
   LoadClient target();
 
-  /** Describes its configuration for the report. */
+  /** Describes the group's configuration for the report. */
   ContenderDescription describe();
 
   /** Waits until a leader serves requests, and returns its name. */

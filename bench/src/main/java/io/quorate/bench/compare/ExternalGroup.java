@@ -73,7 +73,8 @@ final class ExternalGroup implements ContenderGroup {
   }
 
   /**
-   * Tests the state machine with reads, because a different one could misinterpret the commands.
+   * Checks that the group runs the key-value store. Uses only reads, because another state machine
+   * could misinterpret the commands.
    */
   private void requireKeyValueStore() {
     try (KvClient store = KvClient.reading(client.log())) {

@@ -44,7 +44,10 @@ final class ProcessReplica implements Replica {
   private final Path log;
   private final Process process;
 
-  /** Created in advance, because any work done after a kill competes with the election. */
+  /**
+   * Completes when the process exits. Created in advance, because any work done after a kill
+   * competes with the election.
+   */
   private final CompletableFuture<Void> ended;
 
   private final PrintStream requests;

@@ -26,7 +26,7 @@ import java.util.stream.IntStream;
 
 /** A Quorate backend, configured and accessed through the public API. */
 final class QuorateContender implements Contender {
-  /** Shorter than a takeover, so the lease does not delay failover. */
+  /** The S3 lease duration. It is shorter than a takeover, so the lease does not delay failover. */
   private static final String S3_LEASE = "2 s";
 
   /** The settings that differ for each run. */

@@ -17,7 +17,10 @@ import java.util.function.Function;
 
 /** Sends the load to a Quorate group through the public client. */
 final class QuorateLoadClient implements LoadClient {
-  /** Many clients share a few sessions, as in a service with one connection. */
+  /**
+   * The maximum number of sessions. Many clients share a few sessions, as in a service with one
+   * connection.
+   */
   private static final int SESSIONS_MAX = 4;
 
   private static final SessionOptions SESSION =

@@ -57,12 +57,12 @@ public interface Replica {
    */
   default void check() {}
 
-  /** Returns the JIT compilation time of its process, or 0 if it runs in this one. */
+  /** Returns the JIT compilation time of the replica's process, or 0 for an in-process replica. */
   default long compileMillis() {
     return 0;
   }
 
-  /** Returns the CPU time of its process, or 0 if it runs in this one. */
+  /** Returns the CPU time of the replica's process, or 0 for an in-process replica. */
   default long cpuNanos() {
     return 0;
   }

@@ -24,7 +24,10 @@ import java.util.concurrent.TimeoutException;
 final class ReplicaGroup implements ContenderGroup {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** Generous, because class loading is slow when three JVMs start at once on a busy machine. */
+  /**
+   * The startup timeout. It is long because class loading is slow when three JVMs start at once on
+   * a busy machine.
+   */
   private static final long START_NANOS = TimeUnit.SECONDS.toNanos(120);
 
   private final GroupResources resources;
@@ -280,7 +283,7 @@ final class ReplicaGroup implements ContenderGroup {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // Their processes or threads end with this process. At worst, files are left behind.
+      // The replicas' processes or threads end with this process. At worst, files are left behind.
     }
   }
 

@@ -14,8 +14,9 @@ import java.util.Locale;
 
 /**
  * The entry point of a replica process. It serves one request per line from its parent, and exits
- * with it. For example, {@code 7 status} gets the response {@code answer 7 {…}}. Responses use
- * standard error. Everything else uses standard output, where the JVM may log at any time.
+ * when the parent does. For example, {@code 7 status} gets the response {@code answer 7 {…}}.
+ * Responses use standard error. Everything else uses standard output, where the JVM may log at any
+ * time.
  */
 public final class ReplicaMain {
   static final String ANSWER = "answer ";

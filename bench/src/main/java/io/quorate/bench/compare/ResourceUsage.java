@@ -120,7 +120,8 @@ public record ResourceUsage(
       try {
         List<String> lines = Files.readAllLines(Path.of("/proc/stat"));
         String[] ticks = lines.get(0).strip().split("\\s+");
-        // cpu user nice system idle iowait irq softirq steal; guests are in user already.
+        // Columns: cpu user nice system idle iowait irq softirq steal. User time includes guest
+        // time.
         long busy = 0;
         for (int i = 1; i < Math.min(9, ticks.length); i++) {
           busy += i == 4 || i == 5 ? 0 : Long.parseLong(ticks[i]);

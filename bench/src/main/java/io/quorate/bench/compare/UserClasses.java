@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * Loads classes from the class path given by {@code --jars}. Errors name the responsible option.
  */
 final class UserClasses {
-  /** All runs share a loader, because reloading a class would discard its compiled code. */
+  /**
+   * The class loaders by class path. All runs share a loader, because reloading a class would
+   * discard its compiled code.
+   */
   private static final Map<String, ClassLoader> LOADERS = new ConcurrentHashMap<>();
 
   private UserClasses() {}

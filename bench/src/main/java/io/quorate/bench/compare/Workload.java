@@ -110,7 +110,8 @@ final class Workload {
   }
 
   /**
-   * Returns true if no more calls have completed since the fault than could have been in flight.
+   * Returns true if the group has not yet recovered from the fault, meaning that all calls
+   * completed since then may already have been in flight.
    */
   boolean awaitsRecovery() {
     return gapWatched && answered.sum() <= answeredAtFault + options.clients();

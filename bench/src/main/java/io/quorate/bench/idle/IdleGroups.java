@@ -194,7 +194,7 @@ public final class IdleGroups {
     return sum;
   }
 
-  /** Waits until CPU usage and thread count have been stable for {@code looks} seconds. */
+  /** Waits until CPU usage and thread count have been stable for {@code polls} seconds. */
   private static void awaitQuiet(int polls) {
     long last = Long.MAX_VALUE;
     int threads = 0;

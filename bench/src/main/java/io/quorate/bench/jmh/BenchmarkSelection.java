@@ -83,7 +83,10 @@ final class BenchmarkSelection {
     }
   }
 
-  /** JMH ignores a misspelled parameter and measures the default value instead. */
+  /**
+   * Rejects unknown parameters. JMH would ignore a misspelled parameter and measure the default
+   * value.
+   */
   private static void requireKnownParameters(List<String> args) throws CommandLineOptionException {
     Set<String> known = new TreeSet<>();
     BenchmarkList.defaultList()
@@ -102,7 +105,7 @@ final class BenchmarkSelection {
     return benchmark.startsWith(SHARED);
   }
 
-  /** Returns the options on the command line, with all backends unless it names some. */
+  /** Returns the command-line options. If they name no backend, all backends are selected. */
   CommandLineOptions given() {
     return given;
   }

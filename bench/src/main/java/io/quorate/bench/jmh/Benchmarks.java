@@ -109,7 +109,8 @@ public final class Benchmarks {
     } finally {
       try {
         Runtime.getRuntime().removeShutdownHook(shutdownHook);
-        // Only forks leave directories that no shutdown hook of this JVM deletes.
+        // Only forks need this cleanup. Shutdown hooks delete the directories that this JVM
+        // created.
         if (!selection.runsSharedSuiteInThisJvm()) {
           TempDirectories.deleteAll();
         }

@@ -134,7 +134,7 @@ final class LocalGroup implements RunningGroup {
     return text.toString();
   }
 
-  /** Stops everything; throws {@link IllegalStateException} if a replica had halted by itself. */
+  /** Stops the group. Throws {@link IllegalStateException} if a replica had halted unexpectedly. */
   @Override
   public void close() {
     List<String> halted = new ArrayList<>();

@@ -124,7 +124,10 @@ final class ResultTable {
     return notes;
   }
 
-  /** Includes the type of the file system, because an fsync on tmpfs does nothing. */
+  /**
+   * Describes the data directory. Includes the file system type, because an fsync on tmpfs does
+   * nothing.
+   */
   private static String dataLocation() {
     Path parent = TempDirectories.parent();
     try {

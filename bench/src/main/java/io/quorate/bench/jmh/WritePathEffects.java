@@ -10,7 +10,10 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.Trace;
 import org.jspecify.annotations.Nullable;
 
-/** Fails on every protocol output that a healthy group does not produce while it only writes. */
+/**
+ * A base class that throws on every protocol output that a healthy group does not produce under a
+ * write-only load.
+ */
 abstract class WritePathEffects implements Effects {
   @Override
   public void load(long loadId, long fromSlot, long throughSlot, int bytesMax) {

@@ -84,7 +84,9 @@ record Metric(
   /** Minimum number of runs on each side for ranges to indicate noise. */
   static final int RUNS_FOR_RANGES = 3;
 
-  /** The tolerance that remains with enough runs, for machine drift between comparisons. */
+  /**
+   * The tolerance for machine drift between comparisons, which applies however many runs there are.
+   */
   static final double DRIFT = 0.05;
 
   private static final double NONE = Double.NaN;

@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 
 /** Orders contenders by one metric, and determines which of them are tied. */
 final class Ranking {
-  /** The factor by which a contender that was still warming up is assumed to be able to improve. */
+  /** The maximum speedup assumed for a contender that was still warming up. */
   private static final int WARM_UP_GAIN_MAX = 10;
 
   private final Metric metric;
@@ -25,7 +25,10 @@ final class Ranking {
             .toList();
   }
 
-  /** Excludes failed histories, and latencies that are only the queueing time of a missed rate. */
+  /**
+   * Returns true if a row can be ranked. Excludes runs that failed the history check, and latencies
+   * that reflect only queueing because the target rate was missed.
+   */
   private boolean isEligible(JsonNode row) {
     return metric.better() != Metric.Direction.NEITHER
         && row.get("figures").has(metric.key())

@@ -70,7 +70,10 @@ public final class SavedResults {
     }
   }
 
-  /** Adds what earlier releases did not record. They also ran S3 without a PUT limit. */
+  /**
+   * Adds the fields that earlier releases did not record. Those releases ran S3 without a PUT
+   * limit.
+   */
   private static void upgrade(ObjectNode root) {
     ObjectNode options = root.withObjectProperty("options");
     if (options.has("callers")) {
@@ -119,7 +122,9 @@ public final class SavedResults {
     return root.at("/options/s3Latency").asText();
   }
 
-  /** Copies the comparison's PUT limit into the given settings, unless they have their own. */
+  /**
+   * Copies the comparison's PUT limit into the given settings, unless they already specify a limit.
+   */
   public void copyPutLimit(Map<String, String> settings) {
     JsonNode limit = root.at("/options/settings").get(CostModel.PUT_LIMIT_KEY);
     if (limit != null && !hasPutLimit(settings.keySet().stream())) {

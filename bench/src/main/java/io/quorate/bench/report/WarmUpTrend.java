@@ -13,13 +13,17 @@ import java.util.concurrent.TimeUnit;
  */
 final class WarmUpTrend {
   /**
-   * The growth at which a warning is shown. Of 88 undisturbed runs of 3 to 20 s, 21 grew by more.
-   * Another 9 fell by as much, which warm-up cannot explain, so a single warning may be noise. A
-   * threshold of 25% gave 15 and 6, which is barely more precise and less sensitive.
+   * The throughput growth, in percent, at which a warning is shown. Of 88 undisturbed runs of 3 to
+   * 20 s, 21 grew by more. Another 9 fell by as much, which warm-up cannot explain, so a single
+   * warning may be noise. A threshold of 25% flagged 15 rises and 6 falls, which is barely more
+   * precise and less sensitive.
    */
   static final int PERCENT_MIN = 15;
 
-  /** One second per third. A single pause would dominate a shorter period. */
+  /**
+   * The minimum measurement period, which gives one second per third. A single pause would dominate
+   * a shorter period.
+   */
   private static final long MEASURED_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
 
   /**

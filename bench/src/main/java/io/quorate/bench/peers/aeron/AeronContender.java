@@ -41,8 +41,8 @@ public final class AeronContender implements Contender {
   static final ErrorHandler QUIET = error -> LOG.debug("Aeron error", error);
 
   /**
-   * Messages are limited to an eighth of the term length, which fits the largest command and the
-   * diary.
+   * The client channel. Aeron limits a message to an eighth of the term length, which is enough for
+   * the largest command and for the client statistics.
    */
   static final String CLIENT_CHANNEL = "aeron:udp?term-length=16m";
 

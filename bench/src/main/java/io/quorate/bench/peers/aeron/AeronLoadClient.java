@@ -35,7 +35,9 @@ final class AeronLoadClient implements LoadClient, EgressListener {
   private static final long KEEP_ALIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
   private static final long CLOSE_MILLIS_MAX = 20_000;
 
-  /** Longer than a failover with Aeron's default settings. */
+  /**
+   * The maximum wait for a new leader. It is longer than a failover with Aeron's default settings.
+   */
   private static final long NEW_LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
   /** Limits consecutive offers, so that responses are polled in between. */

@@ -16,7 +16,10 @@ import org.agrona.DirectBuffer;
 import org.agrona.ExpandableArrayBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts the counters to Aeron Cluster. One thread applies commands, and others read the diary. */
+/**
+ * Adapts the counters to Aeron Cluster. One thread applies commands, and others read the client
+ * statistics.
+ */
 final class CounterService implements ClusteredService {
   /** Maximum time that a client which does not read its responses can block the others. */
   private static final long OFFER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
@@ -78,7 +81,9 @@ final class CounterService implements ClusteredService {
     }
   }
 
-  /** On a follower an offer does nothing and succeeds. */
+  /**
+   * Sends a response to a client. On a follower, Aeron discards the response and reports success.
+   */
   private void send(ClientSession session, int length) {
     Cluster replica = cluster;
     long end = System.nanoTime() + OFFER_NANOS_MAX;
