@@ -333,7 +333,11 @@ public final class Applier {
    * @throws IOException if reading fails, or the state machine cannot restore its state
    */
   public void restore(SnapshotRef ref, InputStream in) throws IOException {
-    SnapshotInput snapshot = new SnapshotInput(in);
+    restore(ref, new SnapshotInput(in));
+  }
+
+  /** As {@link #restore(SnapshotRef, InputStream)}, from an input that may skip unread state. */
+  public void restore(SnapshotRef ref, SnapshotInput snapshot) throws IOException {
     SnapshotHeader header = snapshot.header();
     SnapshotLoader.verifyOwner(header, group, stateMachine);
     header.verify(ref);

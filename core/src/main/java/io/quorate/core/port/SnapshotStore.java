@@ -32,6 +32,20 @@ public interface SnapshotStore extends AutoCloseable {
   }
 
   /**
+   * Allows {@link #list} to include existing snapshots without reading their content. The caller
+   * becomes responsible for reading those in {@link #unverified}. A store may ignore this call.
+   */
+  default void deferVerification() {}
+
+  /**
+   * Returns the listed snapshots whose verification is still deferred, in slot order. Reading one
+   * to its end with {@link #open} verifies it, or removes it from {@link #list} if it is damaged.
+   */
+  default List<SnapshotRef> unverified() {
+    return List.of();
+  }
+
+  /**
    * Stores a local snapshot durably.
    *
    * @param draft the reference without size and SHA-256, which are computed while writing

@@ -21,11 +21,16 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotInput {
   private static final int HEADER_BYTES_MAX = 64 << 20;
 
-  private final InputStream in;
+  /** The number of unread blocks from which skipping is cheaper than reading. */
+  private static final int SKIP_BLOCKS_MIN = 16;
+
+  private final @Nullable SnapshotTail tail;
   private final SnapshotHeader header;
   private final int format;
   private @Nullable Section open;
   private int sections;
+  private InputStream in;
+  private long bytesRead;
 
   /**
    * Reads and checks the header.
@@ -34,7 +39,17 @@ public final class SnapshotInput {
    * @throws SnapshotMismatchException if the format is of a newer release
    */
   public SnapshotInput(InputStream in) throws IOException {
+    this(in, null);
+  }
+
+  /**
+   * Reads and checks the header.
+   *
+   * @param tail if not null, closing the state section skips a long unread remainder
+   */
+  public SnapshotInput(InputStream in, @Nullable SnapshotTail tail) throws IOException {
     this.in = in;
+    this.tail = tail;
     byte[] start = exactly(16);
     if (!Arrays.equals(start, 0, 8, SnapshotOutput.MAGIC, 0, 8)) {
       throw new CorruptSnapshot("not a snapshot: invalid magic number");
@@ -78,13 +93,14 @@ public final class SnapshotInput {
     Check.that(
         open == null, "cannot start section %s while another section is open", section.number());
     Check.that(section.number() == sections + 1, "section %s is out of order", section.number());
+    long offset = bytesRead;
     int number = Bytes.getInt(exactly(4), 0);
     if (number != section.number()) {
       throw new CorruptSnapshot(
           "expected snapshot section " + section.number() + ", found section " + number);
     }
     sections++;
-    Section begun = new Section();
+    Section begun = new Section(offset);
     open = begun;
     return begun;
   }
@@ -107,6 +123,7 @@ public final class SnapshotInput {
     if (bytes.length < length) {
       throw new CorruptSnapshot("the snapshot is truncated");
     }
+    bytesRead += length;
     return bytes;
   }
 
@@ -133,12 +150,27 @@ public final class SnapshotInput {
   /** Reads one section, verifying each block before returning its bytes. */
   private final class Section extends BlockInputStream {
     private final CRC32C crc = new CRC32C();
+    private final long offset;
     private long total;
     private boolean ended;
 
-    /** Reads and verifies the rest of the section. The underlying stream stays open. */
+    Section(long offset) {
+      this.offset = offset;
+    }
+
+    /** Verifies or skips the rest of the section. The underlying stream stays open. */
     @Override
     public void close() throws IOException {
+      if (tail != null && sections == SnapshotSection.STATE.number()) {
+        // Reading on also reports damage again if the state machine has caught the exception.
+        for (int i = 0; i < SKIP_BLOCKS_MIN && !ended; i++) {
+          nextBlock();
+        }
+        if (!ended) {
+          in = tail.afterState(offset, hasOutbox());
+          ended = true;
+        }
+      }
       drain();
       open = null;
     }

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * then the sections, sessions, state, and with format 2 timers and effects, each:
  *      0      4  number of the section
  *      4         blocks:
- *      0      4    length of the block, 1 to 65536
+ *      0      4    length of the block: 65536, or 1 to 65536 for the last one
  *      4      4    CRC32C of this section's content up to and including this block
  *      8           content
  *                end of the section:
@@ -102,6 +102,12 @@ public final class SnapshotOutput {
     Check.that(sections == format + 1, "unexpected number of snapshot sections: %s", sections);
     out.write(new ByteWriter().putInt(SnapshotSection.END).toBytes());
     out.flush();
+  }
+
+  /** Returns the size of a section with its number, block headers and end. */
+  static long sectionBytes(long contentBytes) {
+    long blocks = (contentBytes + BLOCK_BYTES_MAX - 1) / BLOCK_BYTES_MAX;
+    return 4 + 8 * blocks + contentBytes + 16;
   }
 
   static byte[] encode(SnapshotHeader header, int format) {

@@ -34,8 +34,9 @@ import org.slf4j.LoggerFactory;
  * involved: a snapshot is published by a single atomic rename.
  *
  * <p>This class is thread-safe, and a long {@link #save} does not block other calls. Existing
- * snapshots are verified once, no later than the first {@link #list}. A corrupt snapshot is logged,
- * omitted from {@link #list}, and deleted by {@link #prune} once a valid one exists.
+ * snapshots are verified once, no later than the first {@link #list} unless {@link
+ * #deferVerification} was called. A corrupt snapshot is logged, omitted from {@link #list}, and
+ * deleted by {@link #prune} once a valid one exists.
  */
 public final class DiskSnapshotStore implements SnapshotStore {
   private static final Logger LOG = LoggerFactory.getLogger(DiskSnapshotStore.class);
@@ -60,6 +61,9 @@ public final class DiskSnapshotStore implements SnapshotStore {
    * again.
    */
   private final Set<SnapshotRef> verified = new HashSet<>();
+
+  /** Snapshots that were listed by their manifest alone, and have not been fully read since. */
+  private final Set<SnapshotRef> deferred = new HashSet<>();
 
   private @Nullable List<SnapshotRef> complete;
   private @Nullable IncomingSnapshot receiving;
@@ -97,6 +101,20 @@ public final class DiskSnapshotStore implements SnapshotStore {
   public synchronized List<SnapshotRef> found() {
     requireOpen();
     return complete != null ? list() : scan(/* verify= */ false);
+  }
+
+  @Override
+  public synchronized void deferVerification() {
+    requireOpen();
+    if (complete == null) {
+      complete = scan(/* verify= */ false);
+      deferred.addAll(complete);
+    }
+  }
+
+  @Override
+  public synchronized List<SnapshotRef> unverified() {
+    return complete().stream().filter(deferred::contains).toList();
   }
 
   /** Lists the complete snapshots in ascending order, skipping those found to be corrupt. */
@@ -202,7 +220,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
   @Override
   public synchronized long receive(SnapshotRef snapshot, long offset, byte[] bytes) {
     Path path = path(snapshot, RECEIVING);
-    if (complete().contains(snapshot)) {
+    if (complete().contains(snapshot) && !deferred.contains(snapshot)) {
       return snapshot.sizeBytes();
     }
     try {
@@ -383,6 +401,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
   }
 
   private synchronized void markVerified(SnapshotRef snapshot) {
+    deferred.remove(snapshot);
     if (complete == null) {
       verified.add(snapshot);
     }
@@ -399,6 +418,7 @@ public final class DiskSnapshotStore implements SnapshotStore {
     List<SnapshotRef> known = complete();
     known.removeIf(other -> other.id().equals(ref.id()));
     damaged.remove(ref.id() + COMPLETE);
+    deferred.remove(ref);
     known.add(ref);
     known.sort(ORDER);
   }

@@ -40,7 +40,7 @@ final class SnapshotReader extends BlockInputStream {
   protected byte @Nullable [] nextBlock() throws IOException {
     try {
       return readBlock();
-    } catch (SnapshotFile.CorruptSnapshotException e) {
+    } catch (IOException e) { // A bad sector causes a read error instead of a wrong checksum.
       onDamage.accept(e);
       throw e;
     }

@@ -196,6 +196,33 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
+  void deferredSnapshotsAreVerifiedByReading() throws IOException {
+    byte[] content = content(2 * MEBIBYTE);
+    SnapshotRef older;
+    SnapshotRef newer;
+    try (DiskStorage storage = open()) {
+      older = storage.snapshots().save(ref("a", 1, new byte[0]), out -> out.write(content));
+      newer = storage.snapshots().save(ref("b", 2, new byte[0]), out -> out.write(content));
+    }
+    DiskFixtures.flip(file(newer), 20);
+    try (DiskStorage storage = open()) {
+      SnapshotStore store = storage.snapshots();
+      store.deferVerification();
+      assertThat(store.list()).containsExactly(older, newer);
+      try (InputStream in = store.open(older)) {
+        assertThat(in.readAllBytes()).isEqualTo(content);
+      }
+      assertThat(store.unverified()).containsExactly(newer);
+      assertThat(store.receive(newer, 0, Arrays.copyOf(content, 10)))
+          .as("an unverified copy does not complete a transfer")
+          .isEqualTo(10);
+      assertThatThrownBy(() -> store.readChunk(newer, 0, 1)).hasMessageContaining("damaged");
+      assertThat(store.list()).containsExactly(older);
+      assertThat(store.unverified()).isEmpty();
+    }
+  }
+
+  @Test
   void readDetectsLaterCorruption() throws IOException {
     try (DiskStorage storage = open()) {
       byte[] content = content(2 * MEBIBYTE);

@@ -21,6 +21,8 @@ import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.Replies;
 import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.runtime.storage.SnapshotLeases;
+import java.io.IOException;
+import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -135,12 +137,19 @@ public final class SnapshotWriter implements Actor {
         throw new SnapshotFailedException("the state may be wrong: " + warning);
       }
       SnapshotRef draft = capture.draft("");
+      boolean lowSpace = !disk.hasSpace();
+      for (SnapshotRef unverified : store.unverified()) {
+        // A snapshot must be intact before it is reused, or becomes the only one that is kept.
+        if (lowSpace || unverified.slot() == draft.slot()) {
+          verify(unverified);
+        }
+      }
       SnapshotRef saved = existing(draft.slot());
       if (saved == null) {
         String slot = HexFormat.of().toHexDigits(draft.slot());
         String epoch = HexFormat.of().toHexDigits(draft.epoch());
         String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
-        if (!disk.hasSpace()) {
+        if (lowSpace) {
           store.prune(1, leases.pinned(now)); // Frees space for the new snapshot.
         }
         saved = store.save(capture.draft(id), capture);
@@ -148,6 +157,18 @@ public final class SnapshotWriter implements Actor {
         metrics.snapshotsTaken().increment();
       }
       return saved;
+    }
+  }
+
+  /** Reads a whole snapshot. If it is damaged, the store no longer lists it. */
+  private void verify(SnapshotRef snapshot) {
+    try (InputStream in = store.open(snapshot)) {
+      byte[] buffer = new byte[1 << 16];
+      while (in.read(buffer) >= 0) {
+        // The stream checks what it returns.
+      }
+    } catch (IOException e) {
+      LOG.warn("cannot verify {}: {}", snapshot, e.getMessage());
     }
   }
 

@@ -67,6 +67,7 @@ import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogScrubber;
 import io.quorate.core.runtime.storage.LogWriter;
 import io.quorate.core.runtime.storage.SnapshotLeases;
+import io.quorate.core.runtime.storage.SnapshotScrubber;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.time.ConsensusClock;
@@ -118,6 +119,7 @@ public final class Replica implements AutoCloseable {
   private final SnapshotWriter snapshotWriter;
   private final RequestHandler requests;
   private final SnapshotServer snapshotServer;
+  private final SnapshotScrubber snapshotScrubber;
   private final Applier applier;
   private final ApplyQueue tasks = new ApplyQueue();
   private final Batcher batcher;
@@ -175,7 +177,10 @@ public final class Replica implements AutoCloseable {
     var releases = new PeerSender(parts.transport(), metrics);
     var writer = new LogWriter(log, releases, halt, metrics, queue, tasks, disk, clock);
     snapshotServer = new SnapshotServer(store, leases, halt);
-    var reader = new LogReader(log, store, leases, halt, queue, corruption, snapshotServer);
+    snapshotScrubber = new SnapshotScrubber(store, disk, tasks::wake, halt);
+    var reader =
+        new LogReader(
+            log, store, leases, halt, queue, corruption, snapshotServer, snapshotScrubber);
 
     // The protocol's output.
     var calls = new PendingRequests(queue, tasks, limits.readTimeout(), metrics);
@@ -336,6 +341,9 @@ public final class Replica implements AutoCloseable {
           new LogScrubber(log, loop::status, corruption, halt, metrics, limits.scrubEvery());
       host(name + "-scrub", scrubber).wake();
     }
+    if (snapshotScrubber.hasWork()) {
+      host(name + "-snapshot-scrub", snapshotScrubber).wake();
+    }
     if (runner != null) {
       runner.begin(host(name + "-effects", runner));
     }
@@ -467,6 +475,7 @@ public final class Replica implements AutoCloseable {
     }
     snapshotWriter.refuseEverything();
     snapshotServer.refuseEverything();
+    snapshotScrubber.close();
     parts.storage().close();
   }
 

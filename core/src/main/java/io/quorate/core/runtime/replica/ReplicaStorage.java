@@ -12,7 +12,9 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
+import io.quorate.core.snapshot.SnapshotTail;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -38,17 +40,18 @@ public record ReplicaStorage(
 
   /**
    * Restores the newest readable snapshot. An older one is usable if the log still continues from
-   * it.
+   * it. Content that the state machine does not read is verified later, in the background.
    */
   @Nullable SnapshotRef restoreNewest(Applier applier) {
+    snapshots.deferVerification();
     List<SnapshotRef> complete = snapshots.found();
     StorageFault first = null;
     for (int i = complete.size() - 1; i >= 0; i--) {
       SnapshotRef snapshot = complete.get(i);
       try (InputStream in = snapshots.open(snapshot)) {
-        applier.restore(snapshot, in);
-        // list() verifies the other snapshots now, so that a running replica need not wait for it.
-        LOG.debug("restored {} ({} intact snapshots available)", snapshot, snapshots.list().size());
+        applier.restore(snapshot, new SnapshotInput(in, tailOf(snapshot)));
+        // A store that cannot defer verifies in list(). A running replica must not wait for that.
+        LOG.debug("restored {} ({} snapshots available)", snapshot, snapshots.list().size());
         return snapshot;
       } catch (SnapshotMismatchException e) {
         // The release, group or state machine is wrong, so older snapshots would fail too.
@@ -64,6 +67,15 @@ public record ReplicaStorage(
       throw first;
     }
     return null;
+  }
+
+  /** Returns null, so that nothing is skipped, unless the snapshot will be verified later. */
+  private @Nullable SnapshotTail tailOf(SnapshotRef snapshot) {
+    if (!snapshots.unverified().contains(snapshot)) {
+      return null;
+    }
+    return new SnapshotTail(
+        snapshot.sizeBytes(), (offset, bytes) -> snapshots.readChunk(snapshot, offset, bytes));
   }
 
   /** Recovers the log, and checks that it continues the restored snapshot. */

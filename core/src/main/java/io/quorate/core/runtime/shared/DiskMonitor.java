@@ -110,7 +110,12 @@ public final class DiskMonitor {
     snapshotError = fault;
   }
 
-  /** Returns true if the last snapshot was not saved. */
+  /** Records that the newest snapshot is damaged, so that the apply loop takes another one. */
+  public void snapshotLost() {
+    lacksSnapshot = true;
+  }
+
+  /** Returns true if the last snapshot was not saved, or was found damaged. */
   public boolean lacksSnapshot() {
     return lacksSnapshot;
   }

@@ -9,6 +9,7 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
@@ -46,6 +47,7 @@ public final class LogReader implements Actor {
   private final LoopQueue loop;
   private final CorruptionReporter corruption;
   private final SnapshotServer snapshotServer;
+  private final SnapshotScrubber scrubber;
   public final Waker waker;
 
   /** The delayed response to a chunk that did not fit on disk. It restarts the transfer. */
@@ -60,7 +62,8 @@ public final class LogReader implements Actor {
       HaltSwitch halt,
       LoopQueue loop,
       CorruptionReporter corruption,
-      SnapshotServer snapshotServer) {
+      SnapshotServer snapshotServer,
+      SnapshotScrubber scrubber) {
     this.log = log;
     this.snapshots = snapshots;
     this.leases = leases;
@@ -68,6 +71,7 @@ public final class LogReader implements Actor {
     this.loop = loop;
     this.corruption = corruption;
     this.snapshotServer = snapshotServer;
+    this.scrubber = scrubber;
     this.waker = snapshotServer.reader;
   }
 
@@ -79,7 +83,7 @@ public final class LogReader implements Actor {
     queue.add(now -> {
       // Pin the snapshot first, so that it cannot be pruned during the read.
       leases.pinForPeer(to, snapshot, offset, now);
-      byte[] chunk = snapshots.readChunk(snapshot, offset, bytesMax);
+      byte[] chunk = chunkOf(snapshot, offset, bytesMax);
       return new Event.SnapshotChunk(to, snapshot, offset, chunk);
     });
   }
@@ -108,6 +112,22 @@ public final class LogReader implements Actor {
       return now.monotonicNanos();
     }
     return postponed == null ? Long.MAX_VALUE : postponedUntilNanos;
+  }
+
+  /**
+   * Reads a chunk. Damage that startup skipped is reported like a pruned snapshot, so the protocol
+   * moves on to the replacement. Halting would repeat after every restart.
+   */
+  private byte[] chunkOf(SnapshotRef snapshot, long offset, int bytesMax) {
+    try {
+      return snapshots.readChunk(snapshot, offset, bytesMax);
+    } catch (StorageFault e) {
+      if (!scrubber.wasDeferred(snapshot) || snapshots.list().contains(snapshot)) {
+        throw e;
+      }
+      scrubber.replaceIfLost(snapshot);
+      return new byte[0];
+    }
   }
 
   private @Nullable Event receive(SnapshotRef snapshot, long offset, byte[] bytes, Now now) {

@@ -1,0 +1,112 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.storage;
+
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.HaltSwitch;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayDeque;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies the snapshots that startup did not read completely, newest first, and has a damaged one
+ * replaced. It is throttled to avoid slowing other work.
+ */
+public final class SnapshotScrubber implements Actor, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrubber.class);
+  private static final int BYTES_PER_TURN = 1 << 20;
+  // Together with the size limit per turn, this gives at most 100 MiB/s.
+  private static final long PAUSE_NANOS = 10_000_000;
+
+  private final SnapshotStore store;
+  private final DiskMonitor disk;
+  private final Runnable wakeApplyLoop;
+  private final HaltSwitch halt;
+  private final List<SnapshotRef> deferred;
+  private final ArrayDeque<SnapshotRef> pending; // guarded by this
+  private @Nullable InputStream reading; // guarded by this
+
+  public SnapshotScrubber(
+      SnapshotStore store, DiskMonitor disk, Runnable wakeApplyLoop, HaltSwitch halt) {
+    this.store = store;
+    this.disk = disk;
+    this.wakeApplyLoop = wakeApplyLoop;
+    this.halt = halt;
+    this.deferred = store.unverified();
+    this.pending = new ArrayDeque<>(deferred);
+  }
+
+  /** Returns true if startup did not verify this snapshot. Thread-safe. */
+  boolean wasDeferred(SnapshotRef snapshot) {
+    return deferred.contains(snapshot);
+  }
+
+  /** Returns true if snapshots remain to be verified. */
+  public synchronized boolean hasWork() {
+    return !pending.isEmpty();
+  }
+
+  @Override
+  public synchronized long turn(Now now) {
+    SnapshotRef snapshot = pending.peekLast();
+    if (snapshot == null || halt.halted()) {
+      return Long.MAX_VALUE;
+    }
+    // Another thread may have pruned the snapshot, verified it or found it damaged.
+    if (!store.unverified().contains(snapshot) || !readMore(snapshot)) {
+      closeStream();
+      pending.removeLast();
+      replaceIfLost(snapshot);
+    }
+    return now.monotonicNanos() + PAUSE_NANOS;
+  }
+
+  private boolean readMore(SnapshotRef snapshot) {
+    try {
+      if (reading == null) {
+        reading = store.open(snapshot);
+      }
+      return reading.readNBytes(BYTES_PER_TURN).length == BYTES_PER_TURN;
+    } catch (IOException | StorageFault e) {
+      LOG.warn("cannot verify {}: {}", snapshot, e.getMessage());
+      return false;
+    }
+  }
+
+  /** Requests a new snapshot unless this one or a later one is still listed. Thread-safe. */
+  void replaceIfLost(SnapshotRef snapshot) {
+    for (SnapshotRef listed : store.list()) {
+      if (listed.slot() >= snapshot.slot()) {
+        return;
+      }
+    }
+    disk.snapshotLost();
+    wakeApplyLoop.run();
+  }
+
+  @Override
+  public synchronized void close() {
+    pending.clear();
+    closeStream();
+  }
+
+  private void closeStream() {
+    if (reading != null) {
+      try {
+        reading.close();
+      } catch (IOException e) {
+        LOG.debug("failed to close a snapshot", e);
+      }
+      reading = null;
+    }
+  }
+}
