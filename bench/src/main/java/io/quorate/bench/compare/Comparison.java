@@ -89,10 +89,10 @@ public final class Comparison {
     // The garbage of the previous history check would cause pauses longer than a failover.
     JvmControl.collectGarbage();
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
-    ContenderRun run =
-        new ContenderRun(contender, effective, groups.start(contender, effective), progress);
-    ShutdownGuard guard = new ShutdownGuard(run::stop);
-    try (guard) {
+    try (ShutdownGuard guard = new ShutdownGuard()) {
+      ContenderRun run =
+          new ContenderRun(contender, effective, groups.start(contender, effective), progress);
+      guard.setCleanup(run::stop);
       run.start();
       warmUp(run, contender, discarded);
       return run.measure(

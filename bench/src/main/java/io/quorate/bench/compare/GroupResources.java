@@ -44,6 +44,7 @@ final class GroupResources implements AutoCloseable {
       extra.add(free.subList(from, from + extraPorts));
     }
     SortedMap<String, String> settings = options.qualifiedSettings();
+    settings.remove("quorate.data-dir"); // The group's directory is already inside it.
     if (bucket != null) {
       settings.remove("quorate.s3.prefix"); // The group's prefix already starts with it.
     }

@@ -2,26 +2,39 @@
 
 package io.quorate.bench.compare;
 
-/** Runs a cleanup action once: when it is closed, or when the JVM shuts down on Ctrl-C. */
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Runs a cleanup action once: when it is closed, or when the JVM shuts down on Ctrl-C. Create the
+ * guard before the resource, so that a shutdown waits for a resource that is still starting.
+ */
 final class ShutdownGuard implements AutoCloseable {
-  private final Runnable cleanup;
+  private static final int START_SECONDS_MAX = 30;
+
+  private final CompletableFuture<Runnable> cleanup = new CompletableFuture<>();
   private final Thread hook = new Thread(this::cleanUp, "compare-cleanup");
   private boolean done;
 
-  ShutdownGuard(Runnable cleanup) {
-    this.cleanup = cleanup;
+  ShutdownGuard() {
     Runtime.getRuntime().addShutdownHook(hook);
   }
 
-  private synchronized void cleanUp() {
+  void setCleanup(Runnable action) {
+    cleanup.complete(action);
+  }
+
+  /** Waits for the action to be set, and runs it unless it has already run. */
+  synchronized void cleanUp() {
     if (!done) {
       done = true;
-      cleanup.run();
+      cleanup.completeOnTimeout(() -> {}, START_SECONDS_MAX, TimeUnit.SECONDS).join().run();
     }
   }
 
   @Override
   public void close() {
+    cleanup.complete(() -> {}); // The resource may have failed to start.
     cleanUp();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);

@@ -27,13 +27,15 @@ final class Ranking {
 
   /**
    * Returns true if a row can be ranked. Excludes runs that failed the history check, and latencies
-   * that reflect only queueing because the target rate was missed.
+   * that reflect only queueing because the target rate was missed. A round without responses
+   * reports zeros, so its row is ranked only by throughput.
    */
   private boolean isEligible(JsonNode row) {
     return metric.better() != Metric.Direction.NEITHER
         && row.get("figures").has(metric.key())
         && row.at("/history/good").booleanValue()
-        && !(metric.isLatency() && RunWarnings.missedRate(row));
+        && !(metric.isLatency() && RunWarnings.missedRate(row))
+        && !(metric.better() == Metric.Direction.LESS && RunWarnings.hasEmptyRound(row));
   }
 
   /** Returns the eligible rows, best first. */

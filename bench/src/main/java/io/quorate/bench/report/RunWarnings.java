@@ -13,6 +13,7 @@ import java.util.List;
 final class RunWarnings {
   private static final String COLD = "still warming up";
   private static final String RATE_MISSED = "did not reach --rate";
+  private static final String EMPTY_ROUND = "no call completed in a round";
   private static final int RATE_PERCENT_MIN = 95;
 
   private RunWarnings() {}
@@ -23,6 +24,10 @@ final class RunWarnings {
 
   static boolean missedRate(JsonNode row) {
     return has(row, RATE_MISSED);
+  }
+
+  static boolean hasEmptyRound(JsonNode row) {
+    return has(row, EMPTY_ROUND);
   }
 
   private static boolean has(JsonNode row, String prefix) {
@@ -36,6 +41,9 @@ final class RunWarnings {
     elections(remarks, runs);
     rate(remarks, runs);
     errors(remarks, runs);
+    if (runs.stream().anyMatch(run -> run.get("answered").longValue() == 0)) {
+      remarks.add(EMPTY_ROUND + ", so its latency is understated; use a longer --duration");
+    }
     if (!remarks.isEmpty()) {
       remarks.forEach(row.putArray("remarks")::add);
     }

@@ -142,6 +142,7 @@ final class ComparisonTest {
   @Test
   void fixedRateLimitsCalls() throws InterruptedException {
     int perSecond = 2_000;
+    long start = System.nanoTime();
     RunResult measured =
         new Comparison(
                 builder(perSecond).options(),
@@ -151,9 +152,8 @@ final class ComparisonTest {
             .get(0);
 
     assertThat(measured.verdict().good()).isTrue();
-    assertThat(measured.calls().answered())
-        .isPositive()
-        .isLessThan(3L * perSecond * measured.calls().measuredNanos() / 1_000_000_000);
+    assertThat(measured.calls().total())
+        .isBetween(1L, 1 + perSecond * (System.nanoTime() - start) / 1_000_000_000);
   }
 
   @Test

@@ -374,6 +374,25 @@ final class ComparisonReportTest {
   }
 
   @Test
+  void contenderWithoutResponsesDoesNotWin() {
+    SweepRun stalled = SampleRuns.run("s3", 0, SampleRuns.GOOD);
+    SweepRun raft = SampleRuns.run("raft", 30_000, SampleRuns.GOOD);
+
+    ComparisonReport report =
+        ComparisonReport.of(
+            Sweep.none(SampleRuns.options(64, 2)),
+            List.of(stalled, raft, raft, stalled),
+            null,
+            null,
+            Instant.EPOCH);
+
+    assertThat(report.text(true))
+        .contains("s3: no call completed in a round", "For throughput, choose raft.")
+        .doesNotContain("For low latency", "For fast failover");
+    assertThat(report.exitCode()).isZero();
+  }
+
+  @Test
   void warnsAboutTmpfs() {
     ComparisonReport report =
         ComparisonReport.of(

@@ -95,7 +95,7 @@ final class SampleRuns {
       long changes,
       Timeline timeline) {
     Histogram latencies = new Histogram(3);
-    for (int i = 0; i < 10_000; i++) {
+    for (int i = 0; perSecond > 0 && i < 10_000; i++) {
       latencies.recordValue(1_000_000_000L / perSecond * 64 + i * 977L);
     }
     long answered = perSecond * SECONDS;

@@ -22,6 +22,7 @@ import io.quorate.node.GroupConfig;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.Quantities;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -97,7 +98,7 @@ public final class CompareCommand extends Subcommand {
       names = "--data-dir",
       paramLabel = "DIR",
       description = "Directory on the disk to measure (default: the temporary directory).")
-  private Path dataDirectory = TempDirectories.parent();
+  private @Nullable Path dataDirectory;
 
   @Option(
       names = "--rtt",
@@ -279,7 +280,9 @@ public final class CompareCommand extends Subcommand {
         ComparisonReport.check(points, baseline);
       }
       points.points().forEach(point -> Contenders.check(point.options()));
-      return new Plan(points, config == null ? DiskProfile.measure(dataDirectory) : null, baseline);
+      DiskProfile disk = config == null ? DiskProfile.measure(dataDirectory()) : null;
+      createReportDirectory();
+      return new Plan(points, disk, baseline);
     } catch (IllegalArgumentException | ArithmeticException e) {
       throw new ParameterException(spec().commandLine(), String.valueOf(e.getMessage()), e);
     }
@@ -327,8 +330,32 @@ public final class CompareCommand extends Subcommand {
             OptionValues.choice("--durability", durability, Durability.values()),
             consistency,
             OptionValues.choice("--callers", callers, RunMode.Callers.values())),
-        new Deployment(dataDirectory, OptionValues.roundTrip(roundTrip), group),
+        new Deployment(dataDirectory(), OptionValues.roundTrip(roundTrip), group),
         custom);
+  }
+
+  /** Treats the data-dir setting like --data-dir, because every round needs an empty directory. */
+  private Path dataDirectory() {
+    String setting = settings.getOrDefault("quorate.data-dir", settings.get("data-dir"));
+    if (setting == null) {
+      return Objects.requireNonNullElse(dataDirectory, TempDirectories.parent());
+    }
+    if (dataDirectory != null) {
+      throw new IllegalArgumentException("--set data-dir cannot be combined with --data-dir");
+    }
+    return setting.startsWith("~/")
+        ? Path.of(System.getProperty("user.home"), setting.substring(2))
+        : Path.of(setting);
+  }
+
+  /** Fails before the runs, whose results would otherwise be lost. */
+  private void createReportDirectory() {
+    try {
+      Files.createDirectories(directory);
+    } catch (IOException e) {
+      throw new IllegalArgumentException(
+          "cannot create directory " + directory + ". Pass a writable directory to --report", e);
+    }
   }
 
   private void rejectCombination(String option, List<String> others) {

@@ -162,6 +162,24 @@ public final class CompareCommandTest {
   }
 
   @Test
+  void dataDirSettingGivesEachRoundAnEmptyDirectory() {
+    Path data = directory.resolve("disk");
+
+    compare(0, "--backends raft --replicas 1 --fault none --repeat 2 --set", "data-dir=" + data);
+
+    assertThat(output).contains("Disk: " + data);
+    assertThat(data).isEmptyDirectory();
+  }
+
+  @Test
+  void invalidReportDirectoryFailsBeforeAnyRun() throws IOException {
+    Path file = Files.createFile(directory.resolve("file"));
+
+    assertThat(run("compare --backends raft --report", file)).isEqualTo(2);
+    assertThat(output).contains("cannot create directory " + file).doesNotContain("Measuring");
+  }
+
+  @Test
   void reportsExceptionOfGenerator() {
     compare(
         1,
@@ -289,6 +307,7 @@ public final class CompareCommandTest {
         "--rtt 2s | --rtt must be 0 to 500 ms",
         "--rtt 2ms --peers jraft | Remove --peers",
         "--data-dir pom.xml | cannot create files in pom.xml",
+        "--data-dir a --set quorate.data-dir=b | cannot be combined with --data-dir",
         "--config a.conf --rtt 2ms | --rtt cannot be combined with --config",
         "--machine a.B | needs both --machine CLASS and --commands CLASS",
         "--machine a.B --commands a.C | class a.B was not found",
