@@ -469,7 +469,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return router.saturated();
+    return router.saturated(now);
   }
 
   @Override

@@ -34,6 +34,11 @@ final class PaxosMutantsTest implements MutantSuite {
             "leaderWithUnrepairableEntryTransfersLeadership",
             "the new member has caught up"),
         story(
+            MemberMutants.laggingVoterIgnored(),
+            PaxosScenariosTest.class,
+            "slowerFollowerStaysOnTheLog",
+            "lag of the slower follower"),
+        story(
             MemberMutants.compactPastSentSnapshot(),
             CompactionTest.class,
             "retainsLogAfterSentSnapshot",

@@ -38,6 +38,11 @@ final class RaftMutantsTest implements MutantSuite {
             "leaderWithUnrepairableEntryTransfersLeadership",
             "the new member has caught up"),
         story(
+            MemberMutants.laggingVoterIgnored(),
+            RaftScenariosTest.class,
+            "slowerFollowerStaysOnTheLog",
+            "lag of the slower follower"),
+        story(
             MemberMutants.compactPastSentSnapshot(),
             SnapshotTest.class,
             "retainsLogAfterSentSnapshot",

@@ -497,7 +497,7 @@ public final class VsrReplica implements ReplicaCore {
 
   @Override
   public boolean saturated(boolean full, Now now) {
-    return router.saturated();
+    return router.saturated(now);
   }
 
   @Override

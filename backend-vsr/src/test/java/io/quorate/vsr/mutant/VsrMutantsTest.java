@@ -76,6 +76,11 @@ final class VsrMutantsTest implements MutantSuite {
             "aFormerPrimarySuppliesNoOpsInItsView",
             "previously truncated ops"),
         story(
+            MemberMutants.laggingVoterIgnored(),
+            VsrScenariosTest.class,
+            "slowerFollowerStaysOnTheLog",
+            "lag of the slower follower"),
+        story(
             MemberMutants.compactPastSentSnapshot(),
             StateTransferTest.class,
             "retainsLogAfterSentSnapshot",

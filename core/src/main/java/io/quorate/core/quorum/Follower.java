@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 public abstract class Follower {
   private final NodeId node;
   private final CatchUpRetention catchUp = new CatchUpRetention();
+  private final FollowerLag lag = new FollowerLag();
   private long round;
   private long contactNanos;
   private @Nullable SnapshotTransfer transfer;
@@ -96,6 +97,10 @@ public abstract class Follower {
     if (transfer == null || !transfer.onAck(snapshotId, nextOffset, now, out)) {
       out.trace(new Trace.Ignored(node, messageName, "unexpected snapshot chunk acknowledgement"));
     }
+  }
+
+  final FollowerLag lag() {
+    return lag;
   }
 
   final void retrySnapshot(long timeoutNanos, Now now, Effects out) {

@@ -165,6 +165,16 @@ public final class Followers<F extends Follower> implements MembershipChange.Lea
     return fullDisks.shouldPause(follower.node());
   }
 
+  /** Returns true for a live voter that receives entries and has free space for them. */
+  boolean isReplicatingVoter(NodeId node, Now now) {
+    F follower = find(node);
+    return follower != null
+        && isAlive(follower, now)
+        && follower.snapshot() == null
+        && !fullDisks.has(node)
+        && configurations().current().isVoter(node);
+  }
+
   String diskFullReason() {
     return fullDisks.diskFullReason();
   }

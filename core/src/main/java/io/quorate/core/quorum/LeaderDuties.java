@@ -33,6 +33,7 @@ public final class LeaderDuties<F extends Follower> {
   private final ReadIndexTracker rounds;
   private final LeadershipTransfer transfer;
   private final MembershipChange members;
+  private final FollowerPacer pacer;
   private long uncommittedBytes;
   private @Nullable String resignation;
 
@@ -60,6 +61,7 @@ public final class LeaderDuties<F extends Follower> {
     this.rounds = heartbeats.rounds();
     this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
     this.members = new MembershipChange(followers, 2L * settings.batchesInFlightMax());
+    this.pacer = new FollowerPacer(followers, settings.timeoutNanos());
     this.uncommittedBytes = uncommittedBytesThrough(log.last());
   }
 
@@ -74,8 +76,10 @@ public final class LeaderDuties<F extends Follower> {
   }
 
   /** Returns true if the runtime should hold proposals back. */
-  boolean saturated() {
-    return transfer.isRunning()
+  boolean saturated(Now now) {
+    // The pacer comes first, because it must also see the time during which the pipeline is full.
+    return pacer.shouldWait(uncommittedBytes, now)
+        || transfer.isRunning()
         || !protocol.mayAppend()
         || log.last() - log.commit() >= settings.batchesInFlightMax()
         || uncommittedBytes >= settings.uncommittedBytesMax();
@@ -105,7 +109,9 @@ public final class LeaderDuties<F extends Follower> {
 
   /** Commits the log up to a slot that the protocol has found to be safe. */
   public void commitTo(long slot, Effects out) {
-    uncommittedBytes -= uncommittedBytesThrough(slot);
+    long bytes = uncommittedBytesThrough(slot);
+    uncommittedBytes -= bytes;
+    pacer.onCommitted(slot, bytes);
     log.commitTo(slot);
     out.commit(slot);
   }

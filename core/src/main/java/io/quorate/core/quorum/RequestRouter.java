@@ -167,8 +167,8 @@ public final class RequestRouter {
   }
 
   /** Implements {@code ReplicaCore.saturated}. */
-  public boolean saturated() {
-    return leader != null && leader.saturated();
+  public boolean saturated(Now now) {
+    return leader != null && leader.saturated(now);
   }
 
   /** Implements {@code ReplicaCore.withoutRoom}. */

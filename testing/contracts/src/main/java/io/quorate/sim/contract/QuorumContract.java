@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.scenario.Scenario;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scenarios for a backend that keeps its log on the disks of a quorum. */
@@ -35,6 +36,27 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
   default void commandsWaitForTheNextLeader() {
     boolean early = LostConnectionStories.commandsWaitForTheNextLeader(group(), failoverMax());
     assertThat(early || !redirectsDuringElection()).as("redirected during the election").isTrue();
+  }
+
+  @Test // Rule: Slow down for a voter that lags
+  default void slowerFollowerStaysOnTheLog() {
+    SaturatedGroup.Result result = new SaturatedGroup(withDefaults()).run(0.65);
+    // Raft retains the least log by default: 64 MiB.
+    assertThat(result.lagBytesMax()).as("lag of the slower follower").isLessThan(34L << 20);
+    assertThat(result.throughput()).isGreaterThan(0.4);
+  }
+
+  @Test
+  @Tag("slow")
+  default void muchSlowerFollowerIsLeftBehind() {
+    assertThat(new SaturatedGroup(withDefaults()).run(0.05).throughput()).isGreaterThan(0.4);
+  }
+
+  @Test
+  @Tag("slow")
+  default void deadFollowerCostsNoThroughput() {
+    assertThat(new SaturatedGroup(withDefaults()).runWithDeadFollower().throughput())
+        .isGreaterThan(0.9);
   }
 
   @Test

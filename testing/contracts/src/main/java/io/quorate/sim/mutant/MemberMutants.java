@@ -85,4 +85,10 @@ public final class MemberMutants {
                 + " sent)")
         .replace("io.quorate.core.quorum.CatchUpRetention", "sent = slot;", "sent = NONE;");
   }
+
+  /** The leader runs at the speed of its fastest quorum, so other voters lag without a bound. */
+  public static SourceMutant laggingVoterIgnored() {
+    return SourceMutant.named("ignore a voter's lag (rule: Slow down for a voter that lags)")
+        .replace("io.quorate.core.quorum.FollowerPacer", "return waiting;", "return false;");
+  }
 }

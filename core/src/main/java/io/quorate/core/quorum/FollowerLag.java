@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+/** Decides whether the leader should wait for one follower. See {@link FollowerPacer}. */
+final class FollowerLag {
+  /** The lag at which waiting starts. It is well below the log that is retained by default. */
+  private static final long START_BYTES = 16L << 20;
+
+  /** A follower whose lag grows by this much although the leader waits is too slow. */
+  private static final long GROWTH_BYTES_MAX = 64L << 20;
+
+  private static final long BACKOFF_BYTES_MAX = 4L << 30;
+  private static final long NOT_WAITING = Long.MAX_VALUE;
+
+  private long smallestLagBytes = NOT_WAITING;
+  private long backoffBytes = GROWTH_BYTES_MAX;
+  private long retryAtBytes;
+
+  /**
+   * Records the lag, and returns true if the leader should wait. Waiting continues until the lag is
+   * zero, because only then does every protocol push new entries to the follower again.
+   *
+   * @param committedBytes the size of all entries that this leader has committed
+   */
+  boolean update(long lagBytes, long committedBytes) {
+    if (lagBytes == 0) {
+      smallestLagBytes = NOT_WAITING;
+      backoffBytes = GROWTH_BYTES_MAX;
+      retryAtBytes = 0;
+    } else if (lagBytes - smallestLagBytes > GROWTH_BYTES_MAX) {
+      smallestLagBytes = NOT_WAITING;
+      retryAtBytes = committedBytes + backoffBytes;
+      backoffBytes = Math.min(4 * backoffBytes, BACKOFF_BYTES_MAX);
+    } else if (lagBytes > START_BYTES && committedBytes >= retryAtBytes) {
+      smallestLagBytes = Math.min(smallestLagBytes, lagBytes);
+    }
+    return smallestLagBytes != NOT_WAITING;
+  }
+}

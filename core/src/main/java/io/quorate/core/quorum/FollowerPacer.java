@@ -1,0 +1,84 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.core.protocol.Now;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Slows a heavily loaded leader down for voters that lag. Commits need only the fastest quorum, so
+ * nothing else keeps the other voters within the retained log.
+ *
+ * <p>The leader earns credit while it replicates a heavy load, and spends it while it only waits.
+ * It therefore keeps about half of its throughput, and does not delay a light load.
+ *
+ * <p>Rule: Slow down for a voter that lags.
+ */
+final class FollowerPacer {
+  private static final long HEAVY_LOAD_BYTES = 1 << 20;
+  private static final long SAMPLE_BYTES = 1 << 20;
+  private static final int SAMPLES_MAX = 4096;
+
+  private final Followers<?> followers;
+  private final long creditNanosMax;
+
+  /** The value of {@link #committedBytes} at some recent slots. Lag is measured between them. */
+  private final TreeMap<Long, Long> samples = new TreeMap<>();
+
+  private long committedBytes;
+  private long sampledBytes;
+  private long creditNanos;
+  private long updatedNanos;
+  private boolean loaded;
+  private boolean waiting;
+
+  FollowerPacer(Followers<?> followers, long creditNanosMax) {
+    this.followers = followers;
+    this.creditNanosMax = creditNanosMax;
+  }
+
+  /** Records that entries of this total size were committed, up to the slot. */
+  void onCommitted(long slot, long bytes) {
+    committedBytes += bytes;
+    if (committedBytes - sampledBytes >= SAMPLE_BYTES) {
+      sampledBytes = committedBytes;
+      samples.put(slot, committedBytes);
+      if (samples.size() > SAMPLES_MAX) {
+        samples.pollFirstEntry();
+      }
+    }
+  }
+
+  /**
+   * Accounts for the time since the last call, and returns true if proposals should wait. A wait
+   * needs no timer: the next heartbeat ends it at the latest, and the excess is charged as debt.
+   */
+  boolean shouldWait(long uncommittedBytes, Now now) {
+    long elapsedNanos = now.monotonicNanos() - updatedNanos;
+    updatedNanos = now.monotonicNanos();
+    if (loaded) {
+      creditNanos = Math.min(creditNanos + elapsedNanos, creditNanosMax);
+    } else if (waiting) {
+      creditNanos -= elapsedNanos;
+    }
+    loaded = uncommittedBytes >= HEAVY_LOAD_BYTES;
+    waiting = creditNanos > 0 && hasLaggingVoter(now);
+    return waiting;
+  }
+
+  private boolean hasLaggingVoter(Now now) {
+    boolean found = false;
+    for (Follower follower : followers.all()) {
+      if (followers.isReplicatingVoter(follower.node(), now)) {
+        found |= follower.lag().update(lagBytes(follower.match()), committedBytes);
+      }
+    }
+    return found;
+  }
+
+  private long lagBytes(long match) {
+    Map.Entry<Long, Long> sample = samples.floorEntry(match);
+    return sampledBytes - (sample == null ? 0 : sample.getValue());
+  }
+}
