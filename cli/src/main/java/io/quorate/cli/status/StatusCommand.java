@@ -120,6 +120,11 @@ public final class StatusCommand extends Subcommand {
     });
   }
 
+  /** The key {@code patience} stays in JSON and on the wire for compatibility. */
+  private static String label(String key) {
+    return key.equals("patience") ? "timing" : key.replace('_', ' ');
+  }
+
   private static List<String> details(ReplicaResponse response, @Nullable ObjectStoreLoad load) {
     ReplicaReport report = response.report();
     if (report == null) {
@@ -134,10 +139,7 @@ public final class StatusCommand extends Subcommand {
                 Formats.bytes(report.logBytes()),
                 snapshot == null ? "none" : "at " + snapshot.slot(),
                 report.sessions()));
-    report
-        .protocol()
-        .details()
-        .forEach((name, value) -> details.add(name.replace('_', ' ') + ": " + value));
+    report.protocol().details().forEach((name, value) -> details.add(label(name) + ": " + value));
     if (load != null) {
       details.add(load.describe());
     }

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: outside {@link #collect}, while a task is queued, a standby thread has been started
  * and has not taken a task yet. The scheduler runs it as soon as a carrier is free, which is at the
- * latest when a running task blocks. No timer is needed to detect a stall.
+ * latest when a running task blocks. No timer is needed to detect a stall. As with any virtual
+ * threads, tasks that compute or are pinned on all carriers do delay the others.
  */
 public final class CallbackExecutor implements Executor {
   /** The shared instance. */

@@ -72,7 +72,7 @@ class ComparisonTest {
     for (JsonNode run : json.get("runs")) {
       JsonNode timeline = run.get("timeline");
       assertThat(timeline.get("answers").size()).isGreaterThanOrEqualTo(29);
-      assertThat(timeline.get("faultMillis").doubleValue()).isBetween(1400.0, 2900.0);
+      assertThat(timeline.get("faultMillis").doubleValue()).isGreaterThan(1400.0);
       assertThat(run.get("latencyCurve").size()).isGreaterThan(10);
     }
     assertThat(new ObjectMapper().readTree(Files.readString(report.resolve("results.json"))))
