@@ -46,7 +46,7 @@ None == [in |-> 0, entry |-> <<>>]
 
 (* Every phase 1 quorum intersects every other quorum of either phase. *)
 PromiseQuorum ==
-  IF Keeps("Let quorums of both phases meet")
+  IF Keeps("Make the quorums of both phases intersect")
   THEN Max({Cardinality(Node) \div 2 + 1, Cardinality(Node) - AcceptQuorum + 1})
   ELSE Cardinality(Node) \div 2
 
@@ -62,7 +62,7 @@ Init ==
 
 Promise(n, proposer, b) ==
   /\ n # proposer
-  /\ b > promised[n] \/ (b = promised[n] /\ ~Keeps("One proposer a ballot"))
+  /\ b > promised[n] \/ (b = promised[n] /\ ~Keeps("One proposer per ballot"))
   /\ promised' = [promised EXCEPT ![n] = b] /\ leads' = [leads EXCEPT ![n] = 0]
   /\ promises' = [promises EXCEPT ![b] = @ \cup {[by |-> n, to |-> proposer, votes |-> accepted[n]]}]
   /\ UNCHANGED <<accepted, proposals, acks, announcedCommits, decided, restarts>>
@@ -81,7 +81,7 @@ Choice(n, b, s) ==
   LET before == Choice(n, b, s - 1)
       votes == Votes(n, b, s)
       ballots == {vote.in : vote \in votes}
-      wanted == IF Keeps("Propose what was accepted last") THEN Max(ballots) ELSE Min(ballots)
+      wanted == IF Keeps("Propose the value with the highest ballot") THEN Max(ballots) ELSE Min(ballots)
       found == (CHOOSE vote \in votes : vote.in = wanted).entry
   IN IF votes # {} /\ IsPrefix(before, found) THEN found ELSE Append(before, <<b, n>>)
 
@@ -90,7 +90,7 @@ Take(n, b) ==
   LET last == Max({0} \cup {s \in Slot : Votes(n, b, s) # {}})
       log == Choice(n, b, last)
   IN
-  /\ b > promised[n] \/ (b = promised[n] /\ leads[n] # b /\ ~Keeps("One proposer a ballot"))
+  /\ b > promised[n] \/ (b = promised[n] /\ leads[n] # b /\ ~Keeps("One proposer per ballot"))
   /\ Cardinality({n} \cup {p.by : p \in Answers(n, b)}) >= PromiseQuorum
   /\ promised' = [promised EXCEPT ![n] = b] /\ leads' = [leads EXCEPT ![n] = b]
   /\ accepted' = [accepted EXCEPT ![n] =
@@ -133,7 +133,7 @@ Accept(n, b) ==
 (* The leader counts acceptances separately for every slot up to the one that it decides. *)
 Count(n, slot) ==
   LET b == leads[n]
-      counted(s) == IF Keeps("Count one ballot alone") THEN acks[b][s]
+      counted(s) == IF Keeps("Count votes within one ballot") THEN acks[b][s]
                                                        ELSE UNION {acks[c][s] : c \in 1..b}
   IN
   /\ b > 0 /\ slot <= Len(OwnLog(n)) /\ slot > announcedCommits[b]
@@ -147,7 +147,7 @@ Count(n, slot) ==
 Restart(n) ==
   /\ restarts < MaxRestarts /\ restarts' = restarts + 1
   /\ leads' = [leads EXCEPT ![n] = 0]
-  /\ IF Keeps("Promise only what is durable") THEN UNCHANGED <<promised, accepted>>
+  /\ IF Keeps("Persist before responding") THEN UNCHANGED <<promised, accepted>>
      ELSE /\ promised' = [promised EXCEPT ![n] = 0]
           /\ accepted' = [accepted EXCEPT ![n] = [s \in Slot |-> None]]
   /\ UNCHANGED <<messages, decided>>

@@ -139,7 +139,7 @@ OnAppend(n, prev, count) ==
   /\ agreed' = [agreed EXCEPT ![n] = Larger(@, through)]
   /\ commit' = [commit EXCEPT ![n] = Larger(@, Smaller(announcedCommits[term[n]], through))]
   /\ role' = [role EXCEPT ![n] = "follower"]
-  /\ acked' = IF Keeps("Promise only what is durable") THEN acked
+  /\ acked' = IF Keeps("Persist before responding") THEN acked
               ELSE [acked EXCEPT ![term[n]][n] = Larger(@, through)]
   /\ UNCHANGED <<term, vote, asked, votes, ledger, announcedCommits, decided, restarts>>
 
@@ -179,7 +179,7 @@ Restart(n) ==
   /\ role' = [role EXCEPT ![n] = "follower"]
   /\ log' = [log EXCEPT ![n] = Prefix(@, durable[n])]
   /\ agreed' = [agreed EXCEPT ![n] = 0] /\ commit' = [commit EXCEPT ![n] = 0]
-  /\ vote' = IF Keeps("Promise only what is durable") THEN vote ELSE [vote EXCEPT ![n] = Nil]
+  /\ vote' = IF Keeps("Persist before responding") THEN vote ELSE [vote EXCEPT ![n] = Nil]
   /\ UNCHANGED <<term, durable, messages, decided>>
 
 (* The state in Figure 8 of the paper: two leaders have each stored an entry only locally. From   *)

@@ -110,7 +110,7 @@ ExecuteCreate(request) ==
         /\ replica' = [replica EXCEPT ![n].durable = @ \cup {request.slot}]
   /\ UNCHANGED <<root, sent, ghosts, budgets>>
 
-(* After HTTP 412 or a lost response, the leader reads the key. Rule: Read back what is unclear. *)
+(* After HTTP 412 or a lost response, the leader reads the key. Rule: Read back a write with an unknown outcome. *)
 ReadBack(n, slot) ==
   LET found == slots[<<replica[n].epoch, slot>>] IN
   /\ Leads(n) /\ slot \in UnderWay(n) /\ found # ABSENT
@@ -147,10 +147,10 @@ OnRead(n) ==
   /\ replica' = [replica EXCEPT ![n].reads = Max({0} \cup {a[1] : a \in acknowledged})]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
-(* Rule: Check the root after a read has come. *)
+(* Rule: Check the root after a read arrives. *)
 ServeRead(n) ==
   /\ Leads(n) /\ replica[n].reads # -1
-  /\ root.epoch = replica[n].epoch \/ ~Keeps("Check the root after a read has come")
+  /\ root.epoch = replica[n].epoch \/ ~Keeps("Check the root after a read arrives")
   /\ staleRead' = (staleRead \/ Applied(n) < replica[n].reads)
   /\ replica' = [replica EXCEPT ![n].reads = -1]
   /\ UNCHANGED <<root, slots, sent, log, acknowledged, denied, budgets>>

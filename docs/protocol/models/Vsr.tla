@@ -77,7 +77,7 @@ Enter(n) ==
 Holds(offer, op, v) == op <= offer.here /\ offer.log[op] = v /\ op \notin offer.damaged
 Denies(offer, op, v) ==
   /\ ~Holds(offer, op, v)
-  /\ ~(op <= offer.here /\ offer.log[op] = v) \/ ~Keeps("Never deny a damaged op")
+  /\ ~(op <= offer.here /\ offer.log[op] = v) \/ ~Keeps("Never nack a damaged op")
 
 (* LogSelector.choose: longest log of the latest normal view, without the suffix that is   *)
 (* provably uncommitted.                                                                   *)
@@ -90,7 +90,7 @@ Unheld(given, l) == {op \in 1..Len(l) : \A o \in given : ~Holds(o, op, l[op])}
 FirstUnheld(given, l) == CHOOSE op \in Unheld(given, l) : \A other \in Unheld(given, l) : op <= other
 MayCut(given, l, op) ==
   \/ Cardinality({o \in given : Denies(o, op, l[op])}) >= Replicas - Quorum + 1
-  \/ ~Keeps("Cut off only what enough deny")
+  \/ ~Keeps("Truncate only ops that a quorum has nacked")
 
 (* The new primary adopts the chosen log. It may still have to fetch some of the ops. *)
 Choose(n, given) ==
@@ -151,7 +151,7 @@ OnSubmitted(n) ==
   /\ status[n] = "primary" /\ Len(log[n]) < MaxLog
   /\ log' = [log EXCEPT ![n] = Append(@, view[n])] /\ here' = [here EXCEPT ![n] = @ + 1]
   /\ ledger' = [ledger EXCEPT ![view[n]] = log'[n]]
-  /\ acked' = IF Keeps("Promise only what is durable") THEN acked
+  /\ acked' = IF Keeps("Persist before responding") THEN acked
               ELSE [acked EXCEPT ![view[n]][n] = here'[n]]
   /\ UNCHANGED <<view, lastNormal, status, damaged, durable, commit, offers, announcedCommits, ghosts>>
 

@@ -36,8 +36,8 @@ final class Acceptor {
   }
 
   /**
-   * Phase 1b: promises the ballot and reports the votes for undecided slots. Rule: Promise only
-   * what is durable. Rule: One proposer a ballot.
+   * Phase 1b: promises the ballot and reports the votes for undecided slots. Rule: Persist before
+   * responding. Rule: One proposer per ballot.
    */
   void promise(NodeId from, Prepare request) {
     log.promise(request.ballot(), from);

@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * every other possible proposer, and does not acknowledge proposals or heartbeats until it has
  * recovered.
  *
- * <p>Rule: Promise only with a whole memory. Rule: Ask twice after a lost disk.
+ * <p>Rule: Promise only with intact state. Rule: Ask twice after a lost disk.
  */
 final class AcceptorRecovery {
   private final PaxosLog log;

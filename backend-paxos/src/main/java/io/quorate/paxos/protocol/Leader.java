@@ -144,7 +144,7 @@ final class Leader implements LeaderProtocol {
    * slot is decided by a quorum of the preceding configuration. A configuration entry also needs a
    * quorum of the voters that it lists.
    *
-   * <p>Rule: Count one ballot alone. Rule: Apply in order.
+   * <p>Rule: Count votes within one ballot. Rule: Apply in order.
    */
   void advanceCommit(Now now, Effects out) {
     long decided = log.commit();

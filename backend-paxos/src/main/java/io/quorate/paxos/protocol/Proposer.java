@@ -121,7 +121,7 @@ final class Proposer {
 
   /**
    * Starts the election timer, which expires immediately if this replica is the only voter. A lease
-   * may depend on a heartbeat acknowledged before the restart. Rule: Outwait a lease before
+   * may depend on a heartbeat acknowledged before the restart. Rule: Wait for lease expiry before
    * promising.
    */
   void start(Now now) {
@@ -280,7 +280,7 @@ final class Proposer {
   /**
    * Starts phase 1 at the leader's request. With leases, the request is valid only for the very
    * next ballot: it may be stale, and the leader of a later ballot has not given up its lease.
-   * Rule: Drop the lease with a handover.
+   * Rule: Drop the lease on a leadership transfer.
    */
   void onTakeOver(NodeId from, boolean diskStalled, Now now, Effects out) {
     if (config.leases().reads() && highest > log.promised()) {
@@ -405,7 +405,7 @@ final class Proposer {
 
   /**
    * Selects the value accepted in the highest ballot for each slot, once a quorum has promised.
-   * Rule: Propose what was accepted last. Rule: Ask every configuration that may decide.
+   * Rule: Propose the value with the highest ballot. Rule: Ask every configuration that may decide.
    */
   private void selectValues(Campaign current, Now now, Effects out) {
     if (current.configurationsSlot != log.commit()) {
@@ -560,7 +560,7 @@ final class Proposer {
 
   /**
    * Returns true if the acceptors that have or may have accepted the entry form a phase 2 quorum.
-   * Rule: Give up only what no quorum has had.
+   * Rule: Discard only entries that never reached a quorum.
    */
   private boolean mayBeDecided(Campaign current, Vote vote) {
     // After a joint configuration, its new voters alone may have been a quorum.

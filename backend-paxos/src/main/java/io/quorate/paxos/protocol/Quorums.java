@@ -17,7 +17,7 @@ import java.util.function.ToLongFunction;
  * all that Paxos needs from majorities (Flexible Paxos). Phase 1 quorums also intersect each other,
  * so that a ballot has at most one leader.
  *
- * <p>Rule: Let quorums of both phases meet.
+ * <p>Rule: Make the quorums of both phases intersect.
  *
  * @param accept the phase 2 quorum size, or 0 for a majority
  */

@@ -138,8 +138,8 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Checks that a promise reports each vote that helped to decide a value. Rule: Propose what was
-   * accepted last.
+   * Checks that a promise reports each vote that helped to decide a value. Rule: Propose the value
+   * with the highest ballot.
    */
   private void checkVotesReported(NodeId from, Promise promise) {
     TreeMap<Long, Long> slots = accepted.getOrDefault(from, new TreeMap<>());

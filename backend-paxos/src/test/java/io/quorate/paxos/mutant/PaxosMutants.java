@@ -37,7 +37,7 @@ final class PaxosMutants {
   /** A promise is sent but not persisted, so a restart loses it. */
   static SourceMutant promiseNotWritten() {
     return mutant(
-        "promise before it is durable (rule: Promise only what is durable)",
+        "promise before it is durable (rule: Persist before responding)",
         LOG,
         "    promisedTo = to;\n    hardStateChanged = true;",
         "    promisedTo = to;");
@@ -46,7 +46,7 @@ final class PaxosMutants {
   /** Two proposers win the same ballot. */
   static SourceMutant ballotForTwo() {
     return mutant(
-        "promise a ballot to two proposers (rule: One proposer a ballot)",
+        "promise a ballot to two proposers (rule: One proposer per ballot)",
         PROTOCOL + "Acceptor",
         "from.equals(log.promisedTo()) && !state.leads()",
         "!state.leads()");
@@ -55,7 +55,7 @@ final class PaxosMutants {
   /** A restart loses the entries accepted after a gap. */
   static SourceMutant bufferedVotesLost() {
     return mutant(
-        "forget votes at a restart (rule: Promise only what is durable)",
+        "forget votes at a restart (rule: Persist before responding)",
         LOG,
         "hard.ahead().forEach(each -> ahead.put(each.entry().slot(), each));",
         "");
@@ -69,7 +69,7 @@ final class PaxosMutants {
   /** The leader counts votes from other ballots. */
   static SourceMutant ballotsAddedUp() {
     return mutant(
-        "count acceptances of different ballots together (rule: Count one ballot alone)",
+        "count acceptances of different ballots together (rule: Count votes within one ballot)",
         REPLICA,
         "peer == null || message.ballot() != log.promised()",
         "peer == null");
@@ -100,7 +100,7 @@ final class PaxosMutants {
   /** The quorums of phase 1 and phase 2 need not intersect. */
   static SourceMutant disjointQuorums() {
     return mutant(
-        "allow disjoint quorums (rule: Let quorums of both phases meet)",
+        "allow disjoint quorums (rule: Make the quorums of both phases intersect)",
         PROTOCOL + "Quorums",
         "Math.max(voters / 2 + 1, voters - phase2Size(voters) + 1)",
         "voters / 2 + 1");
@@ -119,7 +119,7 @@ final class PaxosMutants {
   /** A replica that has lost votes still sends promises. */
   static SourceMutant promiseWhileRecovering() {
     return mutant(
-        "promise while recovering (rule: Promise only with a whole memory)",
+        "promise while recovering (rule: Promise only with intact state)",
         REPLICA,
         "if (!state.isIntact()) {\n      return \"the acceptor",
         "if (false) {\n      return \"the acceptor");
@@ -137,7 +137,8 @@ final class PaxosMutants {
   /** A corrupt value is discarded although another replica may have a copy. */
   static SourceMutant corruptEntryDiscarded() {
     return mutant(
-        "discard a corrupt value too early (rule: Give up only what no quorum has had)",
+        "discard a corrupt value too early (rule: Discard only entries that never reached a"
+            + " quorum)",
         PROPOSER,
         "} else if (mayBeDecided(current, vote)) {",
         "} else if (false) {");
@@ -146,7 +147,7 @@ final class PaxosMutants {
   /** The leader counts its own vote before it is durable. */
   static SourceMutant ownDiskNotAwaited() {
     return mutant(
-        "count a vote before it is durable (rule: Promise only what is durable)",
+        "count a vote before it is durable (rule: Persist before responding)",
         "io.quorate.core.quorum.Followers",
         "node.equals(self) ? log.durable() : 0",
         "log.last()");
@@ -155,7 +156,8 @@ final class PaxosMutants {
   /** A leader keeps its lease after starting a leadership transfer. */
   static SourceMutant leaseKept() {
     return mutant(
-        "keep the lease after a leadership transfer (rule: Drop the lease with a handover)",
+        "keep the lease after a leadership transfer (rule: Drop the lease on a leadership"
+            + " transfer)",
         "io.quorate.core.quorum.LeaderDuties",
         "rounds.forfeitLease();",
         "");
@@ -164,7 +166,7 @@ final class PaxosMutants {
   /** An acceptor promises a ballot just after a restart. */
   static SourceMutant leaseForgotten() {
     return mutant(
-        "forget a granted lease on restart (rule: Outwait a lease before promising)",
+        "forget a granted lease on restart (rule: Wait for lease expiry before promising)",
         PROPOSER,
         "state.contact(now.monotonicNanos());\n    }\n    restartTimer",
         "}\n    restartTimer");
@@ -201,7 +203,8 @@ final class PaxosMutants {
   /** A leader ignores a corrupt entry that only its followers need. */
   static SourceMutant followerRepairIgnored() {
     return mutant(
-        "stall followers until the next snapshot (rule: Let another lead who has what is needed)",
+        "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot be"
+            + " repaired)",
         REPLICA,
         "unneeded(now), now",
         "applied, now");
@@ -345,7 +348,7 @@ final class PaxosMutants {
   /** A replica recovers from disk loss without a reply from a joining member. */
   static SourceMutant joiningMemberNotAsked() {
     return mutant(
-        "ask only the voters for their ballots (rule: Promise only with a whole memory)",
+        "ask only the voters for their ballots (rule: Promise only with intact state)",
         PROTOCOL + "AcceptorRecovery",
         "member.part() != Part.LEARNER",
         "member.part().votes()");

@@ -41,7 +41,7 @@ public final class AcceptTest {
     assertThat(f.epochs()).isEmpty();
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   public void sendsAcceptedOnlyWhenDurable() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(2, 1, 1, 2));
     assertThat(f.sentTo(N2, Accepted.class)).isEmpty();
@@ -61,7 +61,7 @@ public final class AcceptTest {
     assertThat(f.epochs()).containsExactly(1L, 1L, 1L);
   }
 
-  @Test // Rule: Propose what was accepted last
+  @Test // Rule: Propose the value with the highest ballot
   public void reportsBufferedVoteAfterRestart() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 3, 1, 4, 4)).persist();

@@ -27,7 +27,7 @@ public final class LeaderTest {
     return new Accepted(f.status().epoch(), through, List.of(beyond), 0, false);
   }
 
-  @Test // Rule: Count one ballot alone
+  @Test // Rule: Count votes within one ballot
   public void acceptancesOfDifferentBallotsDoNotAddUp() {
     PaxosFixture f = PaxosFixture.ofThree().lead();
     long last = f.status().lastSlot();
@@ -48,7 +48,7 @@ public final class LeaderTest {
     assertThat(f.status().commitSlot()).isEqualTo(before + 3);
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   public void ownVoteCountsOnlyWhenDurable() {
     PaxosFixture f = PaxosFixture.ofThree().lead();
     f.accepted(N2, f.status().lastSlot()).propose("a");
@@ -57,7 +57,7 @@ public final class LeaderTest {
     assertThat(f.persist().status().commitSlot()).isEqualTo(f.status().lastSlot());
   }
 
-  @Test // Rule: Serve a read by a later round
+  @Test // Rule: Confirm leadership after a read arrives
   public void aReadWaitsForARoundThatBeganAfterIt() {
     PaxosFixture f = PaxosFixture.ofThree().lead();
     long last = f.status().lastSlot();

@@ -66,7 +66,7 @@ public final class LeaseTest {
     assertThat(f.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
-  @Test // Rule: Drop the lease with a handover
+  @Test // Rule: Drop the lease on a leadership transfer
   public void aHandoverEndsTheLease() {
     PaxosFixture f = leader();
     f.step(new Event.Admin(1, new AdminCommand.TransferLeadership(N2)));
@@ -78,7 +78,7 @@ public final class LeaseTest {
     assertThat(f.out().answers).doesNotContainKey(read);
   }
 
-  @Test // Rule: Drop the lease with a handover
+  @Test // Rule: Drop the lease on a leadership transfer
   public void takeOverIsValidOnlyForNextBallot() {
     PaxosFixture f = group().receive(N2, HEARTBEAT).persist();
     f.receive(N3, new Nack(1, 7)).receive(N2, new TakeOver(1)).persist();
@@ -88,14 +88,14 @@ public final class LeaseTest {
     assertThat(sent).isEqualTo(new Prepare(2, 0, 0, true, sent.attempt()));
   }
 
-  @Test // Rule: Outwait a lease before promising
+  @Test // Rule: Wait for lease expiry before promising
   public void restartedAcceptorWaitsForLeaseExpiry() {
     Prepare request = new Prepare(5, 9, 0, false);
     assertThat(promises(group().pass(149), request)).isFalse();
     assertThat(promises(group().pass(150), request)).isTrue();
   }
 
-  @Test // Rule: Outwait a lease before promising
+  @Test // Rule: Wait for lease expiry before promising
   public void disconnectDoesNotEndLease() {
     PaxosFixture f = group().receive(N2, HEARTBEAT).persist();
     for (int i = 0; i < 10; i++) {
@@ -105,7 +105,7 @@ public final class LeaseTest {
     assertThat(promises(f.pass(149), new Prepare(5, 9, 0, false))).isFalse();
   }
 
-  @Test // Rule: Outwait a lease before promising
+  @Test // Rule: Wait for lease expiry before promising
   public void higherBallotDoesNotEndLease() {
     PaxosFixture f = group().pass(1_000).receive(N2, HEARTBEAT).receive(N3, new Nack(1, 4));
     assertThat(promises(f.pass(149), new Prepare(4, 9, 0, false))).isFalse();

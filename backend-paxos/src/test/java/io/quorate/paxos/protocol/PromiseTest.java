@@ -36,20 +36,20 @@ public final class PromiseTest {
     return new Prepare(ballot, 9, 0, false);
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   public void sendsPromiseOnlyWhenDurable() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, prepare(3));
     assertThat(f.sentTo(N2, Promise.class)).isEmpty();
     assertThat(f.persist().lastTo(N2, Promise.class)).isEqualTo(new Promise(3, 0, 0, List.of()));
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   public void aPromiseIsKeptAfterARestart() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, prepare(3)).persist().start();
     assertThat(f.receive(N3, prepare(2)).lastTo(N3, Nack.class)).isEqualTo(new Nack(2, 3));
   }
 
-  @Test // Rule: One proposer a ballot
+  @Test // Rule: One proposer per ballot
   public void aBallotIsPromisedToOneProposer() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, prepare(3)).receive(N3, prepare(3)).persist();
@@ -89,7 +89,7 @@ public final class PromiseTest {
     assertThat(f.sentTo(N3, Promise.class)).hasSize(1);
   }
 
-  @Test // Rule: Promise only with a whole memory
+  @Test // Rule: Promise only with intact state
   public void recoveringAcceptorDoesNotPromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
     f.memory(Memory.END_LOST).start();
@@ -105,7 +105,7 @@ public final class PromiseTest {
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // Rule: Promise only with a whole memory
+  @Test // Rule: Promise only with intact state
   public void diskLossRecoveryWaitsForAllBallots() {
     PaxosFixture f =
         PaxosFixture.ofThree().memory(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);
@@ -118,7 +118,7 @@ public final class PromiseTest {
     assertThat(f.receive(N2, HEARTBEAT).lastTo(N2, Nack.class)).isEqualTo(new Nack(1, 4));
   }
 
-  @Test // Rule: Promise only with a whole memory
+  @Test // Rule: Promise only with intact state
   public void aJoiningMemberIsAskedForItsBallotToo() {
     NodeId n4 = NodeId.of("n4");
     Configuration joining =

@@ -61,7 +61,7 @@ public final class ProposerTest {
     assertThat(f.pass(5_000).startPhase1()).isEqualTo(8);
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   public void leadsOnlyWhenOwnPromiseIsDurable() {
     PaxosFixture f = PaxosFixture.ofThree();
     f.receive(N2, promise(f.startPhase1()));
@@ -72,7 +72,7 @@ public final class ProposerTest {
     assertThat(f.sentTo(N2, Accept.class)).isNotEmpty();
   }
 
-  @Test // Rule: Propose what was accepted last
+  @Test // Rule: Propose the value with the highest ballot
   public void theValueOfTheHighestBallotIsProposed() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1)).persist().pass(5_000);
     long ballot = f.receive(N2, new Nack(0, 3)).startPhase1();
@@ -82,7 +82,7 @@ public final class ProposerTest {
     assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 3");
   }
 
-  @Test // Rule: Propose what was accepted last
+  @Test // Rule: Propose the value with the highest ballot
   public void ignoresValueFromLowerBallot() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(3, 1, 3)).persist().pass(5_000);
     long ballot = f.startPhase1();
@@ -116,7 +116,7 @@ public final class ProposerTest {
         .isEqualTo(EntryKind.TAKEOVER);
   }
 
-  @Test // Rule: Let quorums of both phases meet
+  @Test // Rule: Make the quorums of both phases intersect
   public void smallerAcceptQuorumRequiresMorePromises() {
     PaxosConfig two = PaxosConfig.defaults().withAcceptQuorum(2);
     PaxosFixture f = PaxosFixture.ofGroup(5).config(two).start();
@@ -148,7 +148,7 @@ public final class ProposerTest {
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // Rule: Give up only what no quorum has had
+  @Test // Rule: Discard only entries that never reached a quorum
   public void discardsCorruptValueThatNoQuorumAccepted() {
     PaxosFixture f = PaxosFixture.ofThree();
     long ballot = f.startPhase1();

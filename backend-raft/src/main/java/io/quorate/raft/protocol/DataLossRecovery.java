@@ -40,7 +40,7 @@ import java.util.TreeSet;
  *
  * <p>The hard state records the loss until recovery completes, so a restart cannot skip recovery.
  *
- * <p>Rule: Vote only with a whole log. Rule: Hear all terms before voting again. Rule: Ask the
+ * <p>Rule: Vote only with an intact log. Rule: Learn all terms before voting again. Rule: Ask the
  * voters of a committed configuration. Rule: Ask twice after a lost disk.
  */
 final class DataLossRecovery {

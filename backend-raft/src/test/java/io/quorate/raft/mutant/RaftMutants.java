@@ -73,7 +73,7 @@ final class RaftMutants {
 
   /** Acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
-    return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
+    return SourceMutant.named("acknowledge before sync (rule: Persist before responding)")
         .replace(APPENDS, "log.release(new Outgoing(from, ok(", "out.send(new Outgoing(from, ok(");
   }
 
@@ -176,7 +176,7 @@ final class RaftMutants {
 
   /** Messages are sent before the fsync. Only a crash between the two reveals this. */
   static SourceMutant releaseBeforeSync() {
-    return SourceMutant.named("send messages before fsync (rule: Promise only what is durable)")
+    return SourceMutant.named("send messages before fsync (rule: Persist before responding)")
         .replace(
             WRITER, "    store.write(group);\n", "    sender.flush();\n    store.write(group);\n");
   }
@@ -184,7 +184,7 @@ final class RaftMutants {
   /** The recovery state is not persisted, so a second restart skips recovery. */
   static SourceMutant recoveryForgotten() {
     return SourceMutant.named(
-            "lose the recovery state on restart (rule: Vote only with a whole log)")
+            "lose the recovery state on restart (rule: Vote only with an intact log)")
         .replace(
             LOG,
             "new HardState(term, votedFor, memory).encode()",
@@ -194,7 +194,7 @@ final class RaftMutants {
   /** Truncated entries that reappear after lost writes are treated as committed. */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
-            "trust the commit marker after a lost tail (rule: Trust no description of a log that"
+            "trust the commit marker after a lost tail (rule: Distrust the metadata of a log that"
                 + " lost its tail)")
         .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
@@ -202,8 +202,8 @@ final class RaftMutants {
   /** The store reports a loss only until the next hard state is written. */
   static SourceMutant commitMarkerBelievedAfterRestart() {
     return SourceMutant.named(
-            "trust the commit marker at the second start after a lost tail (rule: Trust no"
-                + " description of a log that lost its tail)")
+            "trust the commit marker at the second start after a lost tail (rule: Distrust the"
+                + " metadata of a log that lost its tail)")
         .replace(LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
   }
 
@@ -216,7 +216,7 @@ final class RaftMutants {
 
   /** A vote is sent before it is durable, so a voter that restarts can vote twice in a term. */
   static SourceMutant voteBeforePersist() {
-    return SourceMutant.named("vote before persist (rule: Promise only what is durable)")
+    return SourceMutant.named("vote before persist (rule: Persist before responding)")
         .replace(
             ELECTIONS,
             "log.release(new Outgoing(from, new VoteReply(",
@@ -225,7 +225,7 @@ final class RaftMutants {
 
   /** §5.2: a vote is not persisted unless the term changes too. */
   static SourceMutant voteNotWritten() {
-    return SourceMutant.named("forget a vote in a known term (rule: Promise only what is durable)")
+    return SourceMutant.named("forget a vote in a known term (rule: Persist before responding)")
         .replace(
             LOG,
             "      votedFor = candidate;\n      hardStateChanged = true;",
@@ -237,7 +237,8 @@ final class RaftMutants {
    */
   static SourceMutant joinedRound() {
     return SourceMutant.named(
-            "confirm a read with a round already in flight (rule: Serve a read by a later round)")
+            "confirm a read with a round already in flight (rule: Confirm leadership after a read"
+                + " arrives)")
         .replace(
             ROUNDS,
             "queued.add(new PendingRead(null, readId));",
@@ -252,7 +253,8 @@ final class RaftMutants {
   /** A deposed leader serves reads without confirming its leadership. */
   static SourceMutant readWithoutRound() {
     return SourceMutant.named(
-            "serve a read without a heartbeat round (rule: Serve a read by a later round)")
+            "serve a read without a heartbeat round (rule: Confirm leadership after a read"
+                + " arrives)")
         .replace(
             ROUNDS,
             "case ReadConsistency.Linearizable linearizable -> false;",
@@ -264,7 +266,7 @@ final class RaftMutants {
    * that never had the entry.
    */
   static SourceMutant corruptEntryDiscarded() {
-    return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged entry)")
+    return SourceMutant.named("nack a corrupt slot (rule: Never report a damaged entry as absent)")
         .replace(
             REPAIR_HANDLER, "response.damaged().add(wanted);", "response.absent().add(wanted);");
   }
@@ -277,7 +279,8 @@ final class RaftMutants {
 
   /** The old leader serves lease reads until it learns that its successor was elected. */
   static SourceMutant leaseKeptAcrossTransfer() {
-    return SourceMutant.named("keep a lease across transfer (rule: Drop the lease with a handover)")
+    return SourceMutant.named(
+            "keep a lease across transfer (rule: Drop the lease on a leadership transfer)")
         .replace("io.quorate.core.quorum.LeaderDuties", "rounds.forfeitLease();", "");
   }
 
@@ -415,16 +418,16 @@ final class RaftMutants {
    */
   static SourceMutant removedReplicaRaisesTerm() {
     return SourceMutant.named(
-            "adopt the term of a removed replica (rule: Refuse candidates while the leader is"
-                + " heard)")
+            "adopt the term of a removed replica (rule: Reject candidates while the leader is"
+                + " active)")
         .replace(ELECTIONS, "return !request.transfer()", "return false");
   }
 
   /** A leader ignores a corrupt entry that only its followers need. */
   static SourceMutant followerRepairIgnored() {
     return SourceMutant.named(
-            "stall followers until the next snapshot (rule: Let another lead who has what is"
-                + " needed)")
+            "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot"
+                + " be repaired)")
         .replace(REPLICA, "unneeded(now), now", "applied, now");
   }
 }

@@ -97,7 +97,7 @@ final class LeaderFailureDetector {
 
   /** Returns the time until the leader is suspected, or {@link Long#MAX_VALUE} if not yet known. */
   long remainingNanos(RootManifest root, Now now) {
-    // Rule: Hear the leader before missing it.
+    // Rule: Discover the leader before suspecting it.
     long listensSince = Math.max(lastContactNanos, registry.settledNanos());
     if (listensSince > now.monotonicNanos()) {
       return Long.MAX_VALUE;

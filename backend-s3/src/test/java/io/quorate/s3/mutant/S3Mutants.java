@@ -40,7 +40,7 @@ final class S3Mutants {
   /** Halts on the first fatal response instead of confirming it. */
   static SourceMutant haltWithoutConfirmation() {
     return SourceMutant.named(
-            "halt as soon as the root appears missing (rule: Doubt what would halt you)")
+            "halt as soon as the root appears missing (rule: Confirm a fault before halting)")
         .replace(
             PROTOCOL + "store.FaultConfirmation",
             "return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;",
@@ -50,7 +50,8 @@ final class S3Mutants {
   /** Makes a new member start its failure timeout before it has discovered the leader. */
   static SourceMutant undiscoveredLeaderSuspected() {
     return SourceMutant.named(
-            "suspect the leader before discovering it (rule: Hear the leader before missing it)")
+            "suspect the leader before discovering it (rule: Discover the leader before suspecting"
+                + " it)")
         .replace(
             PROTOCOL + "LeaderFailureDetector",
             "long listensSince = Math.max(lastContactNanos, registry.settledNanos());",
@@ -149,7 +150,7 @@ final class S3Mutants {
   /** Serves linearizable reads on the leader without reading the root. */
   static SourceMutant readWithoutRoot() {
     return SourceMutant.named(
-            "serve a read without the root (rule: Check the root after a read has come)")
+            "serve a read without the root (rule: Check the root after a read arrives)")
         .replace(
             READS,
             "case ReadConsistency.Linearizable linearizable -> false;",
@@ -191,7 +192,7 @@ final class S3Mutants {
   /** Starts the lease when the response arrives instead of when the write was first sent. */
   static SourceMutant leaseFromRetry() {
     return SourceMutant.named(
-            "renew a lease from a retry (rule: Count a lease from the first sending)")
+            "renew a lease from a retry (rule: Start a lease at the first attempt)")
         .replace(
             PIPELINE,
             "leader.onStored(oldest.slot, oldest.firstSentNanos, now, out);",

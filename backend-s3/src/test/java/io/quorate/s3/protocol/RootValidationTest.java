@@ -15,8 +15,8 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which roots a replica rejects and the errors that it reports. Rule: Refuse a root that goes
- * back.
+ * Tests which roots a replica rejects and the errors that it reports. Rule: Reject a root that was
+ * rolled back.
  */
 class RootValidationTest {
   private final S3TestHarness harness = new S3TestHarness(A, B);

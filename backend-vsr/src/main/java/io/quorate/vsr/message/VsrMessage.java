@@ -108,7 +108,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
 
     /**
      * Returns true if the sender definitely never acknowledged the op with this view of origin (a
-     * nack). Rule: Never deny a damaged op.
+     * nack). Rule: Never nack a damaged op.
      */
     public boolean nacks(long op, long viewOfOrigin) {
       if (op <= log.base() || faulty.contains(op)) {

@@ -363,7 +363,7 @@ final class Primary implements LeaderProtocol {
    * the voters is uncommitted on this primary, an earlier primary may have committed it, and the
    * replica may have taken part in views of the new voters. That is ruled out once half of the new
    * voters have acknowledged a heartbeat round that began after the replica's first request. Rule:
-   * Recover in no configuration that may have ended.
+   * Do not recover in a configuration that may have ended.
    *
    * @param nonce the random value that the recovering replica generated at startup
    */

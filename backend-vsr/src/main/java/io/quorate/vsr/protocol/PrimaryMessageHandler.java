@@ -198,7 +198,7 @@ final class PrimaryMessageHandler {
   void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
     NodeId primary = state.status() == Status.PRIMARY ? null : state.primary();
     // A recovering replica may trust only the log that the primary sent in reply to its request.
-    // Rule: Take no part with an uncertain log.
+    // Rule: Do not vote with an uncertain log.
     boolean follows =
         log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());
     SnapshotRef complete = snapshots.onWritten(received, primary, out);

@@ -422,7 +422,7 @@ public final class VsrReplica implements ReplicaCore {
     } else if (log.muted() && group.leads(log.view())) {
       // Backups do not verify ops from their primary, and lost writes may have brought back ops
       // that this replica had truncated.
-      // Rule: Trust no description of a log that lost its tail.
+      // Rule: Distrust the metadata of a log that lost its tail.
       out.trace(
           new Trace.Ignored(from, request.name(), "the local log may differ from the view's log"));
     } else {

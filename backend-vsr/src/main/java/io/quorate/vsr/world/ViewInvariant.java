@@ -81,7 +81,7 @@ public final class ViewInvariant implements ProtocolInvariant {
     }
   }
 
-  /** Checks that the views in a message are durable. Rule: Promise only what is durable. */
+  /** Checks that the views in a message are durable. Rule: Persist before responding. */
   @Override
   public void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {

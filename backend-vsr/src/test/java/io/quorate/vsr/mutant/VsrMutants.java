@@ -59,7 +59,7 @@ final class VsrMutants {
   /** A backup enters a later view while its primary may still hold a lease. */
   static SourceMutant promiseForgotten() {
     return SourceMutant.named(
-            "enter a later view within a lease (rule: Outwait a lease before entering a later"
+            "enter a later view within a lease (rule: Wait for lease expiry before entering a later"
                 + " view)")
         .replace(REPLICA, "if (viewChange.postpones(from, message, now)) {", "if (false) {");
   }
@@ -89,7 +89,7 @@ final class VsrMutants {
 
   /** Acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
-    return SourceMutant.named("acknowledge before sync (rule: Promise only what is durable)")
+    return SourceMutant.named("acknowledge before sync (rule: Persist before responding)")
         .replace(
             "io.quorate.core.entries.EntryLog",
             "out.persist(write, released);",
@@ -140,7 +140,7 @@ final class VsrMutants {
 
   /** DoViewChange is sent before the new view is durable. */
   static SourceMutant offerBeforePersist() {
-    return SourceMutant.named("persist the view after sending (rule: Promise only what is durable)")
+    return SourceMutant.named("persist the view after sending (rule: Persist before responding)")
         .replace(
             VIEW_CHANGE,
             """
@@ -160,14 +160,14 @@ final class VsrMutants {
 
   /** A replica sends messages in a new view without persisting the view-number. */
   static SourceMutant viewNotWritten() {
-    return SourceMutant.named("forget a view (rule: Promise only what is durable)")
+    return SourceMutant.named("forget a view (rule: Persist before responding)")
         .replace(LOG, "    view = later;\n    superblockChanged = true;", "    view = later;");
   }
 
   /** A replica installs a view's log without persisting the last normal view. */
   static SourceMutant normalViewNotWritten() {
     return SourceMutant.named(
-            "do not persist the last normal view (rule: Promise only what is durable)")
+            "do not persist the last normal view (rule: Persist before responding)")
         .replace(
             LOG,
             "    lastNormalView = view;\n"
@@ -180,7 +180,8 @@ final class VsrMutants {
   /** A read is confirmed by a heartbeat round that started before it arrived. */
   static SourceMutant joinedRound() {
     return SourceMutant.named(
-            "confirm a read with a round already in flight (rule: Serve a read by a later round)")
+            "confirm a read with a round already in flight (rule: Confirm leadership after a read"
+                + " arrives)")
         .replace(
             ROUNDS,
             "queued.add(new PendingRead(null, readId));",
@@ -200,7 +201,7 @@ final class VsrMutants {
   /** A replica that may have lost ops still counts in quorums. */
   static SourceMutant recoveringVotes() {
     return SourceMutant.named(
-            "a recovering replica votes (rule: Take no part with an uncertain log)")
+            "a recovering replica votes (rule: Do not vote with an uncertain log)")
         .replace(LOG, "    return muted;\n", "    return false;\n");
   }
 
@@ -217,7 +218,7 @@ final class VsrMutants {
 
   /** The runtime sends messages before the write that they depend on is durable. */
   static SourceMutant releaseBeforeSync() {
-    return SourceMutant.named("send messages before fsync (rule: Promise only what is durable)")
+    return SourceMutant.named("send messages before fsync (rule: Persist before responding)")
         .replace(
             "io.quorate.core.runtime.storage.LogWriter",
             "    store.write(group);\n",
@@ -227,7 +228,7 @@ final class VsrMutants {
   /** A snapshot ends recovery before the primary has reported its last op. */
   static SourceMutant snapshotEndsRecovery() {
     return SourceMutant.named(
-            "end recovery with a snapshot (rule: Take no part with an uncertain log)")
+            "end recovery with a snapshot (rule: Do not vote with an uncertain log)")
         .replace(
             PROTOCOL + "PrimaryMessageHandler",
             "log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());\n"
@@ -257,7 +258,7 @@ final class VsrMutants {
 
   /** A corrupt op is nacked as if it had never been received. */
   static SourceMutant corruptNacks() {
-    return SourceMutant.named("nack a corrupt slot (rule: Never deny a damaged op)")
+    return SourceMutant.named("nack a corrupt slot (rule: Never nack a damaged op)")
         .replace(
             MESSAGE,
             """
@@ -277,7 +278,8 @@ final class VsrMutants {
   /** The primary serves linearizable reads without asking the group. */
   static SourceMutant readWithoutRound() {
     return SourceMutant.named(
-            "serve a read without a heartbeat round (rule: Serve a read by a later round)")
+            "serve a read without a heartbeat round (rule: Confirm leadership after a read"
+                + " arrives)")
         .replace(
             ROUNDS,
             "case ReadConsistency.Linearizable linearizable -> false;",
@@ -348,7 +350,7 @@ final class VsrMutants {
   /** The superblock's list of missing ops is trusted after the log has lost writes. */
   static SourceMutant oldTargetBelieved() {
     return SourceMutant.named(
-            "keep the target after a lost tail (rule: Trust no description of a log that lost its"
+            "keep the target after a lost tail (rule: Distrust the metadata of a log that lost its"
                 + " tail)")
         .replace(
             LOG,
@@ -359,7 +361,7 @@ final class VsrMutants {
   /** Truncated ops that reappear after lost writes are treated as committed. */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
-            "trust the commit marker after a lost tail (rule: Trust no description of a log that"
+            "trust the commit marker after a lost tail (rule: Distrust the metadata of a log that"
                 + " lost its tail)")
         .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
@@ -367,7 +369,7 @@ final class VsrMutants {
   /** A former primary gives its backups ops that it had truncated. */
   static SourceMutant revivedOpsSupplied() {
     return SourceMutant.named(
-            "supply ops as the primary after a lost tail (rule: Trust no description of a log that"
+            "supply ops as the primary after a lost tail (rule: Distrust the metadata of a log that"
                 + " lost its tail)")
         .replace(REPLICA, "log.muted() && group.leads(log.view())", "false");
   }
@@ -381,15 +383,15 @@ final class VsrMutants {
   /** Old voters that missed the commit of a change let a replica recover. */
   static SourceMutant recoveredAmongOldVoters() {
     return SourceMutant.named(
-            "recover during a pending reconfiguration (rule: Recover in no configuration that may"
-                + " have ended)")
+            "recover during a pending reconfiguration (rule: Do not recover in a configuration that"
+                + " may have ended)")
         .replace(PRIMARY, "halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
   /** An answer from a voter that was removed counts for a quorum of the new voters. */
   static SourceMutant removedVotersAnswerCounted() {
     return SourceMutant.named(
-            "keep answers of earlier voters (rule: Count only answers of the present voters)")
+            "keep answers of earlier voters (rule: Count only responses from current voters)")
         .replace(
             PROTOCOL + "recovery.DiskLossRecovery",
             "number = firstView + 1;\n      responses.clear();",
@@ -399,7 +401,7 @@ final class VsrMutants {
   /** A recovering replica reuses an incarnation number that earlier voters may have granted. */
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
-            "reuse an incarnation (rule: Count only answers of the present voters)")
+            "reuse an incarnation (rule: Count only responses from current voters)")
         .replace(PROTOCOL + "recovery.DiskLossRecovery", "number = firstView + 1;", "");
   }
 

@@ -164,7 +164,7 @@ public final class DiskLossRecoveryTest {
     assertThat(lastRequest(n1.crashAndStart().persist()).incarnation()).isGreaterThan(known);
   }
 
-  @Test // Rule: Count only answers of the present voters
+  @Test // Rule: Count only responses from current voters
   public void newVotersAreAskedWithANumberThatNoEarlierVotersGranted() {
     NodeId n4 = NodeId.of("n4");
     Configuration next = Configuration.ofVoters(List.of(N1, N2, n4)).from(1_000_000);

@@ -23,7 +23,7 @@ public final class DiskLossDuringReconfigurationTest {
   private final SimNode stays = cluster.primary(1);
   private final SimNode leaves = cluster.primary(2);
 
-  @Test // Rule: Recover in no configuration that may have ended
+  @Test // Rule: Do not recover in a configuration that may have ended
   public void oldVotersThatMissedTheCommitDoNotRecoverALostDisk() {
     SimNode joins = proposeReplacement();
     for (SimNode aware : List.of(first, joins)) {
@@ -44,7 +44,7 @@ public final class DiskLossDuringReconfigurationTest {
     assertWriteSurvives();
   }
 
-  @Test // Rule: Count only answers of the present voters
+  @Test // Rule: Count only responses from current voters
   public void anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters() {
     SimNode joins = proposeReplacement();
     s.isolate(leaves);
@@ -71,7 +71,7 @@ public final class DiskLossDuringReconfigurationTest {
     assertWriteSurvives();
   }
 
-  @Test // Rule: Recover in no configuration that may have ended
+  @Test // Rule: Do not recover in a configuration that may have ended
   void aReplicaRecoversIfTheChangeCannotBeCommittedWithoutIt() {
     stays.loseDisk();
     s.happens("remove " + leaves.id());

@@ -88,7 +88,7 @@ final class ViewInvariantTest {
     refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 is a second primary of view 1");
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   void aPromiseInAnEarlierViewIsFound() {
     rules.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
     refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "n1 went back to view 1 from view 4");
@@ -100,7 +100,7 @@ final class ViewInvariantTest {
     refused(N1, N2, new PrepareOk(1, 1, null, 0), "n1 went back to view 1 from view 4");
   }
 
-  @Test // Rule: Promise only what is durable
+  @Test // Rule: Persist before responding
   void detectsReportedLogOlderThanAcknowledgement() {
     rules.onLeave(N1, N3, new PrepareOk(2, 1, null, 0));
     refused(N1, N2, offer(4, 1), "n1 reported last normal view 1 after operating in view 2");

@@ -320,8 +320,8 @@ public final class EntryLog {
 
   /**
    * Drops the entries that a snapshot covers. If they include an unreadable configuration entry,
-   * the snapshot's configuration replaces it. Rule: Take the members from what replaces their
-   * entry.
+   * the snapshot's configuration replaces it. Rule: Reload the membership when its entry is
+   * replaced.
    */
   public void compactThrough(SnapshotRef snapshot) {
     if (membersUnreadThrough(snapshot.slot())) {

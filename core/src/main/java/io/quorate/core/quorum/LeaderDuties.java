@@ -194,7 +194,7 @@ public final class LeaderDuties<F extends Follower> {
 
   /**
    * Asks the successor to take over once it has the whole log. Call this after each
-   * acknowledgement. Rule: Drop the lease with a handover.
+   * acknowledgement. Rule: Drop the lease on a leadership transfer.
    */
   public void advanceTransfer(Effects out) {
     NodeId awaited = transfer.awaited();

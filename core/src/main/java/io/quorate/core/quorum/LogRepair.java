@@ -115,8 +115,8 @@ public final class LogRepair {
 
   /**
    * Requests a snapshot for a needed slot that {@code holder} has compacted. Only leaders send
-   * snapshots, so a leader must first transfer leadership. Rule: Let another lead who has what is
-   * needed.
+   * snapshots, so a leader must first transfer leadership. Rule: Transfer leadership if an entry
+   * cannot be repaired.
    */
   public void requestSnapshot(NodeId holder, long slot, Effects out) {
     NodeId leader = state.leader();

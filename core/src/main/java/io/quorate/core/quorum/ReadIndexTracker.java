@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Confirms reads with the heartbeat rounds of one leader in one epoch (Raft dissertation §6.4). A
  * round that a majority acknowledges proves that this replica was still the leader when the round
  * started. All reads that had arrived by then are served at the commit slot of that time. Only one
- * round carries reads at a time. Rule: Serve a read by a later round.
+ * round carries reads at a time. Rule: Confirm leadership after a read arrives.
  *
  * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round started.
  */

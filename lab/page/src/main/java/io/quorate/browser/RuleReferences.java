@@ -6,8 +6,8 @@ import java.util.List;
 
 /** Maps trace events to the protocol rules that are documented in {@code docs/protocol}. */
 final class RuleReferences {
-  private static final String DURABLE = "Promise only what is durable";
-  private static final String ROUND = "Serve a read by a later round";
+  private static final String DURABLE = "Persist before responding";
+  private static final String ROUND = "Confirm leadership after a read arrives";
 
   private RuleReferences() {}
 
@@ -18,7 +18,7 @@ final class RuleReferences {
           List.of(
               List.of(
                   "^\\w+ PreVote|leader is still active",
-                  "Refuse candidates while the leader is heard"),
+                  "Reject candidates while the leader is active"),
               List.of(
                   "^\\w+ (RequestVote|VoteReply)|its log ends",
                   "Prefer the later term to the longer log"),
@@ -37,17 +37,19 @@ final class RuleReferences {
               List.of("^\\w+ (ReadIndex|Commit)|linearizable read", ROUND));
       case "paxos" ->
           List.of(
-              List.of("^\\w+ Prepare|is already promised", "One proposer a ballot"),
-              List.of("^\\w+ Promise", "Propose what was accepted last"),
+              List.of("^\\w+ Prepare|is already promised", "One proposer per ballot"),
+              List.of("^\\w+ Promise", "Propose the value with the highest ballot"),
               List.of("^disk |^\\w+ Accepted", DURABLE),
               List.of("^\\w+ (Accept|Nack)", "Accept nothing below the promise"),
-              List.of("^commit ", "Count one ballot alone"),
+              List.of("^commit ", "Count votes within one ballot"),
               List.of("paxos gap", "Fill gaps with no-ops"),
               List.of("^\\w+ (ReadIndex|Heartbeat)|linearizable read", ROUND));
       default ->
           List.of(
               List.of("\\(seal\\)|a seal has", "Seal before taking over"),
-              List.of("-> (412|unclear)|response to \\S+ lost", "Read back what is unclear"),
+              List.of(
+                  "-> (412|unclear)|response to \\S+ lost",
+                  "Read back a write with an unknown outcome"),
               List.of(" create log/", "Send the same bytes again"),
               List.of(" replace \\S*root", "Replace the root that you read first"),
               List.of("^commit ", "Acknowledge without gaps"),

@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent state of one acceptor: its promise and accepted entries. {@link #flush} batches
- * changes into one write and delays dependent messages until that write is durable. Rule: Promise
- * only what is durable.
+ * changes into one write and delays dependent messages until that write is durable. Rule: Persist
+ * before responding.
  *
  * <p>Entries form a hash chain, so accepting one that links to the log accepts all earlier entries
  * in the same ballot. Entries that do not link yet are buffered in {@code ahead}.

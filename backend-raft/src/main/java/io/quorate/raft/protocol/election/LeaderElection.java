@@ -363,8 +363,8 @@ public final class LeaderElection {
 
   /**
    * Returns true if a vote request must be rejected without adopting its term. The sender may be
-   * the only replica that has lost contact with the leader (dissertation §4.2.3). Rule: Refuse
-   * candidates while the leader is heard.
+   * the only replica that has lost contact with the leader (dissertation §4.2.3). Rule: Reject
+   * candidates while the leader is active.
    */
   public boolean rejectsDisruptiveVote(RequestVote request, Now now) {
     return !request.transfer()

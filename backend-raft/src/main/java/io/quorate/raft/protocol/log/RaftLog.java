@@ -19,8 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent state of one replica: term, vote and log. {@link #flush} batches changes into one
- * write and delays dependent messages until that write is durable. Rule: Promise only what is
- * durable.
+ * write and delays dependent messages until that write is durable. Rule: Persist before responding.
  *
  * <p>Invariants: the term and the commit slot never decrease; a vote never changes within a term;
  * no entry at or below {@link #everCommitted} is ever truncated.
@@ -60,7 +59,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
       remember(found);
     }
     if (!memory.isWhole()) {
-      entries.ignoreCommitMarker(); // Rule: Trust no description of a log that lost its tail.
+      entries.ignoreCommitMarker(); // Rule: Distrust the metadata of a log that lost its tail.
     }
     if (lastTerm() > term) {
       // A snapshot from a later term was stored before the term itself. No vote can have been sent

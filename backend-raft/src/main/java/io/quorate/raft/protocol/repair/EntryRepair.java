@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If another replica has compacted the entry, a snapshot replaces it. If enough replicas report
  * the entry as absent to prove that it was never committed, it is discarded with all later entries.
  * Only a leader may conclude that, because otherwise the leader of the term might still replicate
- * the entry. The leader then steps down, because a leader only appends. Rule: Give up only what no
- * majority has had.
+ * the entry. The leader then steps down, because a leader only appends. Rule: Discard only entries
+ * that never reached a majority.
  */
 public final class EntryRepair {
 

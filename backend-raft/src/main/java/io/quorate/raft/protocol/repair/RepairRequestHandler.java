@@ -21,7 +21,8 @@ import java.util.TreeMap;
  *
  * <p>Reporting an entry as absent is a promise never to acknowledge it in this or an earlier term.
  * Like a vote, such a reply is sent only once the term is durable. A replica makes no such promise
- * if its own copy is damaged or its log may have lost its tail. Rule: Never deny a damaged entry.
+ * if its own copy is damaged or its log may have lost its tail. Rule: Never report a damaged entry
+ * as absent.
  */
 public final class RepairRequestHandler {
   private record PendingLoad(long loadId, List<FaultySlot> wanted) {}

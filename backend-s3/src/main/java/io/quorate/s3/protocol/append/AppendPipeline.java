@@ -24,8 +24,9 @@ import java.util.UUID;
 /**
  * Writes the slots of one epoch to the bucket, several at a time.
  *
- * <p>Rule: Send the same bytes again. Rule: Read back what is unclear. Rule: Acknowledge without
- * gaps. Invariants: slots are consecutive; no slot at or above a seal is ever reported as stored.
+ * <p>Rule: Send the same bytes again. Rule: Read back a write with an unknown outcome. Rule:
+ * Acknowledge without gaps. Invariants: slots are consecutive; no slot at or above a seal is ever
+ * reported as stored.
  */
 public final class AppendPipeline {
   /** Maximum jitter added to the retry delay after a conflicting write to the same key. */

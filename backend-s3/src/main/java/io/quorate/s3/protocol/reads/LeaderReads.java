@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Reads on the leader. Each read waits for a GET of the root manifest that was sent after the read
  * arrived; concurrent reads share one GET. Lease reads skip this check while the lease is valid.
  *
- * <p>Rule: Check the root after a read has come. Rule: Wait for what was sent before a read. Rule:
- * Count a lease from the first sending.
+ * <p>Rule: Check the root after a read arrives. Rule: Wait for what was sent before a read. Rule:
+ * Start a lease at the first attempt.
  */
 public final class LeaderReads {
   private static final long NEVER = Long.MIN_VALUE / 2;

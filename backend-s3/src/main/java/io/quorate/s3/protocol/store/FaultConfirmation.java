@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Confirms a fatal fault, such as a missing required object, before the replica halts. The fault
  * must persist for some time, because a store that has just started or been replaced may briefly
- * report existing objects as missing. Rule: Doubt what would halt you.
+ * report existing objects as missing. Rule: Confirm a fault before halting.
  */
 public final class FaultConfirmation {
   private static final long CONFIRMATION_NANOS = 5_000_000_000L;

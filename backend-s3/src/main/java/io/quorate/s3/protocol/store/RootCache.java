@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * Holds the latest root manifest that this replica has seen, including before a restart, and
  * validates other roots against it.
  *
- * <p>Rule: Refuse a root that goes back. The version, epoch, snapshot and watermark of accepted
- * roots never decrease.
+ * <p>Rule: Reject a root that was rolled back. The version, epoch, snapshot and watermark of
+ * accepted roots never decrease.
  */
 public final class RootCache {
 

@@ -13,7 +13,7 @@ import io.quorate.s3.protocol.log.HardState;
  * One logical compare-and-set of the root manifest. All attempts carry the same bytes. After an
  * error, the outcome is determined by reading the root, never from the error itself.
  *
- * <p>Rule: Give each root a new nonce. Rule: Read back what is unclear.
+ * <p>Rule: Give each root a new nonce. Rule: Read back a write with an unknown outcome.
  */
 public final class RootUpdate {
 

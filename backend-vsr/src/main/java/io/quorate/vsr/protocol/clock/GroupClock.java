@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * Estimates, on the primary, the time on which a majority of wall clocks agree. Each heartbeat
  * reply samples a backup's clock at some point during the round trip. The primary timestamps ops
  * with its own clock, clamped to the majority's interval. Once the view has started, no clock can
- * make consensus time jump. Rule: Stamp ops by a majority of clocks.
+ * make consensus time jump. Rule: Timestamp ops with a majority of clocks.
  */
 public final class GroupClock {
   /** How long a sample stays valid. Clock drift over this period is less than the tolerance. */

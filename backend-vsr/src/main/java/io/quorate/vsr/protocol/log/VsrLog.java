@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The persistent state of one replica: view, last normal view and log. {@link #flush} batches
- * changes into one write and delays dependent messages until that write is durable. Rule: Promise
- * only what is durable.
+ * changes into one write and delays dependent messages until that write is durable. Rule: Persist
+ * before responding.
  *
  * <p>The log of the last normal view consists of the stored entries up to {@link #last}, followed
  * by the missing ops that {@link #target} describes. The stored entries are always a prefix of that
@@ -79,7 +79,7 @@ public final class VsrLog implements ReplicaLog {
     }
     // Lost writes may have undone a truncation, in which case the commit marker and the target log
     // summary do not describe the stored entries.
-    // Rule: Trust no description of a log that lost its tail.
+    // Rule: Distrust the metadata of a log that lost its tail.
     if (muted) {
       entries.ignoreCommitMarker();
     } else {

@@ -70,7 +70,7 @@ public final class DiskLossRecovery {
     if (number <= firstView) {
       // Discard replies from the previous configuration's voters. The current voters may not know
       // which incarnation numbers were granted before, so choose a higher number.
-      // Rule: Count only answers of the present voters.
+      // Rule: Count only responses from current voters.
       number = firstView + 1;
       responses.clear();
     }

@@ -18,7 +18,7 @@ import io.quorate.vsr.protocol.log.VsrLog;
  * earlier views, and any op that the primary may still commit with an old acknowledgement was in
  * its log when it replied.
  *
- * <p>Rule: Take no part with an uncertain log.
+ * <p>Rule: Do not vote with an uncertain log.
  */
 public final class LogTailRecovery {
   private final VsrLog log;

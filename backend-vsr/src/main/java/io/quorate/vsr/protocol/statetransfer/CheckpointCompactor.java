@@ -12,8 +12,8 @@ import java.util.List;
 
 /**
  * Compacts the log up to a checkpoint (VRR §5.1). It drops only ops covered both by this replica's
- * snapshot and by the snapshots of a replication quorum. Rule: Cut only behind the checkpoints of a
- * quorum.
+ * snapshot and by the snapshots of a replication quorum. Rule: Compact only up to the checkpoints
+ * of a quorum.
  */
 public final class CheckpointCompactor {
   private final VsrLog log;

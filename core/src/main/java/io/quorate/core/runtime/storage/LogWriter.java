@@ -24,7 +24,7 @@ import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 
 /**
  * Makes writes durable with group commit: writes that arrive during one sync share the next.
- * Messages that depend on a write are sent only after its sync. Rule: Promise only what is durable.
+ * Messages that depend on a write are sent only after its sync. Rule: Persist before responding.
  */
 public final class LogWriter implements Actor {
   /**

@@ -61,7 +61,7 @@ public final class MemberMutants {
   public static SourceMutant snapshotMembersIgnored() {
     String log = "io.quorate.core.entries.EntryLog";
     return SourceMutant.named(
-            "keep the old members (rule: Take the members from what replaces their entry)")
+            "keep the old members (rule: Reload the membership when its entry is replaced)")
         .replace(log, "membersUnreadThrough(snapshot.slot())", "false")
         .replace(log, "!membersUnreadThrough(cut.slot())", "true");
   }
@@ -81,8 +81,8 @@ public final class MemberMutants {
    */
   public static SourceMutant compactPastSentSnapshot() {
     return SourceMutant.named(
-            "compact entries that a new member needs (rule: Keep the log behind a snapshot that was"
-                + " sent)")
+            "compact entries that a new member needs (rule: Retain the log after a snapshot that"
+                + " was sent)")
         .replace("io.quorate.core.quorum.CatchUpRetention", "sent = slot;", "sent = NONE;");
   }
 

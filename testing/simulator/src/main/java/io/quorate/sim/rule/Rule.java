@@ -41,7 +41,7 @@ public enum Rule {
    */
   SYNC(
       "sync",
-      "Promise only what is durable",
+      "Persist before responding",
       "replicas acknowledge entries before syncing them to disk",
       "raft",
       "vsr",
@@ -57,7 +57,7 @@ public enum Rule {
    */
   READ_BACK(
       "read-back",
-      "Read back what is unclear",
+      "Read back a write with an unknown outcome",
       "a leader treats every 412 as lost leadership, even if the existing object is its own entry",
       "s3"),
   /** A completed write is not committed while an earlier one is in flight. */
@@ -70,7 +70,7 @@ public enum Rule {
   /** A new leader proposes the accepted value with the highest ballot (Paxos Made Simple, P2c). */
   HIGHEST_BALLOT(
       "highest-ballot",
-      "Propose what was accepted last",
+      "Propose the value with the highest ballot",
       "a new leader proposes the first value that it finds, regardless of its ballot",
       "paxos");
 
