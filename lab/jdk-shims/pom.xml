@@ -11,15 +11,15 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>quorate-browser-parts</artifactId>
-  <name>quorate-browser-parts</name>
+  <artifactId>quorate-browser-shims</artifactId>
+  <name>quorate-browser-shims</name>
   <description>Replacements for JDK and library classes in the browser build of the lab.</description>
 
   <properties>
     <!-- Build steps of this module need the toolchain early, so it does not use the compile server. -->
     <javac.executable/>
     <toolchain.phase>validate</toolchain.phase>
-    <module.name>io.quorate.browser.parts</module.name>
+    <module.name>io.quorate.browser.shims</module.name>
     <!-- Two of these classes are TeaVM plugins, which run in Maven's own JVM. -->
     <maven.compiler.release>17</maven.compiler.release>
     <!-- The shims keep the class names and identity comparisons of the classes they replace. -->

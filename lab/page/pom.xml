@@ -30,7 +30,7 @@
     <!-- Listed first, so that the shims take precedence over TeaVM's class library. -->
     <dependency>
       <groupId>io.quorate</groupId>
-      <artifactId>quorate-browser-parts</artifactId>
+      <artifactId>quorate-browser-shims</artifactId>
       <version>${project.version}</version>
       <scope>provided</scope>
     </dependency>
@@ -85,7 +85,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <classpathDependencyExcludes>
-            <classpathDependencyExclude>io.quorate:quorate-browser-parts</classpathDependencyExclude>
+            <classpathDependencyExclude>io.quorate:quorate-browser-shims</classpathDependencyExclude>
           </classpathDependencyExcludes>
           <systemPropertyVariables>
             <lab.web>${web}</lab.web>

@@ -103,7 +103,7 @@ final class ProtoGenerator {
     boolean hasKind = fields.stream().anyMatch(Field::inKind);
     StringBuilder out = new StringBuilder();
     out.append("package io.quorate.browser.heads.").append(protocol).append(";\n\n");
-    out.append("import io.quorate.browser.parts.*;\nimport java.util.*;\n\n");
+    out.append("import io.quorate.browser.shims.*;\nimport java.util.*;\n\n");
     out.append("public final class ").append(name).append(" extends ProtoMessage {\n");
     out.append("  private static final ").append(name).append(" NONE = new ").append(name);
     out.append("();\n");

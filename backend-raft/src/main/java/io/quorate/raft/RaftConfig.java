@@ -3,7 +3,7 @@
 package io.quorate.raft;
 
 import io.quorate.core.check.SettingChecks;
-import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.QuiescenceTracker;
 import java.time.Duration;
 
 /**
@@ -28,7 +28,7 @@ public record RaftConfig(
    * @param diskStallTimeout how long a write may take before the replica gives up leadership and
    *     stops campaigning
    * @param rest the extra delay between heartbeats while the group is idle, or 0 for none; see
-   *     {@link Quiescence}
+   *     {@link QuiescenceTracker}
    */
   public record Timing(
       Duration electionTimeoutMin,
@@ -44,7 +44,7 @@ public record RaftConfig(
       CHECK.positive(diskStallTimeout, "disk-stall-timeout");
       CHECK.electionTimeout(
           electionTimeoutMin, electionTimeoutMax, patienceMax, heartbeatInterval, "candidates");
-      CHECK.upTo(rest, Quiescence.MAX_PAUSE, "idle-heartbeat-delay");
+      CHECK.upTo(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
@@ -60,7 +60,7 @@ public record RaftConfig(
           patienceMax,
           heartbeatInterval,
           diskStallTimeout,
-          Quiescence.NONE);
+          QuiescenceTracker.NONE);
     }
 
     /** Returns a copy with the given extra delay between the heartbeats of an idle group. */

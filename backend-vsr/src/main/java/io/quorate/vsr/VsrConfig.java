@@ -3,7 +3,7 @@
 package io.quorate.vsr;
 
 import io.quorate.core.check.SettingChecks;
-import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.QuiescenceTracker;
 import java.time.Duration;
 
 /**
@@ -25,7 +25,7 @@ public record VsrConfig(
    *     viewChangeTimeout}
    * @param diskStallTimeout how long a write may take before the primary steps down
    * @param rest the extra delay between heartbeats while the group is idle, or 0 for none; see
-   *     {@link Quiescence}
+   *     {@link QuiescenceTracker}
    */
   public record Timing(
       Duration viewChangeTimeout,
@@ -44,7 +44,7 @@ public record VsrConfig(
           heartbeatInterval.multipliedBy(6).compareTo(viewChangeTimeout) <= 0,
           "heartbeat-interval",
           "must be at most a sixth of the view-change-timeout");
-      CHECK.upTo(rest, Quiescence.MAX_PAUSE, "idle-heartbeat-delay");
+      CHECK.upTo(rest, QuiescenceTracker.MAX_PAUSE, "idle-heartbeat-delay");
     }
 
     /** Creates timing settings that keep the normal heartbeat interval while the group is idle. */
@@ -53,7 +53,12 @@ public record VsrConfig(
         Duration patienceMax,
         Duration heartbeatInterval,
         Duration diskStallTimeout) {
-      this(viewChangeTimeout, patienceMax, heartbeatInterval, diskStallTimeout, Quiescence.NONE);
+      this(
+          viewChangeTimeout,
+          patienceMax,
+          heartbeatInterval,
+          diskStallTimeout,
+          QuiescenceTracker.NONE);
     }
 
     /** Returns a copy with the given extra delay between the heartbeats of an idle group. */

@@ -9,7 +9,7 @@ import io.quorate.cli.bench.ReportCommand;
 import io.quorate.cli.kv.KvCommands;
 import io.quorate.cli.recovery.RecoverCommand;
 import io.quorate.cli.s3.S3Commands;
-import io.quorate.cli.serve.DroppingStream;
+import io.quorate.cli.serve.NonBlockingOutputStream;
 import io.quorate.cli.serve.ServeCommand;
 import io.quorate.cli.sim.LabCommand;
 import io.quorate.cli.sim.SimCommand;
@@ -33,7 +33,7 @@ import picocli.CommandLine.IVersionProvider;
       "Exit status: 0 success, 1 failure, 2 usage or configuration error.",
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },
-    preprocessor = LeadingConfigOption.class,
+    preprocessor = ConfigOptionRewriter.class,
     versionProvider = Main.Version.class,
     subcommands = {
       ServeCommand.class,
@@ -57,11 +57,11 @@ public final class Main extends CommandGroup {
   public static void main(String[] args) {
     LogManager.getLogManager()
         .reset(); // keeps libraries that use java.util.logging off the console
-    if (LeadingConfigOption.commandName(args).equals("serve")) {
-      DroppingStream.install();
+    if (ConfigOptionRewriter.commandName(args).equals("serve")) {
+      NonBlockingOutputStream.install();
     }
     int code = commandLine().execute(args);
-    DroppingStream.drain();
+    NonBlockingOutputStream.drain();
     System.exit(code);
   }
 

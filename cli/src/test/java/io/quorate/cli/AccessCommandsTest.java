@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands with authorized and unauthorized clients. */
 class AccessCommandsTest {
-  private static RunningGroup group;
+  private static EmbeddedCluster group;
 
   @TempDir private static Path shared;
 
@@ -25,7 +25,7 @@ class AccessCommandsTest {
     Files.writeString(shared.resolve("shop.token"), "shop-1");
     Files.writeString(shared.resolve("ann.token"), "ann-1\n");
     group =
-        new RunningGroup(
+        new EmbeddedCluster(
             shared,
             """
             raft { election-timeout = 1 s .. 2 s, heartbeat-interval = 100 ms }

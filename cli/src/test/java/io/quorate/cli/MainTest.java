@@ -69,16 +69,16 @@ class MainTest {
 
   @Test
   void acceptsConfigBeforeServe(@TempDir Path directory) throws IOException {
-    String config = new SingleReplica(directory, "raft").config();
+    String config = new SingleReplicaFixture(directory, "raft").config();
     String[] args = {"--config", config, "serve", "--node", "n1", "--print-config"};
 
     assertThat(CommandResult.of(args).out()).contains("group = orders");
-    assertThat(LeadingConfigOption.commandName(args)).isEqualTo("serve");
+    assertThat(ConfigOptionRewriter.commandName(args)).isEqualTo("serve");
   }
 
   @Test
   void onlyServeSuggestsJoinForAnUnknownNode(@TempDir Path directory) throws IOException {
-    String config = "--config=" + new SingleReplica(directory, "raft").config();
+    String config = "--config=" + new SingleReplicaFixture(directory, "raft").config();
 
     assertThat(CommandResult.of("serve", config, "--node", "n9").err()).contains("--join");
     assertThat(CommandResult.of("admin", "repair", config, "--node", "n9").err())

@@ -35,20 +35,20 @@ public abstract class BackendModule implements Module {
 
   /** Returns a module that selects this backend for the group with this annotation. */
   public final Module annotatedWith(Class<? extends Annotation> annotation) {
-    return selection(GroupKeys.annotatedWith(annotation));
+    return selection(GroupBindingKeys.annotatedWith(annotation));
   }
 
   /** Returns a module that selects this backend for the group with this annotation. */
   public final Module annotatedWith(Annotation annotation) {
-    return selection(GroupKeys.annotatedWith(annotation));
+    return selection(GroupBindingKeys.annotatedWith(annotation));
   }
 
   @Override
   public final void configure(Binder binder) {
-    binder.install(selection(GroupKeys.UNANNOTATED));
+    binder.install(selection(GroupBindingKeys.UNANNOTATED));
   }
 
-  private Selection selection(GroupKeys keys) {
+  private Selection selection(GroupBindingKeys keys) {
     return new Selection(backend, getClass().getName(), keys);
   }
 
@@ -58,7 +58,7 @@ public abstract class BackendModule implements Module {
    * @param reader reads the configuration, given the default for {@code quorate.backend} or null
    */
   static QuorateConfig read(
-      Injector injector, GroupKeys keys, Function<@Nullable String, QuorateConfig> reader) {
+      Injector injector, GroupBindingKeys keys, Function<@Nullable String, QuorateConfig> reader) {
     Binding<Selection> binding = injector.getExistingBinding(keys.of(Selection.class));
     if (binding == null) {
       return reader.apply(null);
@@ -77,7 +77,7 @@ public abstract class BackendModule implements Module {
   /**
    * The module that selects a backend. It is a record, so that Guice deduplicates equal selections.
    */
-  private record Selection(String backend, String module, GroupKeys keys) implements Module {
+  private record Selection(String backend, String module, GroupBindingKeys keys) implements Module {
     @Override
     public void configure(Binder binder) {
       Provider<Injector> injector = binder.getProvider(Injector.class);

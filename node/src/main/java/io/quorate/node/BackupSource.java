@@ -121,7 +121,7 @@ final class BackupSource {
       try {
         byte[] unused =
             Waits.on(
-                new AdminCalls(client.gateway(node)).ask(Gateway.Subject.EFFECTS, question),
+                new AdminRequestSender(client.gateway(node)).ask(Gateway.Subject.EFFECTS, question),
                 CATCH_UP_MAX);
         return;
       } catch (ExecutionException e) {

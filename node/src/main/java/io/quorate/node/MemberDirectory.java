@@ -153,7 +153,7 @@ final class MemberDirectory implements GatewayDirectory {
 
   private void askForMembers(Gateway replica) {
     CompletableFuture<Void> unused =
-        new AdminCalls(replica)
+        new AdminRequestSender(replica)
             .members()
             .handle((view, failure) -> {
               if (view != null) {

@@ -78,7 +78,7 @@ final class PeerProbe {
             replica ->
                 replica
                     .introduction(PROBE_TIMEOUT.toNanos())
-                    .thenCompose(unused -> new AdminCalls(replica.gateway()).members()));
+                    .thenCompose(unused -> new AdminRequestSender(replica.gateway()).members()));
     responses.forEach((node, view) -> {
       if (view.slot() == 0
           && view.configuration().has(config.node())

@@ -32,7 +32,7 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
       injector =
           Guice.createInjector(
               Stage.PRODUCTION,
-              new StrictModule(),
+              new ExplicitBindingsModule(),
               binder -> {
                 // Requesting the providers reports all missing bindings at once.
                 Stream.of(Backend.class, StorageEngine.class, Network.class)
@@ -55,7 +55,8 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
 
   /** Creates the component that a single plugin binds. */
   static <T> T instance(Class<T> type, Module plugin) {
-    return Guice.createInjector(Stage.PRODUCTION, new StrictModule(), plugin).getInstance(type);
+    return Guice.createInjector(Stage.PRODUCTION, new ExplicitBindingsModule(), plugin)
+        .getInstance(type);
   }
 
   private static ObjectStorage noObjects(Backend backend) {

@@ -259,7 +259,7 @@ public final class QuorateClient implements AutoCloseable {
 
   /** Returns a replica's committed configuration as SPI types. Prefer {@link GroupAdmin#voters}. */
   public CompletableFuture<GroupView> group(NodeId replica) {
-    return new AdminCalls(remote(replica).gateway()).members();
+    return new AdminRequestSender(remote(replica).gateway()).members();
   }
 
   /**
@@ -267,7 +267,8 @@ public final class QuorateClient implements AutoCloseable {
    * {@link #group}. Completes when the request is in the log. Applications use {@link #admin}.
    */
   public CompletableFuture<Void> changeMembers(NodeId leader, ChangeRequest request) {
-    return new AdminCalls(remote(leader).gateway()).call(new AdminCommand.ChangeMembers(request));
+    return new AdminRequestSender(remote(leader).gateway())
+        .call(new AdminCommand.ChangeMembers(request));
   }
 
   /**
@@ -313,13 +314,13 @@ public final class QuorateClient implements AutoCloseable {
    *     replica is not the leader or cannot transfer leadership
    */
   public CompletableFuture<Void> transferLeadership(NodeId leader, Optional<NodeId> target) {
-    return new AdminCalls(remote(leader).gateway())
+    return new AdminRequestSender(remote(leader).gateway())
         .call(new AdminCommand.TransferLeadership(target.orElse(null)));
   }
 
   /** Triggers a snapshot on one replica. The future completes when the snapshot is durable. */
   public CompletableFuture<Void> takeSnapshot(NodeId node) {
-    return new AdminCalls(remote(node).gateway()).call(new AdminCommand.TakeSnapshot());
+    return new AdminRequestSender(remote(node).gateway()).call(new AdminCommand.TakeSnapshot());
   }
 
   /**

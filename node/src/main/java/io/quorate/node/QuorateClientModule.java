@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class QuorateClientModule extends PrivateModule {
   private final GroupConfig group;
-  private final GroupKeys keys;
+  private final GroupBindingKeys keys;
   private final ClientSettings settings;
   private final @Nullable TypedLogBinding typed;
 
@@ -91,7 +91,7 @@ public final class QuorateClientModule extends PrivateModule {
   /** Builds a {@link QuorateClientModule}. Not thread-safe. */
   public static final class Builder {
     private final GroupConfig group;
-    private GroupKeys keys = GroupKeys.UNANNOTATED;
+    private GroupBindingKeys keys = GroupBindingKeys.UNANNOTATED;
     private ClientSettings settings = ClientSettings.DEFAULT;
     private @Nullable TypedLogBinding typed;
 
@@ -121,13 +121,13 @@ public final class QuorateClientModule extends PrivateModule {
 
     /** Adds this binding annotation to all keys of the module. */
     public Builder annotatedWith(Class<? extends Annotation> annotation) {
-      keys = GroupKeys.annotatedWith(annotation);
+      keys = GroupBindingKeys.annotatedWith(annotation);
       return this;
     }
 
     /** Adds this binding annotation, such as {@code Names.named("eu")}, to all keys. */
     public Builder annotatedWith(Annotation annotation) {
-      keys = GroupKeys.annotatedWith(annotation);
+      keys = GroupBindingKeys.annotatedWith(annotation);
       return this;
     }
 

@@ -125,7 +125,7 @@ public final class QuorateModule implements Module {
     private final Function<@Nullable String, QuorateConfig> configReader;
     private final List<Extension<?>> extensions = new ArrayList<>();
     private final Set<String> effectTypes = new HashSet<>();
-    private GroupKeys keys = GroupKeys.UNANNOTATED;
+    private GroupBindingKeys keys = GroupBindingKeys.UNANNOTATED;
     private @Nullable InjectableComponent<StateMachine> stateMachine;
     private boolean traced;
 
@@ -257,13 +257,13 @@ public final class QuorateModule implements Module {
      * Adds this binding annotation to all keys of the module, for several groups in one injector.
      */
     public Builder annotatedWith(Class<? extends Annotation> annotation) {
-      keys = GroupKeys.annotatedWith(annotation);
+      keys = GroupBindingKeys.annotatedWith(annotation);
       return this;
     }
 
     /** Adds this binding annotation, such as {@code Names.named("eu")}, to all keys. */
     public Builder annotatedWith(Annotation annotation) {
-      keys = GroupKeys.annotatedWith(annotation);
+      keys = GroupBindingKeys.annotatedWith(annotation);
       return this;
     }
 

@@ -111,7 +111,7 @@ public final class QuorateNode implements AutoCloseable {
       ConsensusMetrics metrics,
       Replica replica,
       LogClient log,
-      AdminCalls admin,
+      AdminRequestSender admin,
       @Nullable RoleNotifier roles,
       Set<LogClient> clients) {}
 
@@ -220,7 +220,7 @@ public final class QuorateNode implements AutoCloseable {
               metrics,
               replica,
               log,
-              new AdminCalls(replica.gateway()),
+              new AdminRequestSender(replica.gateway()),
               watch,
               new HashSet<>());
       if (watch != null) {

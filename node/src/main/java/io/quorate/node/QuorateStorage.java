@@ -59,7 +59,7 @@ public final class QuorateStorage {
     // DEVELOPMENT creates singletons lazily: the transport and storage engine are not needed.
     return Guice.createInjector(
             Stage.DEVELOPMENT,
-            new StrictModule(),
+            new ExplicitBindingsModule(),
             binder -> OptionalBinder.newOptionalBinder(binder, SharedLog.class),
             Modules.combine(config.plugins()))
         .getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {}));

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** The bindings of one replica, which a {@link QuorateModule} installs. */
 final class ReplicaBindings extends PrivateModule {
   private final Function<@Nullable String, QuorateConfig> configReader;
-  private final GroupKeys keys;
+  private final GroupBindingKeys keys;
   private final InjectableComponent<StateMachine> stateMachine;
   private final List<Extension<?>> extensions;
   private final boolean bindsLogsAndClock;
@@ -46,7 +46,7 @@ final class ReplicaBindings extends PrivateModule {
 
   ReplicaBindings(
       Function<@Nullable String, QuorateConfig> configReader,
-      GroupKeys keys,
+      GroupBindingKeys keys,
       InjectableComponent<StateMachine> stateMachine,
       List<Extension<?>> extensions,
       boolean bindsLogsAndClock) {

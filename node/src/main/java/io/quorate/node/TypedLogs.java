@@ -24,7 +24,7 @@ final class TypedLogs {
   private TypedLogs() {}
 
   /** Returns the key of the log, or empty if the type does not determine C, R and Q. */
-  static Optional<Key<?>> key(GroupKeys keys, TypeLiteral<?> machine) {
+  static Optional<Key<?>> key(GroupBindingKeys keys, TypeLiteral<?> machine) {
     if (!TypedStateMachine.class.isAssignableFrom(machine.getRawType())
         || !(machine.getSupertype(TypedStateMachine.class).getType()
             instanceof ParameterizedType typed)) {
@@ -42,7 +42,8 @@ final class TypedLogs {
 
   /** Binds and exposes a typed view of the group's {@link ReplicatedLog}. */
   @SuppressWarnings("unchecked") // The key and the codecs come from the same state machine.
-  static void expose(PrivateBinder binder, GroupKeys keys, Key<?> key, Codecs<?, ?, ?> codecs) {
+  static void expose(
+      PrivateBinder binder, GroupBindingKeys keys, Key<?> key, Codecs<?, ?, ?> codecs) {
     Provider<ReplicatedLog> log = binder.getProvider(keys.of(ReplicatedLog.class));
     binder
         .bind((Key<Object>) key)

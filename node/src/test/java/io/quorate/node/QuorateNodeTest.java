@@ -188,7 +188,8 @@ class QuorateNodeTest {
   @Test
   void theConstructorBindsTheNodeAndTheLog() {
     Injector injector =
-        Guice.createInjector(new StrictModule(), new QuorateModule(config, new EchoStateMachine()));
+        Guice.createInjector(
+            new ExplicitBindingsModule(), new QuorateModule(config, new EchoStateMachine()));
 
     QuorateNode node = injector.getInstance(QuorateNode.class);
 

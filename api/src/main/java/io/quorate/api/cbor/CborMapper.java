@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  */
 public class CborMapper<T> {
   private final ResolvedType type;
-  private final Format format;
+  private final CborFormat format;
   private final boolean lenient;
 
   protected CborMapper(ResolvedType type, boolean lenient) {

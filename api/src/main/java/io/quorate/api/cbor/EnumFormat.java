@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Encodes an enum constant as its name. */
-final class EnumFormat extends Format {
+final class EnumFormat extends CborFormat {
   private final Map<String, Object> constants = new TreeMap<>();
 
   EnumFormat(Class<?> type) {

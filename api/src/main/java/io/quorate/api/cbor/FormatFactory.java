@@ -18,15 +18,15 @@ final class FormatFactory {
           + " Duration, LocalDate, Optional, List, Set, Map, records, and sealed interfaces of"
           + " records";
 
-  private final Map<ResolvedType, Format> cache = new HashMap<>();
+  private final Map<ResolvedType, CborFormat> cache = new HashMap<>();
 
-  Format of(ResolvedType use) {
-    Format known = cache.get(use);
+  CborFormat of(ResolvedType use) {
+    CborFormat known = cache.get(use);
     if (known != null) {
       return known;
     }
     Class<?> type = use.type();
-    Format scalar = ScalarFormats.of(type);
+    CborFormat scalar = ScalarFormats.of(type);
     if (scalar != null) {
       return scalar;
     }
@@ -54,7 +54,7 @@ final class FormatFactory {
     throw new IllegalArgumentException("unsupported type " + use + "; " + SUPPORTED_TYPES);
   }
 
-  private Format argument(ResolvedType use, int which) {
+  private CborFormat argument(ResolvedType use, int which) {
     if (use.arguments().isEmpty()) {
       throw new IllegalArgumentException(
           "raw type " + use + " is not supported. Add its type arguments");
@@ -69,19 +69,19 @@ final class FormatFactory {
     for (RecordComponent component : use.type().getRecordComponents()) {
       String path = use.type().getSimpleName() + "." + component.getName();
       try {
-        Format part = of(ResolvedType.of(component.getGenericType(), use.variables()));
+        CborFormat part = of(ResolvedType.of(component.getGenericType(), use.variables()));
         parts.add(new RecordFormat.Component(path, RecordFormat.accessor(component), part));
-      } catch (ComponentException e) {
+      } catch (RecordComponentException e) {
         throw e;
       } catch (IllegalArgumentException e) {
-        throw new ComponentException(path, e);
+        throw new RecordComponentException(path, e);
       }
     }
     format.setComponents(parts);
     return format;
   }
 
-  private Format sealed(ResolvedType use) {
+  private CborFormat sealed(ResolvedType use) {
     SealedFormat format = new SealedFormat(use.type());
     cache.put(use, format);
     for (Class<?> kind : subtypes(use.type())) {

@@ -8,10 +8,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a list as a CBOR array. */
-final class ListFormat extends Format {
-  private final Format element;
+final class ListFormat extends CborFormat {
+  private final CborFormat element;
 
-  ListFormat(Format element) {
+  ListFormat(CborFormat element) {
     this.element = element;
   }
 

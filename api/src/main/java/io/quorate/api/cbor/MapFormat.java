@@ -8,18 +8,18 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a map sorted by encoded key, regardless of its iteration order. */
-final class MapFormat extends Format {
-  private final Format key;
-  private final Format value;
+final class MapFormat extends CborFormat {
+  private final CborFormat key;
+  private final CborFormat value;
 
-  MapFormat(Format key, Format value) {
+  MapFormat(CborFormat key, CborFormat value) {
     this.key = key;
     this.value = value;
   }
 
   @Override
   void write(CborWriter out, Object map) {
-    SortedItems items = new SortedItems(out);
+    CanonicalItemSorter items = new CanonicalItemSorter(out);
     ((Map<?, ?>) map)
         .forEach((eachKey, eachValue) ->
             items.add(

@@ -6,10 +6,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes an optional as its value, or as null if it is empty. */
-final class OptionalFormat extends Format {
-  private final Format value;
+final class OptionalFormat extends CborFormat {
+  private final CborFormat value;
 
-  OptionalFormat(Format value) {
+  OptionalFormat(CborFormat value) {
     if (value instanceof OptionalFormat) {
       throw new IllegalArgumentException("nested Optional types are not supported");
     }

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Encodes a record as a list of its components, omitting trailing ones that are zero, null or
  * empty. Appending a component therefore does not change the encoding until it is used.
  */
-final class RecordFormat extends Format {
+final class RecordFormat extends CborFormat {
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
 
   /**
@@ -26,7 +26,7 @@ final class RecordFormat extends Format {
    *
    * @param path the component name, qualified by the record name
    */
-  record Component(String path, MethodHandle accessor, Format format) {}
+  record Component(String path, MethodHandle accessor, CborFormat format) {}
 
   private final Class<?> type;
   private final MethodHandle constructor;
@@ -105,10 +105,10 @@ final class RecordFormat extends Format {
     for (int i = 0; i < used; i++) {
       try {
         parts[i].format().writeOrNull(out, values[i]);
-      } catch (ComponentException e) {
+      } catch (RecordComponentException e) {
         throw e;
       } catch (IllegalArgumentException e) {
-        throw new ComponentException(parts[i].path(), e);
+        throw new RecordComponentException(parts[i].path(), e);
       }
     }
     out.leave();
@@ -140,10 +140,10 @@ final class RecordFormat extends Format {
     for (int i = 0; i < parts.length; i++) {
       try {
         values[i] = i < written ? parts[i].format().readOrNull(in) : parts[i].format().absent();
-      } catch (ComponentException e) {
+      } catch (RecordComponentException e) {
         throw e;
       } catch (IllegalArgumentException e) {
-        throw new ComponentException(parts[i].path(), e);
+        throw new RecordComponentException(parts[i].path(), e);
       }
     }
     if (written > parts.length) {
@@ -157,7 +157,7 @@ final class RecordFormat extends Format {
     try {
       return (Object) constructor.invokeExact(values);
     } catch (RuntimeException e) {
-      throw new ComponentException(type.getSimpleName(), e);
+      throw new RecordComponentException(type.getSimpleName(), e);
     } catch (Error e) {
       throw e;
     } catch (Throwable e) {

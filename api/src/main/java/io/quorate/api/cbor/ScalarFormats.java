@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /** Formats of scalar types. */
 final class ScalarFormats {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
-  private static final Map<Class<?>, Format> FORMATS = new HashMap<>();
+  private static final Map<Class<?>, CborFormat> FORMATS = new HashMap<>();
 
   static {
     number(byte.class, Byte.class, Byte.MIN_VALUE, Byte.MAX_VALUE, Long::byteValue);
@@ -76,7 +76,7 @@ final class ScalarFormats {
 
   private ScalarFormats() {}
 
-  static @Nullable Format of(Class<?> type) {
+  static @Nullable CborFormat of(Class<?> type) {
     return FORMATS.get(type);
   }
 
@@ -117,7 +117,7 @@ final class ScalarFormats {
     FORMATS.put(type, new ScalarFormat<>(type, write, read));
   }
 
-  private static class ScalarFormat<T> extends Format {
+  private static class ScalarFormat<T> extends CborFormat {
     private final Class<T> type;
     private final BiConsumer<CborWriter, T> write;
     private final Function<CborReader, T> read;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface as the record's simple name and its components. */
-final class SealedFormat extends Format {
+final class SealedFormat extends CborFormat {
   private record Subtype(String name, RecordFormat format) {}
 
   private final Class<?> type;

@@ -8,16 +8,16 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes a set as a list sorted by encoded element, regardless of its iteration order. */
-final class SetFormat extends Format {
-  private final Format element;
+final class SetFormat extends CborFormat {
+  private final CborFormat element;
 
-  SetFormat(Format element) {
+  SetFormat(CborFormat element) {
     this.element = element;
   }
 
   @Override
   void write(CborWriter out, Object value) {
-    SortedItems items = new SortedItems(out);
+    CanonicalItemSorter items = new CanonicalItemSorter(out);
     for (Object each : (Set<?>) value) {
       items.add(item -> element.writeOrNull(item, each), item -> {});
     }

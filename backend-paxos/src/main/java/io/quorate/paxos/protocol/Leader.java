@@ -14,9 +14,9 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Followers;
-import io.quorate.core.quorum.Heartbeats;
-import io.quorate.core.quorum.LeaderDuties;
+import io.quorate.core.quorum.FollowerTracker;
+import io.quorate.core.quorum.HeartbeatScheduler;
+import io.quorate.core.quorum.LeaderCoordinator;
 import io.quorate.core.quorum.LeaderProtocol;
 import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.paxos.PaxosConfig;
@@ -31,7 +31,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The distinguished proposer in phase 2, for one ballot. It proposes entries and counts, slot by
- * slot, which acceptors have accepted them. {@link LeaderDuties} does everything that is not
+ * slot, which acceptors have accepted them. {@link LeaderCoordinator} does everything that is not
  * specific to Paxos.
  *
  * <p>Invariant: the log only grows.
@@ -41,9 +41,9 @@ final class Leader implements LeaderProtocol {
   private final PaxosLog log;
   private final Quorums quorums;
   private final NodeId self;
-  private final LeaderDuties<AcceptorProgress> duties;
-  private final Followers<AcceptorProgress> peers;
-  private final Heartbeats heartbeats;
+  private final LeaderCoordinator<AcceptorProgress> duties;
+  private final FollowerTracker<AcceptorProgress> peers;
+  private final HeartbeatScheduler heartbeats;
   private final long firstSlot;
 
   Leader(
@@ -58,7 +58,7 @@ final class Leader implements LeaderProtocol {
     this.quorums = quorums;
     this.self = self;
     this.duties =
-        new LeaderDuties<>(this, "paxos transfer", log, self, timeout, settings(config), now);
+        new LeaderCoordinator<>(this, "paxos transfer", log, self, timeout, settings(config), now);
     this.peers = duties.followers();
     this.heartbeats = duties.heartbeats();
     this.firstSlot = log.last();
@@ -264,11 +264,11 @@ final class Leader implements LeaderProtocol {
     peers.reportDisk(peer.node(), false, now);
   }
 
-  LeaderDuties<AcceptorProgress> duties() {
+  LeaderCoordinator<AcceptorProgress> duties() {
     return duties;
   }
 
-  Followers<AcceptorProgress> peers() {
+  FollowerTracker<AcceptorProgress> peers() {
     return peers;
   }
 }

@@ -13,12 +13,12 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
-import io.quorate.paxos.model.Specification.AcceptedValue;
-import io.quorate.paxos.model.Specification.Replica;
+import io.quorate.paxos.model.PaxosSpecification.AcceptedValue;
+import io.quorate.paxos.model.PaxosSpecification.Replica;
 import io.quorate.paxos.protocol.log.HardState;
 import io.quorate.sim.fixture.LogRefinementChecker;
-import io.quorate.sim.refinement.LogChain;
-import io.quorate.sim.refinement.StepEffects;
+import io.quorate.sim.refinement.ImmutableLog;
+import io.quorate.sim.refinement.StepOutputRecorder;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,11 +26,11 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Maps each step of a simulated replica to actions of the specification. */
-final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
+final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecification> {
   private final Map<NodeId, HardState> hardStates = new HashMap<>();
 
   PaxosRefinementMapping() {
-    super(Specification::new);
+    super(PaxosSpecification::new);
   }
 
   @Override
@@ -38,7 +38,7 @@ final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
     byte[] bytes = found.hardState();
     HardState state = bytes == null ? HardState.NONE : HardState.decode(bytes);
     hardStates.put(node, state);
-    LogChain log = disk(node).durable();
+    ImmutableLog log = disk(node).durable();
     SnapshotRef snapshot = found.snapshot();
     long commit = snapshot == null ? 0 : snapshot.slot();
     specification.restart(node, state.promised(), state.to(), log, accepted(state, log, commit));
@@ -48,12 +48,13 @@ final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
   }
 
   @Override
-  public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
+  public void stepped(
+      NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
     if (event != null) {
       onInput(node, event);
     }
     Replica replica = specification.replica(node);
-    LogChain log = replica.log;
+    ImmutableLog log = replica.log;
     HardState state = hardStates.getOrDefault(node, HardState.NONE);
     for (DurableWrite write : seen.writes()) {
       log = logs.after(log, write);
@@ -93,7 +94,7 @@ final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
     }
   }
 
-  private void ballot(NodeId node, HardState state, LogChain log, long commit) {
+  private void ballot(NodeId node, HardState state, ImmutableLog log, long commit) {
     Replica replica = specification.replica(node);
     NodeId to = state.to();
     if (state.promised() > replica.promised && node.equals(to)) {
@@ -103,7 +104,7 @@ final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
     }
   }
 
-  private void decide(NodeId node, LogChain log, long commit) {
+  private void decide(NodeId node, ImmutableLog log, long commit) {
     Replica replica = specification.replica(node);
     if (replica.leads) {
       specification.count(node, commit, disk(node).durable());
@@ -113,9 +114,9 @@ final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
   }
 
   /** Returns an acceptor's votes after {@code commit}, including those buffered after a gap. */
-  private SortedMap<Long, AcceptedValue> accepted(HardState state, LogChain log, long commit) {
+  private SortedMap<Long, AcceptedValue> accepted(HardState state, ImmutableLog log, long commit) {
     TreeMap<Long, AcceptedValue> accepted = new TreeMap<>();
-    for (LogChain entry = log; entry != null && entry.slot() > commit; entry = entry.parent()) {
+    for (ImmutableLog entry = log; entry != null && entry.slot() > commit; entry = entry.parent()) {
       long in = log.epoch();
       for (HardState.AcceptedPrefix renewal : state.renewals()) {
         in = renewal.through() >= entry.slot() ? Math.max(in, renewal.ballot()) : in;
@@ -132,7 +133,7 @@ final class PaxosRefinementMapping extends LogRefinementChecker<Specification> {
     return accepted;
   }
 
-  private void onSend(NodeId node, Outgoing message, LogChain onDisk) {
+  private void onSend(NodeId node, Outgoing message, ImmutableLog onDisk) {
     if (message.message() instanceof Prepare request) {
       specification.prepare(node, request);
     } else if (message.message() instanceof Promise promise) {

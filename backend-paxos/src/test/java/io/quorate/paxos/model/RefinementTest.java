@@ -82,7 +82,7 @@ final class RefinementTest extends RefinementSuite {
         arguments(
             SourceMutant.named("count the leader's entries before they are durable")
                 .replace(
-                    "io.quorate.core.quorum.Followers",
+                    "io.quorate.core.quorum.FollowerTracker",
                     "node.equals(self) ? log.durable() : 0",
                     "log.last()"),
             "to Count"));

@@ -148,7 +148,7 @@ final class PaxosMutants {
   static SourceMutant ownDiskNotAwaited() {
     return mutant(
         "count a vote before it is durable (rule: Persist before responding)",
-        "io.quorate.core.quorum.Followers",
+        "io.quorate.core.quorum.FollowerTracker",
         "node.equals(self) ? log.durable() : 0",
         "log.last()");
   }
@@ -158,7 +158,7 @@ final class PaxosMutants {
     return mutant(
         "keep the lease after a leadership transfer (rule: Drop the lease on a leadership"
             + " transfer)",
-        "io.quorate.core.quorum.LeaderDuties",
+        "io.quorate.core.quorum.LeaderCoordinator",
         "rounds.forfeitLease();",
         "");
   }

@@ -19,7 +19,7 @@ import io.quorate.paxos.message.PaxosMessage.Nack;
 import io.quorate.paxos.message.PaxosMessage.Prepare;
 import io.quorate.paxos.message.PaxosMessage.Promise;
 import io.quorate.paxos.message.PaxosMessage.SnapshotChunk;
-import io.quorate.sim.contract.LogWithLearner;
+import io.quorate.sim.contract.LearnerLogFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -101,15 +101,17 @@ public final class AcceptTest {
 
   @Test
   public void snapshotRestoresCorruptConfiguration() {
-    SnapshotRef snapshot = LogWithLearner.snapshot();
+    SnapshotRef snapshot = LearnerLogFixture.snapshot();
     PaxosFixture n1 =
-        PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 3, LogWithLearner.entries()));
+        PaxosFixture.ofThree().receive(N2, new Accept(1, 0, 3, LearnerLogFixture.entries()));
     n1.persist().damaged(2).start().receive(N2, new Heartbeat(1, 3, 3, 1, Long.MAX_VALUE, 0));
     assertThat(n1.status().commitSlot()).isEqualTo(3);
-    assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
     n1.receive(N2, new SnapshotChunk(1, snapshot, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(snapshot, 4, true));
-    assertThat(n1.out().members).as("members after the snapshot").endsWith(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members)
+        .as("members after the snapshot")
+        .endsWith(LearnerLogFixture.MEMBERS);
   }
 
   @Test // Rule: Report every vote in the ballot that counted it

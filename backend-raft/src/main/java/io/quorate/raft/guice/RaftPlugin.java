@@ -9,7 +9,7 @@ import static io.quorate.node.plugin.BackendSettings.leaseTiming;
 
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
-import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.QuiescenceTracker;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
@@ -58,7 +58,11 @@ public final class RaftPlugin implements BackendPlugin {
     Duration rest =
         section
             .renamedFrom("rest")
-            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.MAX_PAUSE);
+            .duration(
+                "idle-heartbeat-delay",
+                timing.rest(),
+                QuiescenceTracker.NONE,
+                QuiescenceTracker.MAX_PAUSE);
     boolean preVote = section.flag("pre-vote", Safeguards.defaults().preVote());
     boolean checkQuorum = section.flag("check-quorum", Safeguards.defaults().checkQuorum());
     double drift = clockDrift(shared, Safeguards.defaults().clockDriftMax());

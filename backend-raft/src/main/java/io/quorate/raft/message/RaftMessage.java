@@ -115,7 +115,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
    *     omitted. The message was sent after that echo, so the follower can bound its age with its
    *     own clock
    * @param pauseNanos the extra delay before the next heartbeat, or 0 for none; see {@link
-   *     io.quorate.core.quorum.Quiescence}
+   *     io.quorate.core.quorum.QuiescenceTracker}
    * @param entries contiguous entries starting at {@code prevSlot + 1}
    */
   record AppendEntries(

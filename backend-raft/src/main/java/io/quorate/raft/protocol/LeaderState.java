@@ -12,12 +12,12 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Proposal;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Followers;
-import io.quorate.core.quorum.Heartbeats;
-import io.quorate.core.quorum.LeaderDuties;
+import io.quorate.core.quorum.FollowerTracker;
+import io.quorate.core.quorum.HeartbeatScheduler;
+import io.quorate.core.quorum.LeaderCoordinator;
 import io.quorate.core.quorum.LeaderProtocol;
 import io.quorate.core.quorum.LeaderSettings;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.AppendReject;
@@ -37,7 +37,7 @@ import java.util.function.ToLongFunction;
 
 /**
  * The rules for leaders in Figure 2 of the paper, for one term. {@link Replicator} sends the
- * entries, and {@link LeaderDuties} does everything that is not specific to Raft.
+ * entries, and {@link LeaderCoordinator} does everything that is not specific to Raft.
  *
  * <p>Invariants: the log only grows, and nothing is committed before an entry of this term is
  * (§5.4.2).
@@ -45,9 +45,9 @@ import java.util.function.ToLongFunction;
 final class LeaderState implements LeaderProtocol {
   private final RaftConfig config;
   private final RaftLog log;
-  private final LeaderDuties<Progress> duties;
-  private final Followers<Progress> followers;
-  private final Heartbeats heartbeats;
+  private final LeaderCoordinator<Progress> duties;
+  private final FollowerTracker<Progress> followers;
+  private final HeartbeatScheduler heartbeats;
   private final Replicator replicator;
   private final long firstSlotOfTerm;
 
@@ -59,12 +59,13 @@ final class LeaderState implements LeaderProtocol {
       RaftLog log,
       NodeId self,
       AdaptiveTimeout timeout,
-      LoadIdGenerator loads,
+      LogReadIdGenerator loads,
       Now now) {
     this.config = config;
     this.log = log;
     this.duties =
-        new LeaderDuties<>(this, "raft §3.10 transfer", log, self, timeout, settings(config), now);
+        new LeaderCoordinator<>(
+            this, "raft §3.10 transfer", log, self, timeout, settings(config), now);
     this.followers = duties.followers();
     this.heartbeats = duties.heartbeats();
     this.replicator = new Replicator(config, log, duties, loads);
@@ -251,7 +252,7 @@ final class LeaderState implements LeaderProtocol {
     replicator.replicate(now, out);
   }
 
-  LeaderDuties<Progress> duties() {
+  LeaderCoordinator<Progress> duties() {
     return duties;
   }
 
@@ -259,7 +260,7 @@ final class LeaderState implements LeaderProtocol {
     return replicator;
   }
 
-  Followers<Progress> followers() {
+  FollowerTracker<Progress> followers() {
     return followers;
   }
 }

@@ -21,7 +21,7 @@ import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogChecks;
 import io.quorate.core.quorum.ForwardedReads;
 import io.quorate.core.quorum.HeartbeatAckTimes;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.core.quorum.LogRepair;
 import io.quorate.core.quorum.RequestRouter;
 import io.quorate.raft.RaftConfig;
@@ -83,7 +83,7 @@ public final class RaftReplica implements ReplicaCore {
   private final LogRepair repair;
   private final EntryRepair entryRepair;
   private final RepairRequestHandler sender;
-  private final LoadIdGenerator loads = new LoadIdGenerator();
+  private final LogReadIdGenerator loads = new LogReadIdGenerator();
   private final long liveNanos;
 
   private @Nullable LeaderState leadership;

@@ -13,18 +13,18 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.raft.message.RaftMessage.AppendOk;
 import io.quorate.raft.message.RaftMessage.VoteReply;
-import io.quorate.raft.model.Specification.Replica;
+import io.quorate.raft.model.RaftSpecification.Replica;
 import io.quorate.raft.protocol.log.HardState;
 import io.quorate.sim.fixture.LogRefinementChecker;
-import io.quorate.sim.refinement.LogChain;
-import io.quorate.sim.refinement.StepEffects;
+import io.quorate.sim.refinement.ImmutableLog;
+import io.quorate.sim.refinement.StepOutputRecorder;
 import org.jspecify.annotations.Nullable;
 
 /** Maps each step of a simulated replica to actions of the specification. */
-final class RaftRefinementMapping extends LogRefinementChecker<Specification> {
+final class RaftRefinementMapping extends LogRefinementChecker<RaftSpecification> {
 
   RaftRefinementMapping() {
-    super(Specification::new);
+    super(RaftSpecification::new);
   }
 
   @Override
@@ -39,13 +39,14 @@ final class RaftRefinementMapping extends LogRefinementChecker<Specification> {
   }
 
   @Override
-  public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
+  public void stepped(
+      NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
     if (event != null) {
       onInput(node, event);
     }
     elect(node, seen);
     Replica replica = specification.replica(node);
-    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.term && !replica.leads) {
+    if (seen.led() > 0 && seen.led() == replica.term && !replica.leads) {
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
@@ -76,7 +77,7 @@ final class RaftRefinementMapping extends LogRefinementChecker<Specification> {
     }
   }
 
-  private void elect(NodeId node, StepEffects seen) {
+  private void elect(NodeId node, StepOutputRecorder seen) {
     Replica replica = specification.replica(node);
     for (DurableWrite write : seen.writes()) {
       byte[] bytes = write.hardState();
@@ -102,7 +103,7 @@ final class RaftRefinementMapping extends LogRefinementChecker<Specification> {
     if (base != null && base.slot() > replica.commit) {
       specification.installSnapshot(node, logs.of(base.hash()));
     }
-    LogChain log = logs.after(replica.log, write);
+    ImmutableLog log = logs.after(replica.log, write);
     if (!log.equals(replica.log) && replica.leads) {
       specification.onSubmitted(node, log);
     } else if (!log.equals(replica.log)) {
@@ -111,7 +112,7 @@ final class RaftRefinementMapping extends LogRefinementChecker<Specification> {
     disk(node).write(write, log);
   }
 
-  private void onSend(NodeId node, Outgoing message, LogChain onDisk) {
+  private void onSend(NodeId node, Outgoing message, ImmutableLog onDisk) {
     if (message.message() instanceof AppendOk ok) {
       specification.acknowledge(node, ok.match(), onDisk);
     }

@@ -281,7 +281,7 @@ final class RaftMutants {
   static SourceMutant leaseKeptAcrossTransfer() {
     return SourceMutant.named(
             "keep a lease across transfer (rule: Drop the lease on a leadership transfer)")
-        .replace("io.quorate.core.quorum.LeaderDuties", "rounds.forfeitLease();", "");
+        .replace("io.quorate.core.quorum.LeaderCoordinator", "rounds.forfeitLease();", "");
   }
 
   /** The lease is only checked if the request for a vote itself raises the term. */
@@ -407,7 +407,7 @@ final class RaftMutants {
             "change the members before the term's first entry (rule: Commit an entry of your term"
                 + " before reading)")
         .replace(
-            "io.quorate.core.quorum.LeaderDuties",
+            "io.quorate.core.quorum.LeaderCoordinator",
             "members.refusal(wanted, isReady(), now)",
             "members.refusal(wanted, !transfer.isRunning(), now)");
   }

@@ -33,7 +33,7 @@ import io.quorate.raft.message.RaftMessage.SnapshotWanted;
 import io.quorate.raft.message.RaftMessage.StaleTerm;
 import io.quorate.raft.message.RaftMessage.TimeoutNow;
 import io.quorate.raft.message.RaftMessage.VoteReply;
-import io.quorate.sim.contract.LogWithLearner;
+import io.quorate.sim.contract.LearnerLogFixture;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -401,16 +401,16 @@ public class RepairTest {
 
   @Test
   public void snapshotRestoresCorruptConfiguration() {
-    SnapshotRef snapshot = LogWithLearner.snapshot();
-    RaftFixture replica = RaftFixture.ofThree().log(LogWithLearner.entries()).damaged(2).start();
+    SnapshotRef snapshot = LearnerLogFixture.snapshot();
+    RaftFixture replica = RaftFixture.ofThree().log(LearnerLogFixture.entries()).damaged(2).start();
     replica.receive(
         N2, new AppendEntries(1, 3, 1, snapshot.hash(), 3, 1, Long.MAX_VALUE, List.of()));
     assertThat(replica.status().commitSlot()).isEqualTo(3);
-    assertThat(replica.out().members).doesNotContain(LogWithLearner.MEMBERS);
+    assertThat(replica.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
     replica.receive(N2, new InstallSnapshot(1, snapshot, 0, new byte[4]));
     replica.step(new Event.SnapshotReceived(snapshot, 4, true));
     assertThat(replica.out().members)
         .as("members after the snapshot")
-        .endsWith(LogWithLearner.MEMBERS);
+        .endsWith(LearnerLogFixture.MEMBERS);
   }
 }

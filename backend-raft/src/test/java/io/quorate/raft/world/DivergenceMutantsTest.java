@@ -2,7 +2,7 @@
 
 package io.quorate.raft.world;
 
-import io.quorate.raft.story.RaftScenariosTest;
+import io.quorate.raft.scenario.RaftScenariosTest;
 import io.quorate.sim.mutant.DivergenceMutants;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;

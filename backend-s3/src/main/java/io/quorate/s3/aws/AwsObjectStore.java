@@ -6,7 +6,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.attempt.InFlightRequests;
+import io.quorate.s3.request.InFlightRequests;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -4,7 +4,7 @@ package io.quorate.s3.backup;
 
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.request.BlockingStore;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.ArrayDeque;

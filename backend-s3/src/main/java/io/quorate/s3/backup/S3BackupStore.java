@@ -8,7 +8,7 @@ import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.snapshot.BlockInputStream;
 import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
-import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.request.BlockingStore;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

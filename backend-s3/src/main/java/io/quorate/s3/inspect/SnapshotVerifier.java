@@ -4,7 +4,6 @@ package io.quorate.s3.inspect;
 
 import io.quorate.core.log.Checksums;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.inspect.InspectionReport.ReportBuilder;
 import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.ObjectKeys;
@@ -12,6 +11,7 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.layout.SnapshotManifest;
 import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.request.BlockingStore;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.List;

@@ -13,18 +13,18 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.message.S3Message;
-import io.quorate.s3.protocol.claim.GroupBootstrap;
-import io.quorate.s3.protocol.claim.TakeoverAttempt;
+import io.quorate.s3.protocol.election.GroupBootstrap;
+import io.quorate.s3.protocol.election.TakeoverAttempt;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MemberRegistry;
 import io.quorate.s3.protocol.members.MembershipView;
+import io.quorate.s3.protocol.replication.LogFetcher;
+import io.quorate.s3.protocol.replication.SnapshotDownload;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
-import io.quorate.s3.protocol.tail.LogFetcher;
-import io.quorate.s3.protocol.tail.SnapshotDownload;
 import org.jspecify.annotations.Nullable;
 
 /**

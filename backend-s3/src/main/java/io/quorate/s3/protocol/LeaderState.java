@@ -24,12 +24,12 @@ import io.quorate.s3.protocol.compaction.SnapshotPublisher;
 import io.quorate.s3.protocol.log.S3Log;
 import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.reads.LeaderReads;
+import io.quorate.s3.protocol.replication.EntryPusher;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootCache;
 import io.quorate.s3.protocol.store.RootReader;
 import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.TimerQueue;
-import io.quorate.s3.protocol.tail.EntryPusher;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

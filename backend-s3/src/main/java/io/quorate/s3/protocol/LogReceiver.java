@@ -11,9 +11,9 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.s3.S3Config;
 import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.replication.LogFetcher;
+import io.quorate.s3.protocol.replication.SnapshotDownload;
 import io.quorate.s3.protocol.store.StoreContext;
-import io.quorate.s3.protocol.tail.LogFetcher;
-import io.quorate.s3.protocol.tail.SnapshotDownload;
 
 /**
  * Receives the log on a replica that owns no epoch. Normally the leader pushes entries. Missing

@@ -13,7 +13,7 @@ import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
-import io.quorate.s3.attempt.BlockingStore;
+import io.quorate.s3.request.BlockingStore;
 import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;

@@ -3,8 +3,8 @@
 package io.quorate.s3.folder;
 
 import io.quorate.core.port.ObjectStore;
-import io.quorate.sim.contract.ObjectBucket;
 import io.quorate.sim.contract.ObjectStoreContract;
+import io.quorate.sim.contract.ObjectStoreHarness;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
@@ -13,8 +13,8 @@ final class DirectoryObjectStoreContractTest extends ObjectStoreContract {
   @TempDir Path tempDir;
 
   @Override
-  public ObjectBucket bucket() {
-    return new ObjectBucket() {
+  public ObjectStoreHarness bucket() {
+    return new ObjectStoreHarness() {
       @Override
       public ObjectStore open() throws IOException {
         return DirectoryObjectStore.open(tempDir);

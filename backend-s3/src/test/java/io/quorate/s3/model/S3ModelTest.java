@@ -80,8 +80,9 @@ final class S3ModelTest {
             .with(BoundedAction.SWEPT, 2)
             .with(BoundedAction.HANDOVERS, 1);
     int walks = 4_000;
-    RandomWalks.CoverageTotals sum =
-        RandomWalks.run(clocks == LeaseMode.LEASES ? wide.leases(2, 12) : wide, 1, walks, 260);
+    RandomWalkExplorer.CoverageTotals sum =
+        RandomWalkExplorer.run(
+            clocks == LeaseMode.LEASES ? wide.leases(2, 12) : wide, 1, walks, 260);
     assertThat(sum.epochs()).as("%s", sum).isGreaterThan(4 * walks);
     assertThat(sum.truncated()).as("%s", sum).isGreaterThan(walks / 2);
     assertThat(sum.shown()).as("%s", sum).isGreaterThan(2 * walks);

@@ -9,7 +9,7 @@ import io.quorate.sim.rule.Rule;
 /** Mutants that each break one rule of {@code docs/protocol/s3.md}. */
 final class S3Mutants {
   private static final String PROTOCOL = "io.quorate.s3.protocol.";
-  private static final String CLAIM = PROTOCOL + "claim.TakeoverAttempt";
+  private static final String CLAIM = PROTOCOL + "election.TakeoverAttempt";
   private static final String PIPELINE = PROTOCOL + "append.AppendPipeline";
   private static final String LEADERSHIP = PROTOCOL + "LeaderState";
   private static final String EPOCH_END = PROTOCOL + "EpochEndResolver";
@@ -42,7 +42,7 @@ final class S3Mutants {
     return SourceMutant.named(
             "halt as soon as the root appears missing (rule: Confirm a fault before halting)")
         .replace(
-            PROTOCOL + "store.FaultConfirmation",
+            PROTOCOL + "store.FatalErrorVerifier",
             "return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;",
             "return true;");
   }

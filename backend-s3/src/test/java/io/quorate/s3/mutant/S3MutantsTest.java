@@ -4,10 +4,10 @@ package io.quorate.s3.mutant;
 
 import static io.quorate.sim.mutant.MutantCase.story;
 
-import io.quorate.s3.story.ReaderInterleavingsTest;
-import io.quorate.s3.story.S3MembersTest;
-import io.quorate.s3.story.S3ScenariosTest;
-import io.quorate.s3.story.TakeoverInterleavingsTest;
+import io.quorate.s3.scenario.ReaderInterleavingsTest;
+import io.quorate.s3.scenario.S3MembersTest;
+import io.quorate.s3.scenario.S3ScenariosTest;
+import io.quorate.s3.scenario.TakeoverInterleavingsTest;
 import io.quorate.s3.world.S3Worlds;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;

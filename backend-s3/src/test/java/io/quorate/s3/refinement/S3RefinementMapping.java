@@ -8,14 +8,14 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ReplicaStatus;
-import io.quorate.sim.refinement.RefinementChecker;
-import io.quorate.sim.refinement.StepEffects;
+import io.quorate.sim.refinement.Explainer;
+import io.quorate.sim.refinement.StepOutputRecorder;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Checks that each replica's outputs are justified by the inputs that it has received. */
-final class S3RefinementMapping implements RefinementChecker {
+final class S3RefinementMapping implements Explainer {
   private final Map<NodeId, ReplicaObservations> replicas = new HashMap<>();
   private final Map<NodeId, Long> epochs = new HashMap<>();
 
@@ -28,7 +28,7 @@ final class S3RefinementMapping implements RefinementChecker {
 
   @Override
   public void stepped(
-      NodeId node, @Nullable Event event, StepEffects effects, ReplicaStatus after) {
+      NodeId node, @Nullable Event event, StepOutputRecorder effects, ReplicaStatus after) {
     ReplicaObservations observations = replicas.get(node);
     if (event != null) {
       observations.onInput(event);
@@ -38,12 +38,12 @@ final class S3RefinementMapping implements RefinementChecker {
     if (effects.committed() > 0) {
       observations.commit(effects.committed(), epoch);
     }
-    if (effects.notCommittedFrom() != Long.MAX_VALUE) {
-      observations.deny(effects.notCommittedFrom(), epoch);
+    if (effects.denied() != Long.MAX_VALUE) {
+      observations.deny(effects.denied(), epoch);
     }
-    effects.storeRequests().forEach(observations::onRequest);
-    if (effects.leaderEpoch() > 0) {
-      epochs.put(node, effects.leaderEpoch());
+    effects.asked().forEach(observations::onRequest);
+    if (effects.led() > 0) {
+      epochs.put(node, effects.led());
     }
   }
 }

@@ -9,7 +9,7 @@ import static io.quorate.node.plugin.BackendSettings.leaseTiming;
 
 import com.google.inject.Module;
 import io.quorate.core.port.Backend;
-import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.QuiescenceTracker;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.vsr.VsrConfig;
@@ -74,7 +74,11 @@ public final class VsrPlugin implements BackendPlugin {
     Duration rest =
         section
             .renamedFrom("rest")
-            .duration("idle-heartbeat-delay", timing.rest(), Quiescence.NONE, Quiescence.MAX_PAUSE);
+            .duration(
+                "idle-heartbeat-delay",
+                timing.rest(),
+                QuiescenceTracker.NONE,
+                QuiescenceTracker.MAX_PAUSE);
     double drift = clockDrift(shared, defaults.clockDriftMax());
     Duration tolerance = duration(section, "clock-tolerance", defaults.clockToleranceMax());
     int replication = section.clusterWide().number("replication-quorum", 0, 0, 1024);

@@ -194,7 +194,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * @param echoedRound the highest round that the primary has seen this backup echo
    * @param sentNanos the primary's monotonic clock, which the backup echoes
    * @param pauseNanos the extra delay before the next heartbeat, or 0 for none; see {@link
-   *     io.quorate.core.quorum.Quiescence}
+   *     io.quorate.core.quorum.QuiescenceTracker}
    */
   record Commit(
       long view,

@@ -6,8 +6,8 @@ import io.quorate.api.NodeId;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.quorum.Followers;
-import io.quorate.core.quorum.Heartbeats;
+import io.quorate.core.quorum.FollowerTracker;
+import io.quorate.core.quorum.HeartbeatScheduler;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
@@ -17,8 +17,8 @@ import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
 record CommitSender(
     VsrLog log,
     ReplicaGroup group,
-    Followers<BackupProgress> peers,
-    Heartbeats heartbeats,
+    FollowerTracker<BackupProgress> peers,
+    HeartbeatScheduler heartbeats,
     CheckpointCompactor checkpoints) {
 
   /**

@@ -19,9 +19,9 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Followers;
-import io.quorate.core.quorum.Heartbeats;
-import io.quorate.core.quorum.LeaderDuties;
+import io.quorate.core.quorum.FollowerTracker;
+import io.quorate.core.quorum.HeartbeatScheduler;
+import io.quorate.core.quorum.LeaderCoordinator;
 import io.quorate.core.quorum.LeaderProtocol;
 import io.quorate.core.quorum.LeaderSettings;
 import io.quorate.vsr.VsrConfig;
@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The primary of one view (VRR §4.1). It prepares ops and commits those that are durable on a
- * quorum. {@link LeaderDuties} does everything that is not specific to VSR.
+ * quorum. {@link LeaderCoordinator} does everything that is not specific to VSR.
  *
  * <p>Invariants: the log only grows, and the log that the view began with was durable locally
  * before the first message of the view was sent.
@@ -59,9 +59,9 @@ final class Primary implements LeaderProtocol {
   private final ReplicaGroup group;
   private final GroupClock clock;
   private final CheckpointCompactor checkpoints;
-  private final LeaderDuties<BackupProgress> duties;
-  private final Followers<BackupProgress> peers;
-  private final Heartbeats heartbeats;
+  private final LeaderCoordinator<BackupProgress> duties;
+  private final FollowerTracker<BackupProgress> peers;
+  private final HeartbeatScheduler heartbeats;
   private final CommitSender commits;
   private final StateTransfer stateTransfer;
   private final long inherited;
@@ -83,7 +83,7 @@ final class Primary implements LeaderProtocol {
     this.clock =
         new GroupClock(group.members().size(), config.safeguards().clockToleranceMax().toNanos());
     this.duties =
-        new LeaderDuties<>(
+        new LeaderCoordinator<>(
             this, "vsr §4.2 handover", log, group.self(), timeout, settings(config), now);
     this.peers = duties.followers();
     this.heartbeats = duties.heartbeats();
@@ -460,7 +460,7 @@ final class Primary implements LeaderProtocol {
     return clock.synchronised(now);
   }
 
-  LeaderDuties<BackupProgress> duties() {
+  LeaderCoordinator<BackupProgress> duties() {
     return duties;
   }
 

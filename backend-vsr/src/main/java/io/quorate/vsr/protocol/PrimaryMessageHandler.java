@@ -21,15 +21,15 @@ import io.quorate.vsr.message.VsrMessage.StartView;
 import io.quorate.vsr.message.VsrMessage.StateChunk;
 import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.VsrLog;
-import io.quorate.vsr.protocol.normal.Backup;
 import io.quorate.vsr.protocol.recovery.LogTailRecovery;
+import io.quorate.vsr.protocol.replication.Backup;
 import io.quorate.vsr.protocol.statetransfer.CheckpointCompactor;
 import io.quorate.vsr.protocol.statetransfer.OpFetcher;
 import io.quorate.vsr.protocol.statetransfer.OpRepair;
 import io.quorate.vsr.protocol.statetransfer.SnapshotChunkHandler;
 import io.quorate.vsr.protocol.viewchange.SoftState;
-import io.quorate.vsr.protocol.viewchange.Status;
 import io.quorate.vsr.protocol.viewchange.ViewChange;
+import io.quorate.vsr.protocol.viewchange.ViewStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,7 +84,7 @@ final class PrimaryMessageHandler {
   /** Returns true if this replica follows a known primary and can request ops from it. */
   boolean canFetch() {
     return log.lastNormalView() == log.view()
-        && state.status() != Status.PRIMARY
+        && state.status() != ViewStatus.PRIMARY
         && state.primary() != null
         && (!log.muted() || recovery.hasInstalledLog());
   }
@@ -196,7 +196,7 @@ final class PrimaryMessageHandler {
    * Handles a written snapshot chunk, and installs the snapshot if it is complete and still needed.
    */
   void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
-    NodeId primary = state.status() == Status.PRIMARY ? null : state.primary();
+    NodeId primary = state.status() == ViewStatus.PRIMARY ? null : state.primary();
     // A recovering replica may trust only the log that the primary sent in reply to its request.
     // Rule: Do not vote with an uncertain log.
     boolean follows =

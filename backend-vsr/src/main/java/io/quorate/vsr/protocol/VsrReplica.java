@@ -20,7 +20,7 @@ import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
 import io.quorate.core.quorum.FatalLogChecks;
 import io.quorate.core.quorum.ForwardedReads;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.core.quorum.RequestRouter;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
@@ -52,8 +52,8 @@ import io.quorate.vsr.protocol.statetransfer.OpFetcher;
 import io.quorate.vsr.protocol.statetransfer.OpRepair;
 import io.quorate.vsr.protocol.statetransfer.OpSender;
 import io.quorate.vsr.protocol.viewchange.SoftState;
-import io.quorate.vsr.protocol.viewchange.Status;
 import io.quorate.vsr.protocol.viewchange.ViewChange;
+import io.quorate.vsr.protocol.viewchange.ViewStatus;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -82,7 +82,7 @@ public final class VsrReplica implements ReplicaCore {
   private final DiskLossRecovery diskLossRecovery;
   private final OpRepair repair;
   private final RequestRouter router;
-  private final LoadIdGenerator loads = new LoadIdGenerator();
+  private final LogReadIdGenerator loads = new LogReadIdGenerator();
 
   private @Nullable Primary primary;
   private @Nullable NodeId askedLast;
@@ -194,7 +194,7 @@ public final class VsrReplica implements ReplicaCore {
     log.flush(now, out);
     log.evict();
     Check.that(
-        (primary != null) == (state.status() == Status.PRIMARY),
+        (primary != null) == (state.status() == ViewStatus.PRIMARY),
         "status %s is inconsistent with the primary state (%s)",
         state.status(),
         primary == null ? "none" : "some");
@@ -266,7 +266,7 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   private void stepDownIfMoved(Effects out) {
-    if (state.status() != Status.PRIMARY) {
+    if (state.status() != ViewStatus.PRIMARY) {
       stepDown(out);
     }
   }
@@ -523,7 +523,8 @@ public final class VsrReplica implements ReplicaCore {
       boolean agree = primary.clocksAgree(lastNow);
       details.put("clocks", agree ? "agree" : "disagree: consensus time follows the middle one");
     }
-    boolean transfers = state.status() == Status.VIEW_CHANGE && primaryMessages.awaitsSnapshot();
+    boolean transfers =
+        state.status() == ViewStatus.VIEW_CHANGE && primaryMessages.awaitsSnapshot();
     String phase = transfers ? "state-transfer" : state.status().label();
     return router.status(phase, state.reason(), details, timeout, lastNow);
   }

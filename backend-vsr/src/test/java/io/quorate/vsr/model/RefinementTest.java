@@ -90,7 +90,7 @@ final class RefinementTest extends RefinementSuite {
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.ViewChange",
                     "stepDown(\"restarted as the primary of view \" + log.view(), now, out);",
-                    "collector.chosen = true; state.become(Status.VIEW_CHANGE, null, \"\");"
+                    "collector.chosen = true; state.become(ViewStatus.VIEW_CHANGE, null, \"\");"
                         + " announce(out);")
                 .replace(
                     "io.quorate.vsr.protocol.viewchange.DoViewChangeCollector",

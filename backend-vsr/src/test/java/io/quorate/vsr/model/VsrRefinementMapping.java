@@ -12,31 +12,31 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ProtocolMessage;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.fixture.LogRefinementChecker;
-import io.quorate.sim.refinement.LogChain;
-import io.quorate.sim.refinement.StepEffects;
+import io.quorate.sim.refinement.ImmutableLog;
+import io.quorate.sim.refinement.StepOutputRecorder;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
 import io.quorate.vsr.message.VsrMessage.PrepareOk;
-import io.quorate.vsr.model.Specification.Replica;
+import io.quorate.vsr.model.VsrSpecification.Replica;
 import io.quorate.vsr.protocol.log.Superblock;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Maps each step of a simulated replica to actions of the specification. */
-final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
+final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> {
 
   VsrRefinementMapping() {
-    super(empty -> new Specification(empty, empty.members().voters().size()));
+    super(empty -> new VsrSpecification(empty, empty.members().voters().size()));
   }
 
   @Override
   protected void restart(NodeId node, DurableState found) {
-    LogChain durable = disk(node).durable();
+    ImmutableLog durable = disk(node).durable();
     byte[] bytes = found.hardState();
     Superblock block = bytes == null ? Superblock.NONE : Superblock.decode(bytes);
-    LogChain named = named(block.target(), durable);
+    ImmutableLog named = named(block.target(), durable);
     specification.restart(node, block.view(), block.lastNormalView(), named, durable);
     SnapshotRef snapshot = found.snapshot();
     if (snapshot != null) {
@@ -45,14 +45,15 @@ final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
   }
 
   /** Returns the target log if it extends past the stored log, otherwise the stored log. */
-  private LogChain named(@Nullable LogSummary target, LogChain here) {
+  private ImmutableLog named(@Nullable LogSummary target, ImmutableLog here) {
     return target == null || target.op() <= here.slot()
         ? here
         : logs.endingAt(target.op(), target.lastView());
   }
 
   @Override
-  public void stepped(NodeId node, @Nullable Event event, StepEffects seen, ReplicaStatus after) {
+  public void stepped(
+      NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
     Replica replica = specification.replica(node);
     if (event instanceof Event.Persisted persisted) {
       disk(node).persisted(persisted.token());
@@ -70,7 +71,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
     for (DurableWrite write : seen.writes()) {
       install(node, write);
     }
-    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.view && !replica.leads) {
+    if (seen.led() > 0 && seen.led() == replica.view && !replica.leads) {
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
@@ -113,7 +114,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
       return;
     }
     beginBehind(node, write);
-    LogChain named = named(block.target(), logs.after(replica.here, write));
+    ImmutableLog named = named(block.target(), logs.after(replica.here, write));
     if (specification.ledger(replica.view) == null) {
       specification.choose(node, named, offer(replica));
     } else {
@@ -123,9 +124,9 @@ final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
 
   /** Returns the DoViewChange that the replica would send to another primary. */
   private static DoViewChange offer(Replica replica) {
-    LogChain log = replica.log;
+    ImmutableLog log = replica.log;
     List<LogSummary.Run> runs = new ArrayList<>();
-    for (LogChain at = log; at != null && at.slot() > 0; at = at.parent()) {
+    for (ImmutableLog at = log; at != null && at.slot() > 0; at = at.parent()) {
       if (!runs.isEmpty() && runs.getFirst().view() == at.epoch()) {
         runs.removeFirst();
       }
@@ -150,7 +151,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
   private void write(NodeId node, DurableWrite write) {
     Replica replica = specification.replica(node);
     beginBehind(node, write);
-    LogChain here = logs.after(replica.here, write);
+    ImmutableLog here = logs.after(replica.here, write);
     if (!here.equals(replica.here) && replica.leads) {
       specification.onSubmitted(node, here);
     } else if (!here.equals(replica.here) && replica.completes) {
@@ -161,13 +162,13 @@ final class VsrRefinementMapping extends LogRefinementChecker<Specification> {
     disk(node).write(write, here);
   }
 
-  private void offer(NodeId node, ProtocolMessage message, LogChain onDisk) {
+  private void offer(NodeId node, ProtocolMessage message, ImmutableLog onDisk) {
     if (message instanceof DoViewChange offer) {
       specification.offer(node, offer, onDisk);
     }
   }
 
-  private void onSend(NodeId node, ProtocolMessage message, LogChain onDisk) {
+  private void onSend(NodeId node, ProtocolMessage message, ImmutableLog onDisk) {
     switch (message) {
       case PrepareOk ok -> specification.acknowledge(node, ok.op(), onDisk);
       case CommitOk ok -> specification.acknowledge(node, ok.op(), onDisk);

@@ -4,8 +4,8 @@
  * Refinement tests: {@code docs/protocol/models/Vsr.tla} must allow every step of a simulated
  * replica.
  *
- * <p>{@link io.quorate.vsr.model.Specification} implements the model's variables and actions, and
- * {@link io.quorate.vsr.model.VsrRefinementMapping} maps replica steps to those actions.
+ * <p>{@link io.quorate.vsr.model.VsrSpecification} implements the model's variables and actions,
+ * and {@link io.quorate.vsr.model.VsrRefinementMapping} maps replica steps to those actions.
  *
  * <p>Starting point: {@link io.quorate.vsr.model.RefinementTest}.
  */

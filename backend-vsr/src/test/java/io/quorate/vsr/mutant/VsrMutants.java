@@ -328,7 +328,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "reconfigure before inherited ops are committed (rule: Commit what was inherited before"
                 + " reading)")
-        .replace("io.quorate.core.quorum.LeaderDuties", " && rounds.isServable()", "");
+        .replace("io.quorate.core.quorum.LeaderCoordinator", " && rounds.isServable()", "");
   }
 
   /** VRR §7: the old voters keep preparing ops after the reconfiguration op. */

@@ -14,7 +14,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Event;
-import io.quorate.sim.contract.LogWithLearner;
+import io.quorate.sim.contract.LearnerLogFixture;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.message.VsrMessage.Commit;
 import io.quorate.vsr.message.VsrMessage.CommitOk;
@@ -183,20 +183,22 @@ public final class OpRepairTest {
 
   @Test
   public void snapshotRestoresCorruptConfiguration() {
-    SnapshotRef snapshot = LogWithLearner.snapshot();
-    VsrFixture n1 = new VsrFixture().stored(1, 1, LogWithLearner.entries());
+    SnapshotRef snapshot = LearnerLogFixture.snapshot();
+    VsrFixture n1 = new VsrFixture().stored(1, 1, LearnerLogFixture.entries());
     n1.disk().corrupt(2, 110);
     n1.start().receive(N2, commit(3, 3));
     assertThat(n1.status().commitSlot()).isEqualTo(3);
-    assertThat(n1.out().members).doesNotContain(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members).doesNotContain(LearnerLogFixture.MEMBERS);
     n1.receive(N2, new StateChunk(1, snapshot, 0, new byte[4]));
     n1.step(new Event.SnapshotReceived(snapshot, 4, true));
-    assertThat(n1.out().members).as("members after the snapshot").endsWith(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members)
+        .as("members after the snapshot")
+        .endsWith(LearnerLogFixture.MEMBERS);
   }
 
   @Test // Other committed ops can be repaired after the view has started.
   public void doesNotStartViewWithCorruptConfiguration() {
-    List<Entry> ops = LogWithLearner.entries();
+    List<Entry> ops = LearnerLogFixture.entries();
     LogSummary log =
         new LogSummary(0, 0, List.of(new LogSummary.Run(1, 1)), 3, ops.getLast().hash());
     VsrFixture n1 = new VsrFixture().stored(3, 1, ops);
@@ -205,6 +207,6 @@ public final class OpRepairTest {
     assertThat(n1.sentTo(N2, StartView.class)).isEmpty();
     n1.receive(N2, new NewState(3, ops.subList(1, 2))).persist().tick();
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
-    assertThat(n1.out().members).endsWith(LogWithLearner.MEMBERS);
+    assertThat(n1.out().members).endsWith(LearnerLogFixture.MEMBERS);
   }
 }

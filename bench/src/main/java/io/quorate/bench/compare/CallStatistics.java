@@ -24,7 +24,7 @@ public record CallStatistics(
     long indeterminate,
     long refused,
     long gapNanos,
-    Timeline timeline,
+    ThroughputTimeline timeline,
     long total,
     String firstError) {
 

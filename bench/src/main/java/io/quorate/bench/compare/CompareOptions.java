@@ -54,8 +54,8 @@ public record CompareOptions(
     ObjectStoreOptions store,
     SortedMap<String, String> settings,
     RunMode mode,
-    Deployment deployment,
-    @Nullable CustomMachine customMachine) {
+    DeploymentOptions deployment,
+    @Nullable CustomWorkloadSpec customMachine) {
 
   static final int PAYLOAD_BYTES_MAX = 1 << 20;
 
@@ -75,11 +75,12 @@ public record CompareOptions(
    * @param prices the request prices
    */
   public record ObjectStoreOptions(
-      @Nullable URI url, String bucket, LatencyModel latency, Prices prices) {
+      @Nullable URI url, String bucket, LatencyModel latency, PriceList prices) {
 
     /** Returns options for the embedded endpoint, with no added latency and S3 Standard prices. */
     public static ObjectStoreOptions embedded() {
-      return new ObjectStoreOptions(null, "compare", LatencyModel.NONE, Prices.shipped("standard"));
+      return new ObjectStoreOptions(
+          null, "compare", LatencyModel.NONE, PriceList.shipped("standard"));
     }
   }
 
@@ -133,7 +134,7 @@ public record CompareOptions(
     require(!warmup.isNegative(), "--warmup must not be negative");
     require(repeat >= 1, "--repeat must be 1 or more, was " + repeat);
     validateCombination(backends, fault, store, mode);
-    boolean noPeers = Collections.disjoint(backends, Contenders.PEERS);
+    boolean noPeers = Collections.disjoint(backends, ContenderRegistry.PEERS);
     require(
         noPeers || deployment.roundTrip().isZero(),
         "--rtt cannot delay the links of other libraries. Remove --peers");
@@ -187,7 +188,7 @@ public record CompareOptions(
         store,
         settings,
         mode,
-        new Deployment(deployment.dataDirectory(), roundTrip, null),
+        new DeploymentOptions(deployment.dataDirectory(), roundTrip, null),
         customMachine);
   }
 
@@ -201,7 +202,7 @@ public record CompareOptions(
 
   private static void validateCombination(
       List<String> contenders, Fault fault, ObjectStoreOptions store, RunMode mode) {
-    List<String> peers = contenders.stream().filter(Contenders.PEERS::contains).toList();
+    List<String> peers = contenders.stream().filter(ContenderRegistry.PEERS::contains).toList();
     require(
         fault != Fault.PAUSE_LEADER || mode.layout() == RunMode.Layout.PROCESS,
         "--fault pause-leader pauses a whole process. Pass --layout process");

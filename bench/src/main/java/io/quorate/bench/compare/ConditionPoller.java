@@ -7,7 +7,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits for a contender, and throws {@link ContenderFailure} on timeout.
+ * Waits for a contender, and throws {@link RunFailedException} on timeout.
  *
  * @param contender the contender's name
  * @param check throws to abort the wait
@@ -21,7 +21,8 @@ record ConditionPoller(String contender, Runnable check, LongSupplier nanos) {
       check.run();
       if (nanos.getAsLong() - begin > nanosMax) {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(nanosMax);
-        throw new ContenderFailure(contender + ": " + timeoutMessage + " within " + seconds + " s");
+        throw new RunFailedException(
+            contender + ": " + timeoutMessage + " within " + seconds + " s");
       }
       try {
         TimeUnit.MILLISECONDS.sleep(5);

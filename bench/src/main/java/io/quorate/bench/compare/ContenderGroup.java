@@ -46,9 +46,11 @@ interface ContenderGroup extends AutoCloseable {
   }
 
   /** Returns the driver for the group's state machine. Called once. */
-  default MachineDriver driver(CompareOptions options) {
-    CustomMachine custom = options.customMachine();
-    return custom == null ? new CounterDriver(options) : new CustomDriver(custom, options);
+  default WorkloadDriver driver(CompareOptions options) {
+    CustomWorkloadSpec custom = options.customMachine();
+    return custom == null
+        ? new CounterWorkloadDriver(options)
+        : new CustomWorkloadDriver(custom, options);
   }
 
   /** Returns true if all replicas run in this process. */
@@ -59,7 +61,7 @@ interface ContenderGroup extends AutoCloseable {
   /**
    * Checks that the replicas are still running.
    *
-   * @throws ContenderFailure if a replica exited unexpectedly
+   * @throws RunFailedException if a replica exited unexpectedly
    */
   default void check() {}
 

@@ -26,14 +26,14 @@ final class ContenderRun {
   private final String contender;
   private final CompareOptions options;
   private final ContenderGroup group;
-  private final Comparison.Progress progress;
+  private final ComparisonRunner.Progress progress;
   private volatile @Nullable Workload workload;
 
   ContenderRun(
       String contender,
       CompareOptions options,
       ContenderGroup group,
-      Comparison.Progress progress) {
+      ComparisonRunner.Progress progress) {
     this.contender = contender;
     this.options = options;
     this.group = group;
@@ -103,7 +103,7 @@ final class ContenderRun {
     String fault = runWithFault(half);
     load.measure(false);
     long measuredNanos = System.nanoTime() - start;
-    Timeline timeline = load.timeline();
+    ThroughputTimeline timeline = load.timeline();
     ResourceUsage usage = meter.read();
     SortedMap<String, Long> counts = countsSince(before);
     OptionalLong leaderChanges = epochsSince(epochBefore);
@@ -169,7 +169,7 @@ final class ContenderRun {
 
   private static double putsPerBatch(SortedMap<String, Long> counts) {
     long batches = counts.getOrDefault("batches_proposed", 0L);
-    return batches == 0 ? 0 : (double) Prices.writes(counts) / batches;
+    return batches == 0 ? 0 : (double) PriceList.writes(counts) / batches;
   }
 
   /** Returns the number of new epochs, or empty if either epoch is 0 (not reported). */

@@ -8,9 +8,9 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigSection;
-import io.quorate.s3.attempt.BlockingStore;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.aws.BucketConfig;
+import io.quorate.s3.request.BlockingStore;
 import io.quorate.s3.storage.StoreLocation;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,7 +58,7 @@ final class ExternalBucket implements AutoCloseable {
   /**
    * Checks that objects can be listed, deleted and written.
    *
-   * @throws ContenderFailure if a request fails; the message has the cause
+   * @throws RunFailedException if a request fails; the message has the cause
    */
   void checkAccess() {
     String key = prefix + "/access-check";
@@ -86,7 +86,7 @@ final class ExternalBucket implements AutoCloseable {
           default -> result.isTransient() ? "the store is overloaded" : null;
         };
     if (cause != null) {
-      throw new ContenderFailure(
+      throw new RunFailedException(
           "cannot use bucket %s: %s. Check --s3, --s3-bucket and your credentials"
               .formatted(access.location(), cause));
     }
@@ -100,7 +100,7 @@ final class ExternalBucket implements AutoCloseable {
       Thread.sleep(DRAIN_TIME);
       deleteAll(bucket);
     } catch (IOException e) {
-      throw new ContenderFailure(
+      throw new RunFailedException(
           "cannot delete the objects under %s/ in bucket %s: %s. Delete them manually"
               .formatted(prefix, access.location(), e.getMessage()),
           e);

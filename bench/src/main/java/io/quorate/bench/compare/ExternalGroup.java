@@ -27,7 +27,7 @@ final class ExternalGroup implements ContenderGroup {
   private final GroupConfig config;
   private final QuorateClient client;
   private final QuorateLoadClient target;
-  private final KvDriver driver;
+  private final KvWorkloadDriver driver;
 
   /** The latest status of each replica that was reachable at the start. */
   private final SortedMap<NodeId, ReplicaReport> reports = new TreeMap<>();
@@ -36,7 +36,7 @@ final class ExternalGroup implements ContenderGroup {
     this.config = config;
     client = QuorateClient.connect(config, options.mode().clientSettings());
     target = new QuorateLoadClient(client, options.mode().consistency(), Receipt::result);
-    driver = new KvDriver(options);
+    driver = new KvWorkloadDriver(options);
   }
 
   @Override
@@ -45,7 +45,7 @@ final class ExternalGroup implements ContenderGroup {
   }
 
   @Override
-  public MachineDriver driver(CompareOptions options) {
+  public WorkloadDriver driver(CompareOptions options) {
     return driver;
   }
 
@@ -60,7 +60,7 @@ final class ExternalGroup implements ContenderGroup {
     client.findMembers(STATUS_TIMEOUT);
     List<String> errors = refresh(client.members().keySet());
     if (reports.isEmpty()) {
-      throw new ContenderFailure(
+      throw new RunFailedException(
           "cannot reach group %s (%s). Start its replicas, or correct 'members'"
               .formatted(config.group(), String.join("; ", errors)));
     }
@@ -81,7 +81,7 @@ final class ExternalGroup implements ContenderGroup {
       store.get(driver.prefix(), ReadConsistency.LINEARIZABLE).join();
       store.scan(driver.prefix(), "", 1, ReadConsistency.LINEARIZABLE).join();
     } catch (CompletionException e) {
-      throw new ContenderFailure(
+      throw new RunFailedException(
           ("a key-value read from group %s failed: %s. --config needs an available group that runs"
                   + " the key-value store of 'quorate serve'")
               .formatted(config.group(), reason(e)),
@@ -152,7 +152,7 @@ final class ExternalGroup implements ContenderGroup {
         }
       }
     } catch (CompletionException e) {
-      throw new ContenderFailure(
+      throw new RunFailedException(
           "cannot delete the keys under %s: %s. Delete them manually"
               .formatted(driver.prefix(), reason(e)),
           e);

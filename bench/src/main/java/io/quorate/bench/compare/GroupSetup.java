@@ -36,7 +36,7 @@ public record GroupSetup(
     @Nullable Store store,
     RunMode mode,
     SortedMap<String, String> settings,
-    @Nullable CustomMachine customMachine) {
+    @Nullable CustomWorkloadSpec customMachine) {
 
   /**
    * The location of a group's log in an object store.

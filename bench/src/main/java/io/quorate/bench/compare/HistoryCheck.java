@@ -26,14 +26,15 @@ final class HistoryCheck {
   /** Minimum log capacity per client, regardless of the number of clients. */
   private static final int CALLS_KEPT_MIN = 64;
 
-  private record CallEvent(long nanos, boolean end, CallLog calls, int call, int client) {}
+  private record CallEvent(
+      long nanos, boolean end, ClientCallRecorder calls, int call, int client) {}
 
   private HistoryCheck() {}
 
   /** Creates a log sized for one client's share of the checked calls. */
-  static CallLog log(CompareOptions options) {
+  static ClientCallRecorder log(CompareOptions options) {
     int share = CHECKED_CALLS_MAX / options.clients();
-    return new CallLog(options.keys(), Math.max(CALLS_KEPT_MIN, share));
+    return new ClientCallRecorder(options.keys(), Math.max(CALLS_KEPT_MIN, share));
   }
 
   /** Checks the given calls against the final state. */
@@ -47,7 +48,7 @@ final class HistoryCheck {
     long duplicates = 0;
 
     for (Workload.Client client : clients) {
-      CallLog calls = client.calls();
+      ClientCallRecorder calls = client.calls();
 
       long acknowledged = calls.writesAcknowledged();
       long possible = calls.writesPossible();
@@ -87,11 +88,11 @@ final class HistoryCheck {
     boolean reads = options.mode().readsAreLinearizable();
     List<CallEvent> events = new ArrayList<>();
     for (Workload.Client client : clients) {
-      CallLog calls = client.calls();
+      ClientCallRecorder calls = client.calls();
       for (int call = 0; call < calls.size(); call++) {
         if (calls.key(call) < keys && (reads || !calls.isRead(call))) {
           events.add(new CallEvent(calls.startNanos(call), false, calls, call, client.id()));
-          if (calls.outcome(call) != CallLog.CallOutcome.OPEN) {
+          if (calls.outcome(call) != ClientCallRecorder.CallOutcome.OPEN) {
             events.add(new CallEvent(calls.endNanos(call), true, calls, call, client.id()));
           }
         }
@@ -122,7 +123,7 @@ final class HistoryCheck {
     }
   }
 
-  private static Call call(CallLog calls, int call) {
+  private static Call call(ClientCallRecorder calls, int call) {
     String key = Integer.toString(calls.key(call));
     return calls.isRead(call) ? Call.of("read", key) : Call.of("add", key, "1");
   }

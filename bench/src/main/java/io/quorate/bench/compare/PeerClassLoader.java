@@ -45,7 +45,7 @@ final class PeerClassLoader extends URLClassLoader {
         urls.add(jar.toUri().toURL());
       }
       if (urls.isEmpty()) {
-        throw new ContenderFailure(
+        throw new RunFailedException(
             "the jars of " + peer + " are missing from " + directory + ". Build them with Maven");
       }
       urls.add(own.toUri().toURL());
@@ -67,7 +67,7 @@ final class PeerClassLoader extends URLClassLoader {
         Object created = loader.loadClass(adapter).getDeclaredConstructor().newInstance();
         return loader.new IsolatedContender((Contender) created);
       } catch (ReflectiveOperationException | LinkageError e) {
-        throw new ContenderFailure("cannot load " + peer + ": " + e, e);
+        throw new RunFailedException("cannot load " + peer + ": " + e, e);
       }
     });
   }

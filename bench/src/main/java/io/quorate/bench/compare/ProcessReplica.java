@@ -193,7 +193,7 @@ final class ProcessReplica implements Replica {
   /**
    * Checks that the process has not exited unexpectedly.
    *
-   * @throws ContenderFailure if it has; the message includes its last lines of output
+   * @throws RunFailedException if it has; the message includes its last lines of output
    */
   @Override
   public void check() {
@@ -211,7 +211,7 @@ final class ProcessReplica implements Replica {
       Thread.currentThread().interrupt();
       lines = "interrupted while reading its output";
     }
-    throw new ContenderFailure(
+    throw new RunFailedException(
         "%s exited unexpectedly with status %s. Last lines of %s:%n%s"
             .formatted(name, process.exitValue(), log, lines));
   }
@@ -284,7 +284,7 @@ final class ProcessReplica implements Replica {
       return Long.parseLong(request(ReplicaMain.COMPILE_TIME, TIMEOUT_SECONDS));
     } catch (CompletionException e) {
       check();
-      throw new ContenderFailure(name + " is not responding. See " + log, e);
+      throw new RunFailedException(name + " is not responding. See " + log, e);
     }
   }
 }

@@ -102,7 +102,7 @@ final class QuorateContender implements Contender {
   @Override
   public Replica start(GroupSetup setup, int node) {
     StallableDisk disk = new StallableDisk();
-    CustomMachine custom = setup.customMachine();
+    CustomWorkloadSpec custom = setup.customMachine();
     return new LocalReplica(
         QuorateNode.start(
             config(setup, node, setup.dialPorts().get(node - 1)),
@@ -122,7 +122,7 @@ final class QuorateContender implements Contender {
         setup.customMachine() == null ? Receipt::result : QuorateContender::encodeIndex);
   }
 
-  /** Returns the result of a write as {@link CustomDriver} expects it. */
+  /** Returns the result of a write as {@link CustomWorkloadDriver} expects it. */
   private static byte[] encodeIndex(Receipt receipt) {
     byte[] bytes = new byte[Long.BYTES];
     Bytes.putLong(bytes, 0, receipt.index());
@@ -190,7 +190,7 @@ final class QuorateContender implements Contender {
       String reason =
           customMachine ? node.status().protocol().details().get(ReplicaReport.SUSPENDED) : null;
       if (reason != null) {
-        throw new ContenderFailure("a replica is suspended: " + reason);
+        throw new RunFailedException("a replica is suspended: " + reason);
       }
     }
 

@@ -53,7 +53,7 @@ public interface Replica {
   /**
    * Checks that the replica is still running.
    *
-   * @throws ContenderFailure if it exited unexpectedly
+   * @throws RunFailedException if it exited unexpectedly
    */
   default void check() {}
 

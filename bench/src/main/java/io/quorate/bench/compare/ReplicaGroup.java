@@ -77,7 +77,7 @@ final class ReplicaGroup implements ContenderGroup {
   /** Starts the replicas without waiting for a leader. */
   static ContenderGroup start(String name, CompareOptions options) {
     try {
-      Contender contender = Contenders.named(name);
+      Contender contender = ContenderRegistry.named(name);
       GroupResources resources = new GroupResources(options);
       try {
         return new ReplicaGroup(
@@ -90,7 +90,7 @@ final class ReplicaGroup implements ContenderGroup {
         throw e;
       }
     } catch (IOException e) {
-      throw new ContenderFailure("cannot set up the " + name + " group: " + e, e);
+      throw new RunFailedException("cannot set up the " + name + " group: " + e, e);
     }
   }
 

@@ -48,7 +48,7 @@ public final class ReplicaMain {
           node,
           setup.contender(),
           ProcessHandle.current().pid());
-      serve(Contenders.named(setup.contender()).start(setup, node), answers);
+      serve(ContenderRegistry.named(setup.contender()).start(setup, node), answers);
       status = 0;
     } catch (IOException | RuntimeException e) {
       e.printStackTrace(System.err);

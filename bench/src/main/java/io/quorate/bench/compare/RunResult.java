@@ -30,7 +30,7 @@ public record RunResult(
     OptionalLong leaderChanges,
     double perSecondBeforeFault,
     double putsPerBatch,
-    Prices prices,
+    PriceList prices,
     HistoryVerdict verdict,
     ResourceUsage costs,
     boolean warmedUp) {
@@ -44,12 +44,12 @@ public record RunResult(
 
   /** Returns true if the contender keeps its log in an object store. */
   public boolean usesObjectStore() {
-    return Prices.writes(counts) + Prices.reads(counts) > 0;
+    return PriceList.writes(counts) + PriceList.reads(counts) > 0;
   }
 
   /** Returns the object store requests per thousand completed calls. */
   public double objectRequestsPerThousand() {
-    return calls.perCall((Prices.writes(counts) + Prices.reads(counts)) * 1000.0);
+    return calls.perCall((PriceList.writes(counts) + PriceList.reads(counts)) * 1000.0);
   }
 
   /** Returns the request cost per million completed calls at this load. */

@@ -39,7 +39,7 @@ final class ShutdownGuard implements AutoCloseable {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      throw new ContenderFailure("the comparison was interrupted", e);
+      throw new RunFailedException("the comparison was interrupted", e);
     }
   }
 }

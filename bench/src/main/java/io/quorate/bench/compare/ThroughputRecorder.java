@@ -45,12 +45,12 @@ final class ThroughputRecorder {
   }
 
   /** Returns the counts of all complete intervals so far. */
-  Timeline until(long now) {
+  ThroughputTimeline until(long now) {
     long whole = Math.min(answers.length(), (now - begun) / INTERVAL_NANOS);
     List<Long> counts = new ArrayList<>();
     for (int i = 0; i < whole; i++) {
       counts.add(answers.get(i));
     }
-    return new Timeline(INTERVAL_NANOS, counts, faulty ? fault - begun : -1);
+    return new ThroughputTimeline(INTERVAL_NANOS, counts, faulty ? fault - begun : -1);
   }
 }

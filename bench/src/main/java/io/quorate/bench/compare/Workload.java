@@ -37,7 +37,7 @@ final class Workload {
 
   private final CompareOptions options;
   private final LoadClient target;
-  private final MachineDriver driver;
+  private final WorkloadDriver driver;
   private final AtomicReference<String> firstError = new AtomicReference<>("");
   private final List<Client> clients = new ArrayList<>();
   private final CountDownLatch ended;
@@ -59,7 +59,7 @@ final class Workload {
   private volatile boolean stopping;
   private volatile long answeredAtFault = -1;
 
-  Workload(CompareOptions options, LoadClient target, MachineDriver driver) {
+  Workload(CompareOptions options, LoadClient target, WorkloadDriver driver) {
     this.driver = driver;
     this.options = options;
     this.target = target;
@@ -138,7 +138,7 @@ final class Workload {
     stop(Duration.ofSeconds(60));
     check();
     if (answered() == 0 && !firstError().isEmpty()) {
-      throw new ContenderFailure("all calls failed. The first error was: " + firstError());
+      throw new RunFailedException("all calls failed. The first error was: " + firstError());
     }
     return driver.verify(clients, group);
   }
@@ -164,12 +164,12 @@ final class Workload {
   }
 
   /** Returns the responses per interval so far. */
-  Timeline timeline() {
+  ThroughputTimeline timeline() {
     return clock.until(System.nanoTime());
   }
 
   /** Returns the results of the measured time. Call it after {@link #stop}. */
-  CallStatistics statistics(long measuredNanos, Timeline timeline) {
+  CallStatistics statistics(long measuredNanos, ThroughputTimeline timeline) {
     return new CallStatistics(
         measuredNanos,
         measured.sum(),
@@ -194,7 +194,7 @@ final class Workload {
   final class Client {
     private final int id;
     private final SplittableRandom random;
-    private final CallLog calls;
+    private final ClientCallRecorder calls;
     private long number;
     private long total;
 
@@ -212,7 +212,7 @@ final class Workload {
       return id;
     }
 
-    CallLog calls() {
+    ClientCallRecorder calls() {
       return calls;
     }
 
@@ -260,7 +260,7 @@ final class Workload {
         }
         ended.countDown();
       } catch (InterruptedException e) {
-        abort(new ContenderFailure("a client was interrupted", e));
+        abort(new RunFailedException("a client was interrupted", e));
       } catch (RuntimeException e) {
         abort(e);
       }

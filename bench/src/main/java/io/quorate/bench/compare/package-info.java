@@ -4,7 +4,7 @@
  * Internal: The side-by-side comparison. Every backend gets the same workload and fault through the
  * public client, and its history is checked.
  *
- * <p>Starting points: {@link io.quorate.bench.compare.Comparison} runs it, {@link
+ * <p>Starting points: {@link io.quorate.bench.compare.ComparisonRunner} runs it, {@link
  * io.quorate.bench.compare.Workload} generates the load, and {@link
  * io.quorate.bench.compare.HistoryCheck} checks that a run is valid.
  */

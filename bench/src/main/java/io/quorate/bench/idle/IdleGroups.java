@@ -66,7 +66,7 @@ public final class IdleGroups {
           int equals = arguments[i].indexOf('=');
           settings.put(arguments[i].substring(0, equals), arguments[i].substring(equals + 1));
         }
-        IdleUsage metrics =
+        IdleResourceUsage metrics =
             measure(
                 Path.of(arguments[0]),
                 arguments[1],
@@ -85,7 +85,7 @@ public final class IdleGroups {
     }
   }
 
-  private static IdleUsage measure(
+  private static IdleResourceUsage measure(
       Path directory, String backend, int count, int replicas, Map<String, String> settings)
       throws IOException {
     IdleGroups idle = new IdleGroups();
@@ -112,7 +112,7 @@ public final class IdleGroups {
     messages = idle.messagesSent() - messages;
     System.gc(); // collect the garbage from heartbeats
     MemoryUsage heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage();
-    return new IdleUsage(
+    return new IdleResourceUsage(
         backend,
         count,
         replicas,

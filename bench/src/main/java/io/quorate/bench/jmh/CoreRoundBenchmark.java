@@ -31,15 +31,15 @@ public class CoreRoundBenchmark extends ComponentBenchmark {
   @Param({"1", "64", "1024"})
   public int batch = 1;
 
-  private FixedProposal proposal = FixedProposal.of(1);
-  private @Nullable CoreGroup group;
+  private PrebuiltProposal proposal = PrebuiltProposal.of(1);
+  private @Nullable SingleThreadedCluster group;
 
   /** Elects a leader. */
   @Setup
   public void elect() {
     Backend chosen = BenchmarkBackends.withoutLinger(backend);
-    proposal = FixedProposal.of(batch);
-    group = new CoreGroup(chosen);
+    proposal = PrebuiltProposal.of(batch);
+    group = new SingleThreadedCluster(chosen);
   }
 
   /** Proposes and commits one batch. */

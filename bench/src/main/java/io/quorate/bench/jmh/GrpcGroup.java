@@ -20,7 +20,7 @@ import java.util.Map;
  * Three nodes and a remote client in this JVM, started through the public API. They use gRPC on
  * loopback and fsync. A backend that needs an object store gets the embedded S3 server.
  */
-final class GrpcGroup implements RunningGroup {
+final class GrpcGroup implements BenchmarkCluster {
   /** Closes the started resources in reverse order. */
   private final Deque<Runnable> cleanup = new ArrayDeque<>();
 

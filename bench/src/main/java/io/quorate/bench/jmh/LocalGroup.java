@@ -39,7 +39,7 @@ import java.util.concurrent.Executor;
  * Three replicas and a client with production threading, but an in-memory network, disks and object
  * store. A snapshot every 16 MiB of log bounds memory usage.
  */
-final class LocalGroup implements RunningGroup {
+final class LocalGroup implements BenchmarkCluster {
   private final Map<NodeId, Replica> replicas = new LinkedHashMap<>();
   private final List<ConsensusMetrics> metrics = new ArrayList<>();
   private final LogClient client;

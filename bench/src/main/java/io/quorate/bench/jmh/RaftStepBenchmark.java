@@ -41,8 +41,8 @@ public class RaftStepBenchmark extends ComponentBenchmark {
 
   private final Backend raft = BenchmarkBackends.named("raft");
   private final RecordingEffects effects = new RecordingEffects();
-  private FixedProposal proposal = FixedProposal.of(1);
-  private CoreGroup group = new CoreGroup(raft);
+  private PrebuiltProposal proposal = PrebuiltProposal.of(1);
+  private SingleThreadedCluster group = new SingleThreadedCluster(raft);
   private List<NodeId> followers = List.of();
   private Now now = new Now(0, 0);
   private Entry[] chain = {};
@@ -52,8 +52,8 @@ public class RaftStepBenchmark extends ComponentBenchmark {
   /** Elects the leader and builds the entries to send to the follower. */
   @Setup
   public void elect() {
-    proposal = FixedProposal.of(batch);
-    group = new CoreGroup(raft);
+    proposal = PrebuiltProposal.of(batch);
+    group = new SingleThreadedCluster(raft);
     followers = group.followers();
     now = group.now();
     long entries = CHAIN_BYTES_MAX / ((long) batch * BenchmarkCommands.RECORD_BYTES);

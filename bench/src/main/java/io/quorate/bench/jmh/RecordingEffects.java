@@ -13,7 +13,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Records protocol outputs without executing them or allocating. */
-final class RecordingEffects extends WritePathEffects {
+final class RecordingEffects extends WritePathOutputSink {
   /** Messages sent or released so far. */
   long messages;
 

@@ -57,7 +57,7 @@ public class SharedBenchmark {
 
   private final byte[] command = BenchmarkCommands.payload();
   private final byte[] query = new byte[1];
-  private @Nullable RunningGroup group;
+  private @Nullable BenchmarkCluster group;
   private @Nullable Session session;
 
   /** Callers that each submit their next command when the previous one has completed. */
@@ -111,7 +111,7 @@ public class SharedBenchmark {
   @Setup
   public void start()
       throws IOException, InterruptedException, ExecutionException, TimeoutException {
-    RunningGroup started =
+    BenchmarkCluster started =
         switch (variant) {
           case MEMORY ->
               new LocalGroup(BenchmarkBackends.named(backend), ClientOptions.DEFAULT.callbacks());

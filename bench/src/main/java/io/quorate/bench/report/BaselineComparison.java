@@ -177,7 +177,8 @@ record BaselineComparison(
   private static Kind kind(
       Metric metric, JsonNode was, JsonNode is, int runs, boolean sameOptions) {
     if (metric.withinNoise(was, is, runs)
-        || (runs >= Metric.RUNS_FOR_RANGES && Estimate.read(was).overlaps(Estimate.read(is)))) {
+        || (runs >= Metric.RUNS_FOR_RANGES
+            && MeanEstimate.read(was).overlaps(MeanEstimate.read(is)))) {
       return Kind.NOISE;
     }
     boolean more = is.get("median").decimalValue().compareTo(was.get("median").decimalValue()) > 0;

@@ -4,7 +4,7 @@ package io.quorate.bench.report;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.bench.compare.DiskProfile;
-import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.SweepRun;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -41,7 +41,7 @@ public record ComparisonReport(
    * @param created when the comparison ended
    */
   public static ComparisonReport of(
-      Sweep sweep,
+      ParameterSweep sweep,
       List<SweepRun> runs,
       @Nullable DiskProfile disk,
       @Nullable SavedResults baseline,
@@ -65,7 +65,7 @@ public record ComparisonReport(
       JsonNode history = run.get("history");
       history.get("problems").forEach(problem -> problems.add(prefix + problem.textValue()));
       if (!history.get("good").booleanValue() && history.get("problems").isEmpty()) {
-        problems.add(prefix + Findings.violations(history));
+        problems.add(prefix + WinnerSelector.violations(history));
       }
     }
     BaselineComparison changes = baseline == null ? null : BaselineComparison.of(baseline, root);
@@ -104,7 +104,7 @@ public record ComparisonReport(
    *
    * @throws IllegalArgumentException if the baseline is not comparable
    */
-  public static void check(Sweep sweep, SavedResults baseline) {
+  public static void check(ParameterSweep sweep, SavedResults baseline) {
     BaselineComparison.check(baseline, ResultsJson.tree(sweep, List.of(), null, Instant.EPOCH));
   }
 

@@ -32,7 +32,7 @@ final class CostCurves {
   static void fill(ObjectNode costs, ArrayNode table, List<SweepRun> runs) {
     ArrayNode assumptions = costs.putArray("assumptions");
     List<Line> lines = new ArrayList<>();
-    String point = Findings.peakPoint(table);
+    String point = WinnerSelector.peakPoint(table);
     for (JsonNode row : table) {
       if (row.get("point").textValue().equals(point)) {
         SweepRun run = runs.get(row.get("shown").intValue());

@@ -3,10 +3,10 @@
 package io.quorate.bench.report;
 
 import com.typesafe.config.ConfigFactory;
-import io.quorate.bench.compare.Prices;
-import io.quorate.bench.compare.Prices.Hosting;
+import io.quorate.bench.compare.ParameterSweep;
+import io.quorate.bench.compare.PriceList;
+import io.quorate.bench.compare.PriceList.Hosting;
 import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.compare.Sweep;
 import io.quorate.bench.compare.SweepRun;
 import io.quorate.s3.S3Config;
 import java.time.Duration;
@@ -67,7 +67,7 @@ record CostModel(
   /** Estimates the cost of a group with the given number of replicas. */
   static Optional<CostModel> of(SweepRun run, int machines) {
     RunResult measured = run.measured();
-    Prices prices = measured.prices();
+    PriceList prices = measured.prices();
     Hosting hosting = prices.hosting();
     long answered = measured.calls().answered();
     if (hosting == null || answered == 0 || run.options().deployment().runningGroup() != null) {
@@ -79,8 +79,8 @@ record CostModel(
     double disk = hosting.volumeGigabytes() * hosting.volumePerGigabyteMonth();
     double stored = hosting.storedGigabytes() * hosting.storedPerGigabyteMonth();
     double requests =
-        (Prices.writes(counts) * prices.perMillionWrites()
-                + Prices.reads(counts) * prices.perMillionReads())
+        (PriceList.writes(counts) * prices.perMillionWrites()
+                + PriceList.reads(counts) * prices.perMillionReads())
             / 1e6;
     double gigabytes = (run.options().payloadBytes() + OVERHEAD_BYTES) / 1e9;
     // The overhead is known only for Quorate's backends, which are those that count their traffic.
@@ -111,7 +111,7 @@ record CostModel(
 
   /** Returns the S3 backend's linger time in this run. */
   static Duration linger(SweepRun run) {
-    String set = run.options().qualifiedSettings().get(Sweep.LINGER_KEY);
+    String set = run.options().qualifiedSettings().get(ParameterSweep.LINGER_KEY);
     return set == null
         ? S3Config.Append.defaults().linger()
         : ConfigFactory.parseString("linger = " + set).getDuration("linger");
@@ -186,7 +186,7 @@ record CostModel(
       return List.of(
           "The machines and disks of a running group are unknown, so they are not priced.");
     }
-    Prices prices = run.measured().prices();
+    PriceList prices = run.measured().prices();
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Prices: %s, as of %s (%s).".formatted(prices.name(), prices.date(), prices.source()));

@@ -141,7 +141,7 @@ final class HtmlReport {
   private String banner(@Nullable BaselineComparison baselineChanges) {
     List<String> wrong = new ArrayList<>();
     for (JsonNode finding : root.get("findings")) {
-      if (finding.get("need").textValue().equals(Findings.Goal.CORRECTNESS.need)) {
+      if (finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.need)) {
         wrong.add(finding.get("text").textValue());
       }
     }
@@ -164,7 +164,7 @@ final class HtmlReport {
     for (JsonNode finding : root.get("findings")) {
       List<String> best = new ArrayList<>();
       finding.get("contenders").forEach(each -> best.add(each.textValue()));
-      boolean wrong = finding.get("need").textValue().equals(Findings.Goal.CORRECTNESS.need);
+      boolean wrong = finding.get("need").textValue().equals(WinnerSelector.Goal.CORRECTNESS.need);
       html.open("li", "class", wrong ? "wrong" : "need");
       html.leaf("h3", finding.get("title").textValue());
       html.open("p", "class", "answer");
@@ -231,7 +231,7 @@ final class HtmlReport {
   /** Renders the selector for the sweep point to plot. */
   private void choice(HtmlBuilder html) {
     JsonNode sweep = root.get("sweep");
-    String peakPoint = Findings.peakPoint(table);
+    String peakPoint = WinnerSelector.peakPoint(table);
     html.open("p", "class", "choice").open("label", "for", "point");
     html.text("Throughput and percentiles at " + sweep.get("option").textValue() + " ").close();
     html.open("select", "id", "point");

@@ -20,7 +20,7 @@ final class MetricTables {
 
   /** Renders the main metrics, the recommendation and any warnings. */
   void summary() {
-    String point = Findings.peakPoint(root.get("table"));
+    String point = WinnerSelector.peakPoint(root.get("table"));
     List<JsonNode> rows = RunAggregator.rowsAt(root, point);
     html.open("div", "id", "summary");
     openTable("Summary" + ReportFormat.atPoint(root, point), rows);

@@ -58,8 +58,8 @@ final class Ranking {
   }
 
   private boolean beats(JsonNode betterRow, JsonNode worseRow) {
-    Estimate better = estimate(betterRow);
-    Estimate worse = estimate(worseRow);
+    MeanEstimate better = estimate(betterRow);
+    MeanEstimate worse = estimate(worseRow);
     if (metric.exact()) {
       return better.mean() != worse.mean();
     }
@@ -70,7 +70,7 @@ final class Ranking {
     return !mayCatchUp && !better.overlaps(worse);
   }
 
-  private Estimate estimate(JsonNode row) {
-    return Estimate.read(row.get("figures").get(metric.key()));
+  private MeanEstimate estimate(JsonNode row) {
+    return MeanEstimate.read(row.get("figures").get(metric.key()));
   }
 }

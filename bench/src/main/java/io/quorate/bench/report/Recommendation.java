@@ -12,7 +12,7 @@ final class Recommendation {
 
   /** Returns the sentences, or none if fewer than two contenders passed their checks. */
   static List<String> of(JsonNode root) {
-    String point = Findings.peakPoint(root.get("table"));
+    String point = WinnerSelector.peakPoint(root.get("table"));
     List<JsonNode> rows =
         RunAggregator.rowsAt(root, point).stream()
             .filter(row -> row.at("/history/good").booleanValue())

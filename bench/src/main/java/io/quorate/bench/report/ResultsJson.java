@@ -13,14 +13,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.CompareOptions;
-import io.quorate.bench.compare.CustomMachine;
-import io.quorate.bench.compare.Deployment;
+import io.quorate.bench.compare.CustomWorkloadSpec;
+import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryVerdict;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.RunResult;
-import io.quorate.bench.compare.Sweep;
 import io.quorate.bench.compare.SweepRun;
-import io.quorate.bench.compare.Timeline;
+import io.quorate.bench.compare.ThroughputTimeline;
 import io.quorate.node.GroupConfig;
 import java.math.BigDecimal;
 import java.net.URI;
@@ -59,7 +59,7 @@ public final class ResultsJson {
 
   /** Returns the content of the file, with {@code made} as its timestamp. */
   static JsonNode tree(
-      Sweep sweep, List<SweepRun> runs, @Nullable DiskProfile disk, Instant created) {
+      ParameterSweep sweep, List<SweepRun> runs, @Nullable DiskProfile disk, Instant created) {
     ObjectNode root = JSON.createObjectNode();
     root.put("format", FORMAT);
     root.put("made", created.truncatedTo(ChronoUnit.SECONDS).toString());
@@ -96,7 +96,7 @@ public final class ResultsJson {
 
   /** Derives the findings and notes from the table. */
   static void conclude(ObjectNode root) {
-    Findings.fill(root.putArray("findings"), root);
+    WinnerSelector.fill(root.putArray("findings"), root);
     ReportNotes.all(root).forEach(root.putArray("notes")::add);
   }
 
@@ -120,7 +120,7 @@ public final class ResultsJson {
     if (options.autoWarmup()) {
       node.put("autoWarmup", true);
     }
-    Deployment deployment = options.deployment();
+    DeploymentOptions deployment = options.deployment();
     if (!deployment.roundTrip().isZero()) {
       node.put("rttMillis", rounded(deployment.roundTrip().toNanos() / 1e6));
     }
@@ -128,7 +128,7 @@ public final class ResultsJson {
     if (group != null) {
       node.put("runningGroup", group.group().toString());
     }
-    CustomMachine machine = options.customMachine();
+    CustomWorkloadSpec machine = options.customMachine();
     if (machine != null) {
       node.put("stateMachine", machine.machineClass());
       node.put("commands", machine.commandsClass());
@@ -150,7 +150,7 @@ public final class ResultsJson {
   }
 
   /** Adds all options except the swept one. */
-  private static void options(ObjectNode node, Sweep sweep) {
+  private static void options(ObjectNode node, ParameterSweep sweep) {
     CompareOptions options = sweep.points().get(0).options();
     ArrayNode backends = node.putArray("backends");
     options.backends().forEach(backends::add);
@@ -178,7 +178,7 @@ public final class ResultsJson {
     switch (sweep.option()) {
       case "clients", "replicas" -> node.remove(sweep.option());
       case "payload" -> node.remove("payloadBytes");
-      case "linger" -> settings.remove(Sweep.LINGER_KEY);
+      case "linger" -> settings.remove(ParameterSweep.LINGER_KEY);
       default -> {
         // Nothing is swept.
       }
@@ -270,7 +270,7 @@ public final class ResultsJson {
     }
   }
 
-  private static void timeline(ObjectNode node, Timeline timeline) {
+  private static void timeline(ObjectNode node, ThroughputTimeline timeline) {
     node.put("intervalMillis", rounded(timeline.intervalNanos() / 1e6));
     if (timeline.faultNanos() >= 0) {
       node.put("faultMillis", rounded(timeline.faultNanos() / 1e6));

@@ -66,7 +66,7 @@ final class RunAggregator {
         of.put("median", median(values));
         of.put("min", values.get(0));
         of.put("max", values.get(values.size() - 1));
-        Estimate.of(values.stream().mapToDouble(BigDecimal::doubleValue).toArray()).write(of);
+        MeanEstimate.of(values.stream().mapToDouble(BigDecimal::doubleValue).toArray()).write(of);
       }
     }
   }

@@ -2,7 +2,7 @@
 
 package io.quorate.bench.report;
 
-import io.quorate.bench.compare.Timeline;
+import io.quorate.bench.compare.ThroughputTimeline;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +34,7 @@ final class WarmUpTrend {
   private WarmUpTrend() {}
 
   /** Returns the growth in percent, which may be negative, or empty if there is too little data. */
-  static OptionalDouble growthPercent(Timeline timeline) {
+  static OptionalDouble growthPercent(ThroughputTimeline timeline) {
     List<Long> answers = timeline.answers();
     long interval = timeline.intervalNanos();
     int intervals =

@@ -24,7 +24,7 @@ final class ConditionPollerTest {
   void reportsPositionOfStalledReplica() {
     assertThatThrownBy(() ->
             poller.untilApplied("n3", () -> Math.min(2, seconds / 20), 5, SECONDS.toNanos(30)))
-        .isInstanceOf(ContenderFailure.class)
+        .isInstanceOf(RunFailedException.class)
         .hasMessage("raft: n3 applied 2 of 5 entries and made no progress within 30 s");
   }
 }

@@ -41,7 +41,7 @@ final class HistoryCheckTest {
     }
   }
 
-  private CallLog calls(int client) {
+  private ClientCallRecorder calls(int client) {
     return clients.get(client).calls();
   }
 
@@ -224,7 +224,7 @@ final class HistoryCheckTest {
 
   @Test
   void keyValueDriverDetectsLostAndDuplicateIncrements() {
-    KvDriver driver = new KvDriver(OPTIONS);
+    KvWorkloadDriver driver = new KvWorkloadDriver(OPTIONS);
     driver.command(0, 1, 1);
     driver.onResult(1, false, KvResult.encode(new KvResult.Sum(1, 1)));
     driver.command(0, 1, 2); // outcome unknown
@@ -244,13 +244,13 @@ final class HistoryCheckTest {
   @ParameterizedTest
   @CsvSource({"21, 6, true", "15, 4, true", "21, 4, false", "15, 5, false"})
   void customDriverChecksLogOrderAgainstRealTime(long start, long index, boolean valid) {
-    CallLog first = new CallLog(1, 10);
+    ClientCallRecorder first = new ClientCallRecorder(1, 10);
     first.begin(0, false, 10);
     first.end(20, 5);
-    CallLog second = new CallLog(1, 10);
+    ClientCallRecorder second = new ClientCallRecorder(1, 10);
     second.begin(0, false, start);
     second.end(30, index);
 
-    assertThat(CustomDriver.verdict(List.of(first, second), true).good()).isEqualTo(valid);
+    assertThat(CustomWorkloadDriver.verdict(List.of(first, second), true).good()).isEqualTo(valid);
   }
 }

@@ -119,7 +119,7 @@ public final class OptionsBuilder {
         CompareOptions.ObjectStoreOptions.embedded(),
         settings,
         mode,
-        new Deployment(TempDirectories.parent(), roundTrip, null),
+        new DeploymentOptions(TempDirectories.parent(), roundTrip, null),
         null);
   }
 }

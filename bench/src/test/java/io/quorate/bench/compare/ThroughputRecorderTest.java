@@ -21,7 +21,7 @@ final class ThroughputRecorderTest {
     clock.answered(BEGUN + 2 * INTERVAL);
     clock.fault(BEGUN + 150_000_000L);
     clock.answered(BEGUN + 3 * INTERVAL);
-    Timeline timeline = clock.until(BEGUN + 3 * INTERVAL + 1);
+    ThroughputTimeline timeline = clock.until(BEGUN + 3 * INTERVAL + 1);
 
     assertThat(timeline.answers()).containsExactly(2L, 0L, 1L);
     assertThat(timeline.faultNanos()).isEqualTo(150_000_000L);
@@ -34,7 +34,7 @@ final class ThroughputRecorderTest {
 
     clock.answered(BEGUN - INTERVAL);
     clock.answered(BEGUN + Duration.ofHours(1).toNanos());
-    Timeline timeline = clock.until(BEGUN + Duration.ofHours(2).toNanos());
+    ThroughputTimeline timeline = clock.until(BEGUN + Duration.ofHours(2).toNanos());
 
     assertThat(timeline.answers()).hasSize(601).containsOnly(0L);
     assertThat(timeline.faultNanos()).isEqualTo(-1);

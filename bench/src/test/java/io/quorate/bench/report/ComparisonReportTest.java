@@ -12,7 +12,7 @@ import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import io.quorate.bench.compare.DiskProfile;
 import io.quorate.bench.compare.HistoryVerdict;
-import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.SweepRun;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the JSON, HTML and terminal outputs agree, and that each shows failures. */
 final class ComparisonReportTest {
   private static final Instant MADE = Instant.parse("2026-11-21T20:00:00Z");
-  private static final Sweep NONE = Sweep.none(SampleRuns.options(64, 1));
+  private static final ParameterSweep NONE = ParameterSweep.none(SampleRuns.options(64, 1));
   private static final Pattern CELL =
       Pattern.compile(
           "<td class=\"\\w+\" data-point=\"([^\"]*)\" data-contender=\"(\\w+)\""
@@ -41,7 +41,7 @@ final class ComparisonReportTest {
   @TempDir private Path directory;
 
   private static ComparisonReport report(
-      Sweep sweep, List<SweepRun> runs, @Nullable Path baselineChanges) {
+      ParameterSweep sweep, List<SweepRun> runs, @Nullable Path baselineChanges) {
     return ComparisonReport.of(
         sweep,
         runs,
@@ -57,13 +57,13 @@ final class ComparisonReportTest {
         SampleRuns.run("s3", 9_000, SampleRuns.GOOD));
   }
 
-  private static Sweep swept() {
-    return Sweep.parse("clients=1,64", SampleRuns.options(16, 2), text -> 0);
+  private static ParameterSweep swept() {
+    return ParameterSweep.parse("clients=1,64", SampleRuns.options(16, 2), text -> 0);
   }
 
   private static List<SweepRun> sweptRuns() {
     List<SweepRun> runs = new ArrayList<>();
-    for (Sweep.Point point : swept().points()) {
+    for (ParameterSweep.Point point : swept().points()) {
       for (int round = 0; round < 2; round++) {
         for (String contender : point.options().backends()) {
           runs.add(
@@ -317,10 +317,10 @@ final class ComparisonReportTest {
   void rejectsBaselineWithOtherOptions() throws IOException {
     Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
 
-    assertThatThrownBy(() -> check(Sweep.none(SampleRuns.options(16, 1)), old))
+    assertThatThrownBy(() -> check(ParameterSweep.none(SampleRuns.options(16, 1)), old))
         .hasMessageContaining("other options (clients was 64 and is 16)");
     assertThatThrownBy(() -> check(swept(), old)).hasMessageContaining("sweep was not set");
-    check(Sweep.none(SampleRuns.options(64, 3)), old);
+    check(ParameterSweep.none(SampleRuns.options(64, 3)), old);
   }
 
   @Test
@@ -351,7 +351,7 @@ final class ComparisonReportTest {
     return Files.writeString(directory.resolve("before.json"), report.json());
   }
 
-  private static void check(Sweep sweep, Path baseline) {
+  private static void check(ParameterSweep sweep, Path baseline) {
     ComparisonReport.check(sweep, SavedResults.read(baseline));
   }
 
@@ -380,7 +380,7 @@ final class ComparisonReportTest {
 
     ComparisonReport report =
         ComparisonReport.of(
-            Sweep.none(SampleRuns.options(64, 2)),
+            ParameterSweep.none(SampleRuns.options(64, 2)),
             List.of(stalled, raft, raft, stalled),
             null,
             null,
@@ -417,7 +417,7 @@ final class ComparisonReportTest {
   void changeUnderDifferentOptionsIsNotARegression() throws IOException {
     Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
     ComparisonReport report =
-        report(Sweep.none(SampleRuns.options(16, 1)), three(9_000, SampleRuns.GOOD), old);
+        report(ParameterSweep.none(SampleRuns.options(16, 1)), three(9_000, SampleRuns.GOOD), old);
     assertThat(report.exitCode()).isZero();
     assertThat(report.summary()).contains("clients was 64 and is 16", "lower (informational)");
   }

@@ -5,7 +5,7 @@ package io.quorate.bench.report;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.SweepRun;
 import io.quorate.s3.S3Config;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ final class CostModelTest {
         .isCloseTo(3 * (MACHINE + DISK), CENT);
     assertThat(
             ComparisonReport.of(
-                    Sweep.none(unmetered.options()),
+                    ParameterSweep.none(unmetered.options()),
                     List.of(unmetered, RAFT),
                     null,
                     null,

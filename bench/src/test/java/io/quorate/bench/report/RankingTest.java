@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.OptionsBuilder;
-import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.SweepRun;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -27,16 +27,17 @@ final class RankingTest {
   }
 
   private String text() {
-    return ComparisonReport.of(Sweep.none(options), runs, null, null, Instant.EPOCH).text(false);
+    return ComparisonReport.of(ParameterSweep.none(options), runs, null, null, Instant.EPOCH)
+        .text(false);
   }
 
   @Test
   void errorIsStudentsConfidenceInterval() {
-    assertThat(Estimate.of(2, 4, 6, 8).mean()).isEqualTo(5);
-    assertThat(Estimate.of(2, 4, 6, 8).error()).isCloseTo(4.108, within(0.001));
-    assertThat(Estimate.of(IntStream.rangeClosed(1, 21).asDoubleStream().toArray()).error())
+    assertThat(MeanEstimate.of(2, 4, 6, 8).mean()).isEqualTo(5);
+    assertThat(MeanEstimate.of(2, 4, 6, 8).error()).isCloseTo(4.108, within(0.001));
+    assertThat(MeanEstimate.of(IntStream.rangeClosed(1, 21).asDoubleStream().toArray()).error())
         .isCloseTo(2.824, within(0.003));
-    assertThat(Estimate.of(7).error()).isInfinite();
+    assertThat(MeanEstimate.of(7).error()).isInfinite();
   }
 
   @Test

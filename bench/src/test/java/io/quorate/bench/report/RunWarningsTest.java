@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.SweepRun;
-import io.quorate.bench.compare.Timeline;
+import io.quorate.bench.compare.ThroughputTimeline;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -20,15 +20,15 @@ final class RunWarningsTest {
   private static final long INTERVAL = 100_000_000;
 
   /** Returns a timeline that repeats each count for {@code tenths} intervals. */
-  private static Timeline timeline(int tenths, long fault, long... answers) {
+  private static ThroughputTimeline timeline(int tenths, long fault, long... answers) {
     List<Long> all = new ArrayList<>();
     for (long each : answers) {
       all.addAll(Collections.nCopies(tenths, each));
     }
-    return new Timeline(INTERVAL, all, fault);
+    return new ThroughputTimeline(INTERVAL, all, fault);
   }
 
-  private static final Timeline STEADY = timeline(60, -1, 100);
+  private static final ThroughputTimeline STEADY = timeline(60, -1, 100);
 
   @Test
   void growthComparesLastThirdWithFirst() {
@@ -50,7 +50,7 @@ final class RunWarningsTest {
 
   @Test
   void growthNeedsEnoughData() {
-    assertThat(WarmUpTrend.growthPercent(Timeline.NONE)).isEmpty();
+    assertThat(WarmUpTrend.growthPercent(ThroughputTimeline.NONE)).isEmpty();
     assertThat(WarmUpTrend.growthPercent(timeline(29, -1, 100))).isEmpty();
     assertThat(WarmUpTrend.growthPercent(timeline(60, 29 * INTERVAL, 100))).isEmpty();
     assertThat(WarmUpTrend.growthPercent(timeline(20, -1, 3, 4, 6))).isEmpty();
@@ -58,7 +58,7 @@ final class RunWarningsTest {
 
   private static ComparisonReport report(SweepRun... runs) {
     return ComparisonReport.of(
-        Sweep.none(SampleRuns.options(64, 1)), List.of(runs), null, null, Instant.EPOCH);
+        ParameterSweep.none(SampleRuns.options(64, 1)), List.of(runs), null, null, Instant.EPOCH);
   }
 
   @Test

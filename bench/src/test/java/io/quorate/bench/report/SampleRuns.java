@@ -7,11 +7,11 @@ import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.ContenderDescription;
 import io.quorate.bench.compare.HistoryVerdict;
 import io.quorate.bench.compare.OptionsBuilder;
-import io.quorate.bench.compare.Prices;
+import io.quorate.bench.compare.PriceList;
 import io.quorate.bench.compare.ResourceUsage;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.SweepRun;
-import io.quorate.bench.compare.Timeline;
+import io.quorate.bench.compare.ThroughputTimeline;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -64,24 +64,25 @@ final class SampleRuns {
         verdict,
         "killed the leader n1",
         1,
-        new Timeline(100_000_000L, List.of(perSecond / 10, 0L, perSecond / 10), 123_000_000L));
+        new ThroughputTimeline(
+            100_000_000L, List.of(perSecond / 10, 0L, perSecond / 10), 123_000_000L));
   }
 
   /** Returns a timeline whose throughput grows linearly. */
-  static Timeline growing(int tenths, long first, long more) {
-    return new Timeline(
+  static ThroughputTimeline growing(int tenths, long first, long more) {
+    return new ThroughputTimeline(
         100_000_000L,
         LongStream.range(0, tenths).map(tenth -> first + tenth * more).boxed().toList(),
         -1);
   }
 
   /** Returns a run without a fault, with the given number of leader changes. */
-  static SweepRun withoutFault(String contender, long changes, Timeline timeline) {
+  static SweepRun withoutFault(String contender, long changes, ThroughputTimeline timeline) {
     return run("", options(64, 1), contender, 30_000, GOOD, RunResult.NO_FAULT, changes, timeline);
   }
 
   /** Returns a run in which the leader was killed. */
-  static SweepRun faulty(String contender, Timeline timeline) {
+  static SweepRun faulty(String contender, ThroughputTimeline timeline) {
     return run("", options(64, 1), contender, 30_000, GOOD, "killed the leader n1", 1, timeline);
   }
 
@@ -93,7 +94,7 @@ final class SampleRuns {
       HistoryVerdict verdict,
       String fault,
       long changes,
-      Timeline timeline) {
+      ThroughputTimeline timeline) {
     Histogram latencies = new Histogram(3);
     for (int i = 0; perSecond > 0 && i < 10_000; i++) {
       latencies.recordValue(1_000_000_000L / perSecond * 64 + i * 977L);
@@ -124,7 +125,7 @@ final class SampleRuns {
             contender.equals("peer") ? OptionalLong.empty() : OptionalLong.of(changes),
             perSecond * 1.1,
             contender.equals("s3") ? 1.003 : 0,
-            Prices.shipped("standard"),
+            PriceList.shipped("standard"),
             verdict,
             new ResourceUsage(
                 12_345_678_901L,

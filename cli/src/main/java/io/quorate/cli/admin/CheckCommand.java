@@ -5,9 +5,9 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.admin.GroupCheck.CheckResult;
-import io.quorate.cli.admin.GroupCheck.Finding;
-import io.quorate.cli.admin.GroupCheck.StatusSample;
+import io.quorate.cli.admin.GroupHealthCheck.CheckResult;
+import io.quorate.cli.admin.GroupHealthCheck.Finding;
+import io.quorate.cli.admin.GroupHealthCheck.StatusSample;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
@@ -69,7 +69,7 @@ final class CheckCommand extends Subcommand {
       });
       NodeId leaderId = leader == null ? null : leader.protocol().self();
       findings.addAll(
-          GroupCheck.of(
+          GroupHealthCheck.of(
               samples, leaderId, group.settings().map(CheckCommand::timeout).orElse(null)));
     }
     PrintWriter out = out();

@@ -4,12 +4,12 @@ package io.quorate.cli.admin;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.compare.Prices;
+import io.quorate.bench.compare.PriceList;
 import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
+import io.quorate.node.OfflineCommandReader;
 import io.quorate.node.QuorateStorage;
-import io.quorate.node.StoredCommands;
 import io.quorate.node.plugin.SharedLog.Inspection;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -88,10 +88,10 @@ final class InspectCommand extends Subcommand {
       throw CommandFailure.usageError("--json cannot be combined with --commands");
     }
     CommandListing listing = new CommandListing(out);
-    StoredCommands.Summary log =
+    OfflineCommandReader.Summary log =
         directory != null
-            ? StoredCommands.inDirectory(directory, range.from(), range.to(), listing)
-            : StoredCommands.inBucket(
+            ? OfflineCommandReader.inDirectory(directory, range.from(), range.to(), listing)
+            : OfflineCommandReader.inBucket(
                 Objects.requireNonNull(config), range.from(), range.to(), listing);
     log.damage().forEach(damage -> out.println("damaged: " + damage));
     if (log.matches() == 0) {
@@ -107,7 +107,7 @@ final class InspectCommand extends Subcommand {
   }
 
   private static double dollars(Inspection found) {
-    return found.createdLastHour() * Prices.shipped("standard").perMillionWrites() / 1e6;
+    return found.createdLastHour() * PriceList.shipped("standard").perMillionWrites() / 1e6;
   }
 
   private static void print(Inspection found, PrintWriter out) {
@@ -120,7 +120,7 @@ final class InspectCommand extends Subcommand {
             + " retries%n",
         found.createdLastHour(),
         dollars(found),
-        Prices.shipped("standard").name());
+        PriceList.shipped("standard").name());
     found.notes().forEach(note -> out.println("note: " + note));
     found.damage().forEach(damage -> out.println("damaged: " + damage));
     out.println(

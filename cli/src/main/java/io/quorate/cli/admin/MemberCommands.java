@@ -37,7 +37,7 @@ final class MemberCommands {
     @Override
     public Integer call() {
       try (QuorateClient client = group.connect()) {
-        LeaderView view = LeaderView.of(client, group.timeout());
+        LeaderMembershipView view = LeaderMembershipView.of(client, group.timeout());
         PrintWriter out = out();
         if (json) {
           out.println(json(view));
@@ -58,7 +58,7 @@ final class MemberCommands {
       }
     }
 
-    private static ObjectNode json(LeaderView view) {
+    private static ObjectNode json(LeaderMembershipView view) {
       ObjectNode object = Json.object();
       object.put("leader", view.leader().value());
       object.put("since_slot", view.view().slot());

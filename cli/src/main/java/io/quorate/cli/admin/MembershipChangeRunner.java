@@ -46,7 +46,7 @@ final class MembershipChangeRunner {
 
   /** Prints the result of a dry run. Fails the command if the change would be rejected. */
   int dryRun(boolean forced) {
-    LeaderView view = LeaderView.of(client, timeout);
+    LeaderMembershipView view = LeaderMembershipView.of(client, timeout);
     if (view.hasDynamicMembership()) {
       throw CommandFailure.failed(
           "would be refused: with backend = s3 replicas "
@@ -80,7 +80,7 @@ final class MembershipChangeRunner {
    * Checks for address conflicts. The leader cannot, because the initial members' addresses are not
    * in the log.
    */
-  private void requireFreeAddress(LeaderView view) {
+  private void requireFreeAddress(LeaderMembershipView view) {
     List<Member> members =
         view.members().stream()
             .map(member -> new Member(member.node(), member.part(), view.address(member)))
@@ -98,7 +98,7 @@ final class MembershipChangeRunner {
     boolean submitted = false;
     String state = "";
     while (System.nanoTime() - lastProgressNanos < timeoutNanos) {
-      LeaderView view = LeaderView.tryFetch(client, timeout);
+      LeaderMembershipView view = LeaderMembershipView.tryFetch(client, timeout);
       if (view != null) {
         if (submitted && isDone(view)) {
           return done(view, json);
@@ -133,7 +133,7 @@ final class MembershipChangeRunner {
               + Formats.time(timeout)
               + ", so the change may still happen; see quorate admin members");
     }
-    LeaderView finalView = LeaderView.of(client, timeout);
+    LeaderMembershipView finalView = LeaderMembershipView.of(client, timeout);
     throw CommandFailure.failed(
         finalView.leader()
             + " did not accept the request within "
@@ -146,7 +146,7 @@ final class MembershipChangeRunner {
    * because the leader changed or is busy, or because the outcome is unknown. After an unknown
    * outcome, a rejection counts as acceptance, since the earlier attempt may have succeeded.
    */
-  private boolean submit(LeaderView view, boolean forced) {
+  private boolean submit(LeaderMembershipView view, boolean forced) {
     Configuration from = view.configuration();
     try {
       client.changeMembers(view.leader(), new ChangeRequest(change, from, forced)).join();
@@ -167,7 +167,7 @@ final class MembershipChangeRunner {
     }
   }
 
-  private boolean isDone(LeaderView view) {
+  private boolean isDone(LeaderMembershipView view) {
     Configuration now = view.configuration();
     Member member = now.member(change.node());
     if (now.isJoint()) {
@@ -185,7 +185,7 @@ final class MembershipChangeRunner {
     };
   }
 
-  private String state(LeaderView view) {
+  private String state(LeaderMembershipView view) {
     NodeId node = change.node();
     Member member = view.configuration().member(node);
     if (member == null) {
@@ -200,7 +200,7 @@ final class MembershipChangeRunner {
         : what + ", but does not respond. Start it with quorate serve --join";
   }
 
-  private int done(LeaderView view, boolean json) {
+  private int done(LeaderMembershipView view, boolean json) {
     if (json) {
       ObjectNode object = Json.object();
       object.put("members", view.configuration().toString());

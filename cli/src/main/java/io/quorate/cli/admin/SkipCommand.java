@@ -4,12 +4,12 @@ package io.quorate.cli.admin;
 
 import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Confirmation;
+import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.apply.CommandId;
 import io.quorate.core.apply.LoggedCommand;
-import io.quorate.node.SkipList;
-import io.quorate.node.StoredCommands;
+import io.quorate.node.OfflineCommandReader;
+import io.quorate.node.SkippedCommandsSetting;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class SkipCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     CommandId id = Arguments.parse("", () -> CommandId.parse(text));
-    SkipList skipped = SkipList.read(config);
+    SkippedCommandsSetting skipped = SkippedCommandsSetting.read(config);
     PrintWriter out = out();
     if (skipped.contains(id)) {
       out.println(config + " already skips " + id + ".");
@@ -58,7 +58,7 @@ final class SkipCommand extends Subcommand {
           "Command " + id.index() + " will never be applied, and its caller gets a failure.");
       out.println("Skip it only if no replica has applied it. Otherwise the replicas diverge.");
       if (!yes) {
-        Confirmation.require("Type yes to continue: ", out);
+        ConfirmationPrompt.require("Type yes to continue: ", out);
       }
       add(skipped, id);
       out.println("Updated " + config + ".");
@@ -74,7 +74,7 @@ final class SkipCommand extends Subcommand {
    */
   private void showCommand(CommandId id, PrintWriter out) {
     List<String> problems = new ArrayList<>();
-    List<LoggedCommand> found = StoredCommands.find(config, id.index(), problems::add);
+    List<LoggedCommand> found = OfflineCommandReader.find(config, id.index(), problems::add);
     Optional<LoggedCommand> match = found.stream().filter(each -> each.id().equals(id)).findFirst();
     if (match.isPresent()) {
       new CommandListing(out).accept(match.get());
@@ -91,7 +91,7 @@ final class SkipCommand extends Subcommand {
     }
   }
 
-  private void add(SkipList skipped, CommandId id) {
+  private void add(SkippedCommandsSetting skipped, CommandId id) {
     try {
       skipped.add(id);
     } catch (IOException e) {

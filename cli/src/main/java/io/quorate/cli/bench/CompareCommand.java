@@ -5,14 +5,14 @@ package io.quorate.cli.bench;
 import io.quorate.bench.TempDirectories;
 import io.quorate.bench.compare.CompareOptions;
 import io.quorate.bench.compare.CompareOptions.Fault;
-import io.quorate.bench.compare.Contenders;
-import io.quorate.bench.compare.CustomMachine;
-import io.quorate.bench.compare.Deployment;
+import io.quorate.bench.compare.ContenderRegistry;
+import io.quorate.bench.compare.CustomWorkloadSpec;
+import io.quorate.bench.compare.DeploymentOptions;
 import io.quorate.bench.compare.DiskProfile;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.RunMode;
 import io.quorate.bench.compare.RunMode.Durability;
 import io.quorate.bench.compare.RunMode.Layout;
-import io.quorate.bench.compare.Sweep;
 import io.quorate.bench.compare.SweepRun;
 import io.quorate.bench.report.ComparisonReport;
 import io.quorate.bench.report.SavedResults;
@@ -200,7 +200,7 @@ public final class CompareCommand extends Subcommand {
 
   @Mixin private final RoundOptions rounds = new RoundOptions();
   @Mixin private final StoreOptions store = new StoreOptions();
-  @Mixin private final MachineOptions machine = new MachineOptions();
+  @Mixin private final StateMachineOptions machine = new StateMachineOptions();
 
   @Option(
       names = "--sweep",
@@ -241,7 +241,8 @@ public final class CompareCommand extends Subcommand {
   private boolean json;
 
   /** The validated inputs of a comparison. */
-  private record Plan(Sweep sweep, @Nullable DiskProfile disk, @Nullable SavedResults baseline) {}
+  private record Plan(
+      ParameterSweep sweep, @Nullable DiskProfile disk, @Nullable SavedResults baseline) {}
 
   @Override
   public Integer call() throws InterruptedException, IOException {
@@ -272,14 +273,14 @@ public final class CompareCommand extends Subcommand {
     try {
       SavedResults baseline = against == null ? null : SavedResults.read(against);
       CompareOptions base = options(baseline);
-      Sweep points =
+      ParameterSweep points =
           sweep == null
-              ? Sweep.none(base)
-              : Sweep.parse(sweep, base, text -> Quantities.size(text).bytes());
+              ? ParameterSweep.none(base)
+              : ParameterSweep.parse(sweep, base, text -> Quantities.size(text).bytes());
       if (baseline != null) {
         ComparisonReport.check(points, baseline);
       }
-      points.points().forEach(point -> Contenders.check(point.options()));
+      points.points().forEach(point -> ContenderRegistry.check(point.options()));
       DiskProfile disk = config == null ? DiskProfile.measure(dataDirectory()) : null;
       createReportDirectory();
       return new Plan(points, disk, baseline);
@@ -289,8 +290,8 @@ public final class CompareCommand extends Subcommand {
   }
 
   private CompareOptions options(@Nullable SavedResults baseline) {
-    OptionValues.requireKnown("backend", backends, Contenders.BACKENDS);
-    OptionValues.requireKnown("peer", peers, Contenders.PEERS);
+    OptionValues.requireKnown("backend", backends, ContenderRegistry.BACKENDS);
+    OptionValues.requireKnown("peer", peers, ContenderRegistry.PEERS);
     rejectCombination("--config", LOCAL_OPTIONS);
     rejectCombination("--machine", List.of("--payload"));
     GroupConfig group =
@@ -298,7 +299,7 @@ public final class CompareCommand extends Subcommand {
             ? null
             : GroupConfig.load(
                 config, tokenFile.isEmpty() ? Map.of() : Map.of("grpc.token-file", tokenFile));
-    CustomMachine custom = machine.resolve();
+    CustomWorkloadSpec custom = machine.resolve();
     if (baseline != null) {
       baseline.copyPutLimit(settings);
     }
@@ -330,7 +331,7 @@ public final class CompareCommand extends Subcommand {
             OptionValues.choice("--durability", durability, Durability.values()),
             consistency,
             OptionValues.choice("--callers", callers, RunMode.Callers.values())),
-        new Deployment(dataDirectory(), OptionValues.roundTrip(roundTrip), group),
+        new DeploymentOptions(dataDirectory(), OptionValues.roundTrip(roundTrip), group),
         custom);
   }
 

@@ -3,14 +3,14 @@
 package io.quorate.cli.bench;
 
 import io.quorate.bench.compare.CompareOptions;
-import io.quorate.bench.compare.Comparison;
-import io.quorate.bench.compare.Sweep;
+import io.quorate.bench.compare.ComparisonRunner;
+import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.node.config.Quantities;
 import java.io.PrintWriter;
 import java.util.Locale;
 
 /** Shows a progress bar. It is redrawn on a terminal, and otherwise printed once per run. */
-final class CompareProgress implements Comparison.Progress, AutoCloseable {
+final class CompareProgress implements ComparisonRunner.Progress, AutoCloseable {
   private static final int BAR_WIDTH = 20;
 
   /** The maximum line width. A line that wraps cannot be redrawn. */
@@ -27,7 +27,7 @@ final class CompareProgress implements Comparison.Progress, AutoCloseable {
   private String point = "";
   private String label = "";
 
-  CompareProgress(PrintWriter err, boolean terminal, boolean verbose, Sweep sweep) {
+  CompareProgress(PrintWriter err, boolean terminal, boolean verbose, ParameterSweep sweep) {
     this.err = err;
     this.redraw = terminal && !verbose;
     this.verbose = verbose;

@@ -3,7 +3,7 @@
 package io.quorate.cli.bench;
 
 import io.quorate.bench.compare.CompareOptions.ObjectStoreOptions;
-import io.quorate.bench.compare.Prices;
+import io.quorate.bench.compare.PriceList;
 import io.quorate.s3.endpoint.LatencyModel;
 import java.net.URI;
 import java.nio.file.Path;
@@ -54,10 +54,10 @@ final class StoreOptions {
       throw new IllegalArgumentException(
           "--s3-latency applies only to the embedded server. Remove it, or remove --s3");
     }
-    Prices prices =
+    PriceList prices =
         priceFile != null
-            ? Prices.read(priceFile)
-            : Prices.shipped(model == LatencyModel.EXPRESS ? "express" : "standard");
+            ? PriceList.read(priceFile)
+            : PriceList.shipped(model == LatencyModel.EXPRESS ? "express" : "standard");
     return new ObjectStoreOptions(embedded ? null : uri(), bucket, model, prices);
   }
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.Arguments;
 import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Confirmation;
+import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -110,7 +110,7 @@ public final class RecoverCommand extends Subcommand {
       messages.println("epochs and indexes would continue above " + last.continuesAbove());
       ClockWarning.ifBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
-        Confirmation.require("Type yes to continue: ", messages);
+        ConfirmationPrompt.require("Type yes to continue: ", messages);
       }
       if (json) {
         ObjectNode object = Json.object();

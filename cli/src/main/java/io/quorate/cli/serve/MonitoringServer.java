@@ -12,7 +12,7 @@ import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.error.Closed;
-import io.quorate.bench.compare.Prices;
+import io.quorate.bench.compare.PriceList;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Json;
 import io.quorate.core.port.ReplicaReport;
@@ -81,7 +81,7 @@ final class MonitoringServer implements AutoCloseable {
    * @param stopping returns true once the replica is shutting down
    */
   void attach(QuorateNode node, BooleanSupplier stopping) {
-    Prices prices = Prices.shipped("standard");
+    PriceList prices = PriceList.shipped("standard");
     new ReplicaMetrics(node, prices::dollars).bindTo(registry);
     new JvmMemoryMetrics().bindTo(registry);
     new ProcessorMetrics().bindTo(registry);

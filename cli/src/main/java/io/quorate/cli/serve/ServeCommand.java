@@ -291,17 +291,17 @@ public final class ServeCommand extends Subcommand {
       }
     } catch (RuntimeException e) {
       err().println("quorate: " + self + ": " + ErrorHandler.describe(e));
-      DroppingStream.drain();
+      NonBlockingOutputStream.drain();
       Runtime.getRuntime().halt(1);
     }
     if (!failed.get()) {
       out().println(self + " has stopped");
-      DroppingStream.drain();
+      NonBlockingOutputStream.drain();
       Runtime.getRuntime().halt(0);
     }
     if (replica != null) {
       EventLoops.shared().shutDown();
     }
-    DroppingStream.drain();
+    NonBlockingOutputStream.drain();
   }
 }

@@ -17,7 +17,7 @@ import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
-import io.quorate.sim.fault.FaultFamilies;
+import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.rule.Rule;
 import io.quorate.sim.trace.SpaceTime;
@@ -517,11 +517,11 @@ public final class SimCommand extends Subcommand {
     @Override
     public Iterator<String> iterator() {
       return Stream.of(
-              FaultFamilies.ALL,
-              FaultFamilies.REPAIRED,
-              FaultFamilies.CHANGING,
-              List.of(FaultFamilies.UPGRADE),
-              FaultFamilies.STORE)
+              FaultScheduleGenerator.ALL,
+              FaultScheduleGenerator.REPAIRED,
+              FaultScheduleGenerator.CHANGING,
+              List.of(FaultScheduleGenerator.UPGRADE),
+              FaultScheduleGenerator.STORE)
           .flatMap(List::stream)
           .iterator();
     }

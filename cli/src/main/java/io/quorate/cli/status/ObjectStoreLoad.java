@@ -3,7 +3,7 @@
 package io.quorate.cli.status;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.bench.compare.Prices;
+import io.quorate.bench.compare.PriceList;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -51,9 +51,9 @@ record ObjectStoreLoad(long overMillis, long writes, long reads, double dollars)
   private static ObjectStoreLoad of(long overMillis, SortedMap<String, Long> counts) {
     return new ObjectStoreLoad(
         overMillis,
-        Prices.writes(counts),
-        Prices.reads(counts),
-        Prices.shipped("standard").dollars(counts));
+        PriceList.writes(counts),
+        PriceList.reads(counts),
+        PriceList.shipped("standard").dollars(counts));
   }
 
   private double perSecond(long count) {

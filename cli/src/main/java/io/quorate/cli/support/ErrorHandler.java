@@ -4,7 +4,7 @@ package io.quorate.cli.support;
 
 import io.quorate.api.error.CommandTooLarge;
 import io.quorate.api.error.ConsensusException;
-import io.quorate.bench.compare.ContenderFailure;
+import io.quorate.bench.compare.RunFailedException;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.StartException;
@@ -62,7 +62,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
             || cause instanceof ConfigurationException
             || cause instanceof StartException
             || cause instanceof StorageFault
-            || cause instanceof ContenderFailure
+            || cause instanceof RunFailedException
             || cause instanceof KvRefused
             || cause instanceof IOException)) {
       return message;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
+import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class BundleCommandTest {
   @Test
   void bundleContainsAllDiagnostics() throws Exception {
     Path file = tempDir.resolve("group.zip");
-    try (RunningGroup group = new RunningGroup(tempDir)) {
+    try (EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
       group.leader();
 
       CommandResult run =

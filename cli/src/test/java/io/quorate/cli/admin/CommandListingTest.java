@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.SingleReplica;
+import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.core.apply.CommandId;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,7 +22,7 @@ class CommandListingTest {
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "s3"})
   void listsOnlyTheRange(String backend) throws IOException {
-    SingleReplica replica = new SingleReplica(tempDir, backend);
+    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, backend);
     CommandId id = replica.submit("pay\n");
     String log =
         backend.equals("s3")

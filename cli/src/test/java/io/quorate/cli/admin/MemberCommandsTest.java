@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
+import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
 import io.quorate.node.GroupConfig;
 import io.quorate.node.QuorateClient;
@@ -42,11 +42,11 @@ class MemberCommandsTest {
 
   @TempDir private Path tempDir;
 
-  private static QuorateClient connect(RunningGroup group) {
+  private static QuorateClient connect(EmbeddedCluster group) {
     return QuorateClient.connect(GroupConfig.load(Path.of(group.config()), Map.of()));
   }
 
-  private static CommandResult admin(RunningGroup group, String... args) {
+  private static CommandResult admin(EmbeddedCluster group, String... args) {
     String[] all = new String[args.length + 3];
     all[0] = "admin";
     System.arraycopy(args, 0, all, 1, args.length);
@@ -55,7 +55,7 @@ class MemberCommandsTest {
     return CommandResult.of(all);
   }
 
-  private static QuorateNode node(RunningGroup group, NodeId name) {
+  private static QuorateNode node(EmbeddedCluster group, NodeId name) {
     QuorateNode node = group.nodes().get(name);
     assertThat(node).isNotNull();
     return node;
@@ -64,7 +64,7 @@ class MemberCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
   void replacesAndRemovesMembersUnderLoad(String backend) throws IOException {
-    try (RunningGroup group = new RunningGroup(tempDir, backend);
+    try (EmbeddedCluster group = new EmbeddedCluster(tempDir, backend);
         QuorateClient client = connect(group);
         KvClient store = KvClient.open(client.log()).join()) {
       AtomicBoolean stop = new AtomicBoolean();
@@ -110,7 +110,7 @@ class MemberCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft {}", "vsr {}", "paxos {}"})
   void forcedSurvivorIgnoresFormerMembers(String backend) throws IOException {
-    try (RunningGroup group = new RunningGroup(tempDir, backend)) {
+    try (EmbeddedCluster group = new EmbeddedCluster(tempDir, backend)) {
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {
         store.put("key", "old").join();
         Await.until(

@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.SingleReplica;
+import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.core.apply.CommandId;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -22,14 +22,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SkipCommandTest {
   @TempDir private Path tempDir;
 
-  private static CommandResult skip(SingleReplica replica, Object id) {
+  private static CommandResult skip(SingleReplicaFixture replica, Object id) {
     return CommandResult.of("admin", "skip", id.toString(), "--config", replica.config(), "--yes");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"vsr", "s3"})
   void checksTheIdAndKeepsTheRestOfTheFile(String backend) throws IOException {
-    SingleReplica replica = new SingleReplica(tempDir, backend);
+    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, backend);
     Path file = Path.of(replica.config());
     CommandId id = replica.submit("poison");
     String before = Files.readString(file);
@@ -51,7 +51,7 @@ class SkipCommandTest {
 
   @Test
   void changesNothingWithoutConfirmation() throws IOException {
-    SingleReplica replica = new SingleReplica(tempDir, "raft");
+    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, "raft");
     InputStream original = System.in;
     System.setIn(new ByteArrayInputStream("no\n".getBytes(StandardCharsets.UTF_8)));
     try {
@@ -66,7 +66,7 @@ class SkipCommandTest {
 
   @Test
   void printsTheLineIfTheEditWouldHaveNoEffect() throws IOException {
-    SingleReplica replica = new SingleReplica(tempDir, "raft");
+    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, "raft");
     Path file = Path.of(replica.config());
     Files.writeString(
         tempDir.resolve("more.conf"), "quorate.state-machine.skip = [\"5-0000000b\"]");

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.SingleReplica;
+import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.version.UpgradeRequest;
 import io.quorate.node.QuorateNode;
@@ -22,7 +22,7 @@ class UpgradeCommandTest {
 
   @Test
   void activatesOnlyASupportedHigherVersion() throws IOException {
-    SingleReplica replica = new SingleReplica(tempDir, "vsr");
+    SingleReplicaFixture replica = new SingleReplicaFixture(tempDir, "vsr");
     replica.submit("first");
     String config = "--config=" + replica.config();
     try (QuorateNode node = replica.start(2)) {

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
+import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.kv.FileSource.ParseOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
@@ -32,14 +32,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the client commands against a real Raft group over gRPC on loopback. */
 class GroupCommandsTest {
-  private static RunningGroup group;
+  private static EmbeddedCluster group;
 
   @TempDir private static Path shared;
   @TempDir private Path tempDir;
 
   @BeforeAll
   static void start() throws IOException {
-    group = new RunningGroup(shared);
+    group = new EmbeddedCluster(shared);
     group.leader();
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
+import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
@@ -24,7 +24,7 @@ class BackupCommandsTest {
   @Test
   void aGroupIsBackedUpAndRestored() throws IOException {
     String backup = tempDir.resolve("monday").toString();
-    try (RunningGroup group = new RunningGroup(tempDir)) {
+    try (EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
       QuorateNode leader = group.nodes().get(group.leader());
       assertThat(leader).isNotNull();
       try (KvClient store = KvClient.open(leader.log()).join()) {

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
+import io.quorate.cli.EmbeddedCluster;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.node.QuorateNode;
@@ -120,7 +120,8 @@ class RecoverCommandTest {
   @Test
   void recoversLostDiskFromPeers() throws IOException {
     NodeId lost = NodeId.of("n3");
-    try (RunningGroup group = new RunningGroup(tempDir, "vsr { view-change-timeout = 2 s }")) {
+    try (EmbeddedCluster group =
+        new EmbeddedCluster(tempDir, "vsr { view-change-timeout = 2 s }")) {
       NodeId leader = group.leader();
       QuorateNode primary = group.nodes().getOrDefault(leader, group.nodes().get(lost));
       try (KvClient store = KvClient.open(primary.log()).join()) {

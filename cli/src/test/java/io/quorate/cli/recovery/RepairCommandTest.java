@@ -12,8 +12,8 @@ import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
-import io.quorate.cli.SingleReplica;
+import io.quorate.cli.EmbeddedCluster;
+import io.quorate.cli.SingleReplicaFixture;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
@@ -64,7 +64,7 @@ class RepairCommandTest {
 
   @TempDir private Path folder;
 
-  private static CommandResult repair(RunningGroup group, NodeId node, String... more) {
+  private static CommandResult repair(EmbeddedCluster group, NodeId node, String... more) {
     List<String> args =
         new ArrayList<>(
             List.of("admin", "repair", "--config", group.config(), "--node", node.value()));
@@ -72,7 +72,7 @@ class RepairCommandTest {
     return CommandResult.of(args.toArray(String[]::new));
   }
 
-  private static QuorateNode node(RunningGroup group, NodeId id) {
+  private static QuorateNode node(EmbeddedCluster group, NodeId id) {
     return Objects.requireNonNull(group.nodes().get(id));
   }
 
@@ -83,7 +83,7 @@ class RepairCommandTest {
     return node.status().appliedIndex();
   }
 
-  private static AtomicLong restartAsCounter(RunningGroup group, NodeId id) {
+  private static AtomicLong restartAsCounter(EmbeddedCluster group, NodeId id) {
     group.kill(id);
     AtomicLong count = new AtomicLong();
     QuorateConfig config = QuorateConfig.load(Path.of(group.config()), id);
@@ -91,13 +91,13 @@ class RepairCommandTest {
     return count;
   }
 
-  private static void increment(RunningGroup group) {
+  private static void increment(EmbeddedCluster group) {
     try (Session session = node(group, group.leader()).log().openSession().join()) {
       session.submit(new byte[1]).join();
     }
   }
 
-  private static void awaitHealthy(RunningGroup group) {
+  private static void awaitHealthy(EmbeddedCluster group) {
     Await.until(
         "the running replicas are healthy",
         () -> group.nodes().values().stream().allMatch(peer -> peer.status().healthy()));
@@ -118,7 +118,7 @@ class RepairCommandTest {
         backend.equals("s3")
             ? "s3 { store = folder, folder = \"" + folder.resolve("bucket") + "\" }"
             : backend + " {}";
-    try (RunningGroup group = new RunningGroup(folder, settings)) {
+    try (EmbeddedCluster group = new EmbeddedCluster(folder, settings)) {
       NodeId broken = group.leader();
       Path directory = node(group, broken).config().dataDirectory();
       put(node(group, broken), "before");
@@ -159,7 +159,7 @@ class RepairCommandTest {
   @Tag("full")
   @Test
   void replacesAWrongSnapshotThatSurvivesRestarts() throws IOException {
-    try (RunningGroup group = new RunningGroup(folder, "raft {}")) {
+    try (EmbeddedCluster group = new EmbeddedCluster(folder, "raft {}")) {
       List.copyOf(group.nodes().keySet()).forEach(id -> restartAsCounter(group, id));
       NodeId broken = NodeId.of(group.leader().value().equals("n1") ? "n2" : "n1");
       AtomicLong corrupted = restartAsCounter(group, broken);
@@ -188,13 +188,13 @@ class RepairCommandTest {
   void refusesPeersOfAnotherGroupWithTheSameName() throws IOException {
     NodeId n1 = NodeId.of("n1");
     Path first = Files.createDirectory(folder.resolve("first"));
-    try (RunningGroup group = new RunningGroup(first, "raft {}")) {
+    try (EmbeddedCluster group = new EmbeddedCluster(first, "raft {}")) {
       put(node(group, n1), "key");
       node(group, n1).takeSnapshot().join();
     }
     Path directory = first.resolve("data/orders/n1");
     List<Path> old = snapshots(directory);
-    try (RunningGroup other = new RunningGroup(folder, "raft {}")) {
+    try (EmbeddedCluster other = new EmbeddedCluster(folder, "raft {}")) {
       other.nodes().values().forEach(node -> put(node, "key"));
       String data = "data-dir=" + first.resolve("data");
       assertThat(repair(other, n1, "--set", data).err()).contains("belongs to another group");
@@ -206,7 +206,7 @@ class RepairCommandTest {
 
   @Test
   void refusesAMissingDirectoryAndItselfAsThePeer() throws IOException {
-    String config = new SingleReplica(folder, "raft").config();
+    String config = new SingleReplicaFixture(folder, "raft").config();
     CommandResult missing = CommandResult.of("admin", "repair", "--config", config, "--node", "n1");
     assertThat(missing.code()).isEqualTo(2);
     assertThat(missing.err()).contains("holds no replica");

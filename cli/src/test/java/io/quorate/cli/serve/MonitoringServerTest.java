@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.CommandResult;
-import io.quorate.cli.RunningGroup;
+import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
@@ -44,7 +44,7 @@ class MonitoringServerTest {
     Endpoint at = Endpoint.parse(FreePorts.address());
     AtomicBoolean ending = new AtomicBoolean();
     try (MonitoringServer pages = MonitoringServer.open(at);
-        RunningGroup group = new RunningGroup(tempDir)) {
+        EmbeddedCluster group = new EmbeddedCluster(tempDir)) {
       assertThat(get(at, "/ready").statusCode()).isEqualTo(503);
       assertThat(get(at, "/health").statusCode()).isEqualTo(200);
       group.leader();

@@ -294,7 +294,7 @@ class SimCommandTest {
     StringWriter out = new StringWriter();
     StringWriter err = new StringWriter();
     int code =
-        CommandLines.create(new SimCommand(Map.of("hasty", EarlyAckRaft.simulated())))
+        CommandLines.create(new SimCommand(Map.of("hasty", EarlyAckRaftBackend.simulated())))
             .setOut(new PrintWriter(out, true))
             .setErr(new PrintWriter(err, true))
             .execute(

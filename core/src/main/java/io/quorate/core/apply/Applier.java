@@ -8,7 +8,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.check.Check;
 import io.quorate.core.check.InvariantViolation;
-import io.quorate.core.events.EventRing;
+import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
@@ -72,7 +72,7 @@ public final class Applier {
   /** Hashes command results, or null if result verification is disabled. */
   private final @Nullable ResultHasher hasher;
 
-  private final EventRing events = new EventRing();
+  private final EventRingBuffer events = new EventRingBuffer();
   private long appliedSlot;
   private long appliedEpoch;
   private ChainHash appliedHash = ChainHash.ROOT;
@@ -166,7 +166,7 @@ public final class Applier {
   }
 
   /** Returns the latest published events, which are not part of the replicated state. */
-  public EventRing events() {
+  public EventRingBuffer events() {
     return events;
   }
 

@@ -2,7 +2,7 @@
 
 package io.quorate.core.apply;
 
-import io.quorate.core.session.GroupIdRows;
+import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.SessionTable;
 import io.quorate.core.snapshot.CorruptSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
@@ -42,7 +42,8 @@ public final class BackupSnapshotConverter {
       SessionTable unused = SessionTable.ofHeader(table);
       CapturedSnapshot.writeRecord(out, table);
       for (int left = SessionTable.countOf(table); left > 0; left--) {
-        CapturedSnapshot.writeRecord(out, GroupIdRows.afterRestore(SnapshotLoader.readRecord(in)));
+        CapturedSnapshot.writeRecord(
+            out, GroupIdRecords.afterRestore(SnapshotLoader.readRecord(in)));
       }
     } catch (IllegalArgumentException e) {
       throw new CorruptSnapshot(String.valueOf(e.getMessage()));

@@ -7,7 +7,7 @@ import io.quorate.core.log.Bytes;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.FrozenOutbox;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.session.FrozenSessions;
+import io.quorate.core.session.SessionTableSnapshot;
 import io.quorate.core.snapshot.SnapshotHeader;
 import io.quorate.core.snapshot.SnapshotOutput;
 import io.quorate.core.snapshot.SnapshotSection;
@@ -21,14 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Content {
   private final SnapshotHeader header;
-  private final FrozenSessions sessions;
+  private final SessionTableSnapshot sessions;
   private final SnapshotSource state;
   private final @Nullable FrozenOutbox outbox;
   private boolean closed;
 
   CapturedSnapshot(
       SnapshotHeader header,
-      FrozenSessions sessions,
+      SessionTableSnapshot sessions,
       SnapshotSource state,
       @Nullable FrozenOutbox outbox) {
     this.header = header;

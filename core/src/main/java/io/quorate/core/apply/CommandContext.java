@@ -5,7 +5,7 @@ package io.quorate.core.apply;
 import io.quorate.api.GroupId;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.core.events.EventRing;
+import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Outbox;
 import java.time.Instant;
@@ -17,7 +17,7 @@ final class CommandContext implements ApplyContext {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 
   private final long groupSeed;
-  private final EventRing events;
+  private final EventRingBuffer events;
   private Outbox outbox;
   private long index;
   private long epoch;
@@ -26,7 +26,7 @@ final class CommandContext implements ApplyContext {
   private int nextOrdinal;
   private @Nullable SeededRandom random;
 
-  CommandContext(GroupId group, Outbox outbox, EventRing events) {
+  CommandContext(GroupId group, Outbox outbox, EventRingBuffer events) {
     groupSeed = SeededRandom.seedOf(group);
     this.outbox = outbox;
     this.events = events;

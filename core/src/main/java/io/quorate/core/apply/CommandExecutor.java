@@ -7,7 +7,7 @@ import io.quorate.core.apply.Applier.ExecutionListener;
 import io.quorate.core.apply.Applier.ReplyHandler;
 import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.check.Check;
-import io.quorate.core.events.EventRing;
+import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -59,7 +59,7 @@ final class CommandExecutor {
       GroupId group,
       StateMachineInvoker calls,
       SessionLimits limits,
-      EventRing events,
+      EventRingBuffer events,
       @Nullable ResultHasher hasher) {
     this.calls = calls;
     this.hasher = hasher;

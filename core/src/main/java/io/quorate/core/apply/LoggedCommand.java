@@ -8,8 +8,8 @@ import io.quorate.core.check.Check;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.Slab;
-import io.quorate.core.session.GroupIdRows;
-import io.quorate.core.session.VersionRows;
+import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.VersionRecords;
 import java.util.Locale;
 
 /**
@@ -43,10 +43,10 @@ public record LoggedCommand(
 
   /** Returns the kind of the record, in lower case. */
   public String type() {
-    if (kind == CommandKind.OPEN_SESSION && VersionRows.isProposal(payload, 0, payload.length)) {
+    if (kind == CommandKind.OPEN_SESSION && VersionRecords.isProposal(payload, 0, payload.length)) {
       return "activation";
     }
-    if (kind == CommandKind.OPEN_SESSION && GroupIdRows.isProposal(payload, 0, payload.length)) {
+    if (kind == CommandKind.OPEN_SESSION && GroupIdRecords.isProposal(payload, 0, payload.length)) {
       return "group id";
     }
     return kind.isUserCommand()

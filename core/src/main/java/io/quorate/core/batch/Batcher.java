@@ -27,7 +27,7 @@ public final class Batcher {
   private final int batchCommandsMax;
   private final LongSupplier monotonicNanos;
   private final ArrayDeque<Batch> full = new ArrayDeque<>();
-  private final AdmittedSequences admitted = new AdmittedSequences();
+  private final RecentCommandCache admitted = new RecentCommandCache();
   private @Nullable Batch open;
   private int commands;
   private int expectedBytes = 4096;

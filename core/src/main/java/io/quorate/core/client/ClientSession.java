@@ -215,8 +215,8 @@ final class ClientSession implements Session {
     return answer;
   }
 
-  private synchronized Ticket ticketOf(OpenSession opened, SessionCall call) {
-    return new Ticket(
+  private synchronized RetryTicket ticketOf(OpenSession opened, SessionCall call) {
+    return new RetryTicket(
         opened, id, call.sequence, Math.min(window.low(), call.sequence), call.command);
   }
 

@@ -20,7 +20,7 @@ import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.Now;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.KeepAlive;
 import io.quorate.core.session.Nonce;
 import io.quorate.core.session.OpenSession;
@@ -197,13 +197,22 @@ public final class LogClient implements ReplicatedLog, Actor {
   void closeInGroup(GroupIdentity openedIn, long session) {
     Gateway gateway = route.gateway(route.current());
     gateway.submit(
-        openedIn, CommandKind.CLOSE_SESSION, session, 0, 0, new byte[0], 0, 0, Replies.IGNORED, 0);
+        openedIn,
+        CommandKind.CLOSE_SESSION,
+        session,
+        0,
+        0,
+        new byte[0],
+        0,
+        0,
+        ReplyUtils.IGNORED,
+        0);
     gateway.flush();
   }
 
   @Override
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
-    Ticket kept = Ticket.decode(ticket);
+    RetryTicket kept = RetryTicket.decode(ticket);
     long until = clock.now().monotonicNanos() + timeoutNanos;
     ResponseFuture<Receipt> answer = new ResponseFuture<>(options.callbacks());
     // Reopen the session to look it up by nonce. If the group was recreated, the same id could
@@ -225,7 +234,7 @@ public final class LogClient implements ReplicatedLog, Actor {
                         "session " + kept.session() + " has expired or was closed"));
               } else {
                 resubmit(
-                    new TicketRetry(kept, found.group()),
+                    new CommandResubmission(kept, found.group()),
                     until - clock.now().monotonicNanos(),
                     answer);
               }
@@ -233,7 +242,8 @@ public final class LogClient implements ReplicatedLog, Actor {
     return answer;
   }
 
-  private void resubmit(TicketRetry repetition, long nanos, ResponseFuture<Receipt> answer) {
+  private void resubmit(
+      CommandResubmission repetition, long nanos, ResponseFuture<Receipt> answer) {
     if (answer.isOver()) {
       return; // The caller has cancelled the call.
     }

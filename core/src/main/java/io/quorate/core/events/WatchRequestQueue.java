@@ -25,7 +25,7 @@ public final class WatchRequestQueue {
   /** A pending watch request. */
   public record WatchRequest(Origin from, ReplySink sink, long tag, long deadlineNanos) {}
 
-  private final EventRing ring;
+  private final EventRingBuffer ring;
   private final LongSupplier appliedIndex;
   private final BooleanSupplier hasLeader;
   private final Consumer<ReplySink> touch;
@@ -41,7 +41,7 @@ public final class WatchRequestQueue {
    * @param touch called with each sink that received a response and needs a flush
    */
   public WatchRequestQueue(
-      EventRing ring,
+      EventRingBuffer ring,
       LongSupplier appliedIndex,
       BooleanSupplier hasLeader,
       Consumer<ReplySink> touch) {

@@ -4,7 +4,7 @@
  * Internal: Retains the events that the state machine publishes, and serves them to watchers.
  * Events are not part of the replicated state.
  *
- * <p>Starting point: {@link io.quorate.core.events.EventRing}.
+ * <p>Starting point: {@link io.quorate.core.events.EventRingBuffer}.
  */
 @NullMarked
 package io.quorate.core.events;

@@ -23,7 +23,7 @@ final class CheckQuorum {
 
   /**
    * Excludes the period up to the given time from the timeout, because the group was idle. See
-   * {@link Quiescence}.
+   * {@link QuiescenceTracker}.
    */
   void ignoreSilenceUntil(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {

@@ -20,7 +20,7 @@ final class FollowerPacer {
   private static final long SAMPLE_BYTES = 1 << 20;
   private static final int SAMPLES_MAX = 4096;
 
-  private final Followers<?> followers;
+  private final FollowerTracker<?> followers;
   private final long creditNanosMax;
 
   /** The value of {@link #committedBytes} at some recent slots. Lag is measured between them. */
@@ -33,7 +33,7 @@ final class FollowerPacer {
   private boolean loaded;
   private boolean waiting;
 
-  FollowerPacer(Followers<?> followers, long creditNanosMax) {
+  FollowerPacer(FollowerTracker<?> followers, long creditNanosMax) {
     this.followers = followers;
     this.creditNanosMax = creditNanosMax;
   }

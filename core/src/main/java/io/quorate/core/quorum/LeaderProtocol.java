@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The protocol-specific operations of a leader. {@link LeaderDuties} decides when they run. */
+/**
+ * The protocol-specific operations of a leader. {@link LeaderCoordinator} decides when they run.
+ */
 public interface LeaderProtocol {
   /** Returns the largest value that a commit quorum has reached, given the value of each voter. */
   long quorumReached(ToLongFunction<NodeId> valueOf);
@@ -25,7 +27,7 @@ public interface LeaderProtocol {
   void configure(Configuration next, Now now, Effects out);
 
   /**
-   * Sends a heartbeat with {@link Heartbeats#round} to every follower.
+   * Sends a heartbeat with {@link HeartbeatScheduler#round} to every follower.
    *
    * @param pauseNanos how much later than usual the next heartbeat will come
    */

@@ -21,9 +21,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Routes the runtime's requests for one replica. On the leader, they go to {@link LeaderDuties}. On
- * other replicas, reads are forwarded to the leader and other requests are rejected with a leader
- * hint.
+ * Routes the runtime's requests for one replica. On the leader, they go to {@link
+ * LeaderCoordinator}. On other replicas, reads are forwarded to the leader and other requests are
+ * rejected with a leader hint.
  */
 public final class RequestRouter {
   private final String backend;
@@ -31,7 +31,7 @@ public final class RequestRouter {
   private final ReplicaLog log;
   private final VolatileState state;
   private final ForwardedReads reads;
-  private @Nullable LeaderDuties<?> leader;
+  private @Nullable LeaderCoordinator<?> leader;
   private @Nullable Configuration announced;
 
   /**
@@ -55,7 +55,7 @@ public final class RequestRouter {
   /**
    * Starts routing requests to this replica's leader state, and rejects pending forwarded reads.
    */
-  public void lead(LeaderDuties<?> duties, Effects out) {
+  public void lead(LeaderCoordinator<?> duties, Effects out) {
     reads.refuseAll(out);
     leader = duties;
   }

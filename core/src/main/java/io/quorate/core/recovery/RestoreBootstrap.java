@@ -5,7 +5,7 @@ package io.quorate.core.recovery;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.BackupSnapshotConverter;
-import io.quorate.core.group.peers.RestoredMembers;
+import io.quorate.core.group.peers.RestoredMembershipWriter;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.RecoveryNumbering;
 import io.quorate.core.log.SnapshotRef;
@@ -79,6 +79,6 @@ public record RestoreBootstrap(GroupId group, long restore, long floor) {
             .put(backupSha256)
             .putLong(floor)
             .array();
-    RestoredMembers.write(file, self, members, restore, origin);
+    RestoredMembershipWriter.write(file, self, members, restore, origin);
   }
 }

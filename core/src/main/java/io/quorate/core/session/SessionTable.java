@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The replicated table that deduplicates session commands and caches their results, which provides
  * exactly-once execution. Its content depends only on the log. It is confined to the apply loop;
- * other threads may read only a {@link FrozenSessions}.
+ * other threads may read only a {@link SessionTableSnapshot}.
  *
  * <p>{@link #begin} applies these rules in order:
  *
@@ -75,11 +75,14 @@ public final class SessionTable {
   /** A lower bound for all session deadlines. It is not part of the replicated state. */
   private long earliestExpiryNanos = Long.MAX_VALUE;
 
-  /** Rows of older generations belong to a {@link FrozenSessions} and are copied before a write. */
+  /**
+   * Rows of older generations belong to a {@link SessionTableSnapshot} and are copied before a
+   * write.
+   */
   private int generation;
 
-  private GroupIdRows identity = GroupIdRows.NONE;
-  private int version = VersionRows.INITIAL;
+  private GroupIdRecords identity = GroupIdRecords.NONE;
+  private int version = VersionRecords.INITIAL;
   private int versionRows;
 
   private @Nullable Session executing;
@@ -98,7 +101,7 @@ public final class SessionTable {
     return sessions.size() - identity.sessions().size() - versionRows;
   }
 
-  /** Returns the active version of the state machine; see {@link VersionRows}. */
+  /** Returns the active version of the state machine; see {@link VersionRecords}. */
   public int version() {
     return version;
   }
@@ -106,7 +109,7 @@ public final class SessionTable {
   /**
    * Returns the rows that hold the group id. The same instance is returned until the rows change.
    */
-  public GroupIdRows identity() {
+  public GroupIdRecords identity() {
     return identity;
   }
 
@@ -247,7 +250,7 @@ public final class SessionTable {
     int position = sessions.find(session);
     // Keep version rows. A forced recovery closes all recently opened sessions, but must not lower
     // the active version.
-    if (position < 0 || VersionRows.versionOf(sessions.at(position).nonce) > 0) {
+    if (position < 0 || VersionRecords.versionOf(sessions.at(position).nonce) > 0) {
       return false;
     }
     drop(sessions.at(position));
@@ -334,9 +337,9 @@ public final class SessionTable {
    * Returns a copy-on-write view for another thread to encode later. This copies only the row
    * references, and typically takes well under a millisecond.
    */
-  public FrozenSessions freeze() {
+  public SessionTableSnapshot freeze() {
     generation++;
-    return new FrozenSessions(header(), sessions.toArray());
+    return new SessionTableSnapshot(header(), sessions.toArray());
   }
 
   /**
@@ -344,7 +347,7 @@ public final class SessionTable {
    * same slot, and costs as much as encoding the table.
    */
   public ChainHash digest() {
-    return new FrozenSessions(header(), sessions.toArray()).digest();
+    return new SessionTableSnapshot(header(), sessions.toArray()).digest();
   }
 
   /** Returns the limits of this table. */
@@ -353,8 +356,8 @@ public final class SessionTable {
   }
 
   /**
-   * Creates an empty table from a {@link FrozenSessions#header}, to be filled with {@link #load}.
-   * Throws {@link IllegalArgumentException} if the header is malformed.
+   * Creates an empty table from a {@link SessionTableSnapshot#header}, to be filled with {@link
+   * #load}. Throws {@link IllegalArgumentException} if the header is malformed.
    */
   public static SessionTable ofHeader(byte[] header) {
     if (header.length != HEADER_BYTES) {
@@ -421,7 +424,7 @@ public final class SessionTable {
     sessions.add(row);
     byNonce.put(row.nonce, row.id);
     updateIdentity(row);
-    int activated = VersionRows.versionOf(row.nonce);
+    int activated = VersionRecords.versionOf(row.nonce);
     if (activated > 0) {
       version = Math.max(version, activated);
       versionRows++;
@@ -440,10 +443,10 @@ public final class SessionTable {
   }
 
   private void updateIdentity(Session changed) {
-    if (GroupIdRows.isReserved(changed.nonce)) {
+    if (GroupIdRecords.isReserved(changed.nonce)) {
       Collection<Long> reserved =
-          byNonce.subMap(GroupIdRows.CURRENT, true, GroupIdRows.LAST, true).values();
-      identity = GroupIdRows.of(reserved.stream().map(this::row).toList());
+          byNonce.subMap(GroupIdRecords.CURRENT, true, GroupIdRecords.LAST, true).values();
+      identity = GroupIdRecords.of(reserved.stream().map(this::row).toList());
     }
   }
 

@@ -17,7 +17,7 @@ import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.session.ExpireSessions;
 import io.quorate.core.session.SessionLimits;
-import io.quorate.core.session.VersionRows;
+import io.quorate.core.session.VersionRecords;
 import io.quorate.core.snapshot.SnapshotMismatchException;
 import io.quorate.core.verify.ResultRecord;
 import java.io.ByteArrayInputStream;
@@ -95,7 +95,7 @@ final class ApplierVersionTest {
   }
 
   private TestLog activate(int version) {
-    return log.add(CommandKind.OPEN_SESSION, 0, 0, 0, VersionRows.proposal(version));
+    return log.add(CommandKind.OPEN_SESSION, 0, 0, 0, VersionRecords.proposal(version));
   }
 
   @Test

@@ -10,7 +10,7 @@ import io.quorate.api.effect.Effect;
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.events.EventRing;
+import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Outbox;
@@ -201,10 +201,10 @@ final class DeterminismAuditTest {
   }
 
   private static CommandContext context(long index, Outbox outbox) {
-    return context(index, outbox, new EventRing());
+    return context(index, outbox, new EventRingBuffer());
   }
 
-  private static CommandContext context(long index, Outbox outbox, EventRing events) {
+  private static CommandContext context(long index, Outbox outbox, EventRingBuffer events) {
     CommandContext context = new CommandContext(GroupId.of("g"), outbox, events);
     context.reset(index, 1, 1_000 + index, 1);
     return context;
@@ -230,7 +230,7 @@ final class DeterminismAuditTest {
   @Test
   void forwardsContextCallsOnlyOnce() {
     Outbox outbox = new Outbox();
-    EventRing events = new EventRing();
+    EventRingBuffer events = new EventRingBuffer();
     StateMachine audit = DeterminismAudit.of(SideEffectMachine::new);
     assertThat(audit.apply(new byte[1], context(1, outbox, events))).isEqualTo(Machine.bytes(0));
     assertThat(audit.apply(new byte[1], context(2, outbox, events))).isEqualTo(Machine.bytes(1));

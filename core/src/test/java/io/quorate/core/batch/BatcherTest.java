@@ -98,7 +98,7 @@ class BatcherTest {
 
   @Test
   void manySessionsCauseNoFalseDuplicates() {
-    AdmittedSequences admitted = new AdmittedSequences();
+    RecentCommandCache admitted = new RecentCommandCache();
     for (long session = 1; session <= 100_000; session++) {
       assertThat(admitted.admit(session, 1)).isTrue();
       assertThat(admitted.admit(session, 1)).isFalse();
@@ -110,7 +110,7 @@ class BatcherTest {
 
   @Test
   void tableGrowsToItsLimitWithoutLosingSessions() {
-    AdmittedSequences admitted = new AdmittedSequences();
+    RecentCommandCache admitted = new RecentCommandCache();
     int before = admitted.rows();
     for (long session = 1; session <= 8; session++) {
       for (long sequence = 1; sequence <= session; sequence++) {
@@ -125,7 +125,7 @@ class BatcherTest {
     for (long session = 9; session <= 100_000; session++) {
       assertThat(admitted.admit(session, 1)).isTrue();
     }
-    assertThat(admitted.rows()).isEqualTo(AdmittedSequences.ROWS_MAX);
+    assertThat(admitted.rows()).isEqualTo(RecentCommandCache.ROWS_MAX);
   }
 
   @Test

@@ -343,7 +343,7 @@ class LogClientTest {
             });
     List<ReceivedRequest> arrived = replicas.at("n1").take();
     assertThat(arrived).extracting(ReceivedRequest::payload).containsExactly("a", "b");
-    assertThat(Ticket.decode(tickets.getFirst()).sequence()).isEqualTo(1);
+    assertThat(RetryTicket.decode(tickets.getFirst()).sequence()).isEqualTo(1);
     arrived.getFirst().done("A");
     assertThat(answer).isCompleted();
   }
@@ -396,7 +396,7 @@ class LogClientTest {
     replicas.takeAll();
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().opened(7, Duration.ofHours(1).toNanos());
-    for (int i = 0; i < TicketRetry.REFUSALS_MAX; i++) {
+    for (int i = 0; i < CommandResubmission.REFUSALS_MAX; i++) {
       ReceivedRequest waits = replicas.at("n1").takeOne();
       assertThat(waits.acknowledgedBelow()).isEqualTo(1);
       waits.refuse(RefusalCode.OUT_OF_ORDER, null);

@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WatchRequestQueueTest {
-  private final EventRing ring = new EventRing();
+  private final EventRingBuffer ring = new EventRingBuffer();
   private final List<String> answers = new ArrayList<>();
   private long applied = 10;
   private boolean hasLeader = true;

@@ -76,7 +76,7 @@ class SessionModelTest {
     }
   }
 
-  private record Frozen(FrozenSessions sessions, List<byte[]> content) {}
+  private record Frozen(SessionTableSnapshot sessions, List<byte[]> content) {}
 
   private final TreeMap<Long, NaiveSession> model = new TreeMap<>();
   private final List<Frozen> frozen = new ArrayList<>();
@@ -221,7 +221,7 @@ class SessionModelTest {
   }
 
   private void freeze() {
-    FrozenSessions now = table.freeze();
+    SessionTableSnapshot now = table.freeze();
     // Read the expected content from a second view, so that the first stays unread until it is
     // checked.
     frozen.add(new Frozen(now, contentOf(table.freeze())));
@@ -231,7 +231,7 @@ class SessionModelTest {
     }
   }
 
-  private SessionTable restored(FrozenSessions from) {
+  private SessionTable restored(SessionTableSnapshot from) {
     SessionTable copy = SessionTable.ofHeader(from.header());
     for (int i = 0; i < from.count(); i++) {
       copy.load(from.session(i));
@@ -241,7 +241,7 @@ class SessionModelTest {
     return copy;
   }
 
-  private static List<byte[]> contentOf(FrozenSessions sessions) {
+  private static List<byte[]> contentOf(SessionTableSnapshot sessions) {
     List<byte[]> content = new ArrayList<>();
     content.add(sessions.header());
     for (int i = 0; i < sessions.count(); i++) {

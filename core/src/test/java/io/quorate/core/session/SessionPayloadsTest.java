@@ -109,7 +109,7 @@ class SessionPayloadsTest {
     table.failed(6, 3, "no");
     table.begin(4, 3, 1, 1_003);
     table.executed(7, 3, new byte[10]);
-    FrozenSessions frozen = table.freeze();
+    SessionTableSnapshot frozen = table.freeze();
     String header =
         "0500000000000000" + "01000000" + "0a0000001000000008020000e8030000" + "00000000";
     String session =
@@ -133,7 +133,7 @@ class SessionPayloadsTest {
     table.open(new OpenSession(new Nonce(1, 2), Order.NONE, 900), 4, 3, 1_000);
     table.begin(4, 3, 2, 1_001);
     table.executed(5, 3, new byte[] {9, 8});
-    FrozenSessions frozen = table.freeze();
+    SessionTableSnapshot frozen = table.freeze();
     byte[] whole = frozen.session(0);
     for (int length = 0; length < whole.length; length++) {
       byte[] part = Arrays.copyOf(whole, length);

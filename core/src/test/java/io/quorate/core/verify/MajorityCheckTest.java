@@ -26,9 +26,9 @@ final class MajorityCheckTest {
   private static final NodeId N3 = NodeId.of("n3");
   private static final Configuration VOTERS = Configuration.ofVoters(List.of(N1, N2, N3));
 
-  private final TestRun own = new TestRun();
-  private final TestRun second = new TestRun();
-  private final TestRun third = new TestRun();
+  private final ResultHistoryFixture own = new ResultHistoryFixture();
+  private final ResultHistoryFixture second = new ResultHistoryFixture();
+  private final ResultHistoryFixture third = new ResultHistoryFixture();
   private final Map<NodeId, MajorityCheck> peers = new TreeMap<>();
   private final List<VerifyMessage> responses = new ArrayList<>();
   private final MajorityCheck check =
@@ -38,7 +38,7 @@ final class MajorityCheckTest {
           own.history,
           (to, request) -> Objects.requireNonNull(peers.get(to)).receive(N1, request, 0));
 
-  private void connect(NodeId node, TestRun run, int version) {
+  private void connect(NodeId node, ResultHistoryFixture run, int version) {
     MajorityCheck peer =
         new MajorityCheck(node, version, run.history, (to, response) -> responses.add(response));
     peer.connected(N1, true);
@@ -152,7 +152,7 @@ final class MajorityCheckTest {
     third.apply(9);
     Verdict disputed = round(1);
     assertThat(disputed).isInstanceOf(Disputed.class);
-    TestRun repaired = new TestRun();
+    ResultHistoryFixture repaired = new ResultHistoryFixture();
 
     connect(N3, repaired, 1);
 

@@ -8,10 +8,10 @@ import io.quorate.core.log.ChainHash;
 import org.junit.jupiter.api.Test;
 
 final class ReplayCheckTest {
-  private final TestRun replay = new TestRun();
+  private final ResultHistoryFixture replay = new ResultHistoryFixture();
 
   private ReplayCheck check(int version) {
-    TestRun first = new TestRun();
+    ResultHistoryFixture first = new ResultHistoryFixture();
     first.apply(1, 2);
     first.applyWithDigest(7, 3);
     return new ReplayCheck(replay.history, first.record(), version);

@@ -15,7 +15,7 @@ final class ResultHistoryTest {
   void samplesMatchAPlainArrayOfSums() {
     Random random = new Random(36);
     int[] sums = new int[2 * ResultHistory.RECENT_COMMANDS];
-    TestRun run = new TestRun();
+    ResultHistoryFixture run = new ResultHistoryFixture();
     int origin = 0;
     for (int index = 0, step = 0; index < sums.length - 2000; step++) {
       int[] hashes = random.ints(1 + random.nextInt(2000)).toArray();
@@ -56,8 +56,8 @@ final class ResultHistoryTest {
       int[] changed = Arrays.copyOf(hashes, hashes.length);
       int wrong = 1 + random.nextInt(hashes.length);
       changed[wrong - 1]++;
-      TestRun own = new TestRun();
-      TestRun other = new TestRun();
+      ResultHistoryFixture own = new ResultHistoryFixture();
+      ResultHistoryFixture other = new ResultHistoryFixture();
       own.apply(hashes);
       other.apply(changed);
 
@@ -71,8 +71,8 @@ final class ResultHistoryTest {
 
   @Test
   void runsWithDifferentOriginsAgree() {
-    TestRun full = new TestRun();
-    TestRun restored = new TestRun();
+    ResultHistoryFixture full = new ResultHistoryFixture();
+    ResultHistoryFixture restored = new ResultHistoryFixture();
     full.apply(5, 6);
     restored.history.restart(full.history.last());
     full.apply(7, 8);
@@ -84,7 +84,7 @@ final class ResultHistoryTest {
 
   @Test
   void startsAgainWhereTheIndexesJump() {
-    TestRun run = new TestRun();
+    ResultHistoryFixture run = new ResultHistoryFixture();
     run.apply(5, 6);
 
     run.history.append(run.entry(2, 7_000_001, 1), new int[] {9}, Digest.NONE);

@@ -92,9 +92,9 @@ public final class LabApi {
     return SeedRunner.run(protocol, seed, seconds);
   }
 
-  /** See {@link CollectionsProbe#walk}. */
+  /** See {@link CollectionsFuzzer#walk}. */
   @JSExport
   public static String collections(String kind, int seed) {
-    return CollectionsProbe.walk(kind, seed);
+    return CollectionsFuzzer.walk(kind, seed);
   }
 }

@@ -50,7 +50,7 @@ public record Lesson(
       long askNanos, long untilNanos, String text, List<Option> options, String explanation) {}
 
   /** A possible answer, and the condition under which it is correct. */
-  public record Option(String text, AnswerCondition condition) {}
+  public record Option(String text, QuizAnswerCondition condition) {}
 
   /** Parses a lesson, or throws {@link IllegalArgumentException} if it is invalid. */
   public static Lesson parse(String text) {
@@ -94,7 +94,7 @@ public record Lesson(
     for (Question question : questions) {
       List<Integer> held = new ArrayList<>();
       for (int i = 0; i < question.options().size(); i++) {
-        AnswerCondition condition = question.options().get(i).condition();
+        QuizAnswerCondition condition = question.options().get(i).condition();
         if (condition.holds(runs, question.askNanos(), question.untilNanos())) {
           held.add(i);
         }
@@ -235,7 +235,7 @@ public record Lesson(
       }
       return new Option(
           text.substring(0, open).trim(),
-          AnswerCondition.parse(text.substring(open + 1, text.length() - 1)));
+          QuizAnswerCondition.parse(text.substring(open + 1, text.length() - 1)));
     }
   }
 }

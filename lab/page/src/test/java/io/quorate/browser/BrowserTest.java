@@ -107,7 +107,7 @@ class BrowserTest {
       for (int seed = 0; seed < 100; seed++) {
         String inBrowser =
             chromium.evaluate("call('collections', '" + kind + "', " + seed + ")").asText();
-        assertThat(inBrowser).as(kind + " " + seed).isEqualTo(CollectionsProbe.walk(kind, seed));
+        assertThat(inBrowser).as(kind + " " + seed).isEqualTo(CollectionsFuzzer.walk(kind, seed));
       }
     }
   }

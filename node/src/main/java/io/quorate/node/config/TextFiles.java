@@ -54,7 +54,7 @@ public final class TextFiles {
     if (mark.bytes() == 0 && encoding != null) {
       charset = encoding;
     }
-    return new StrictReader(in, start, mark.bytes(), charset, name, advice);
+    return new StrictCharsetReader(in, start, mark.bytes(), charset, name, advice);
   }
 
   private static void refuseArchives(byte[] start, String name) {

@@ -16,8 +16,8 @@ import io.quorate.disk.files.LogFiles;
 import io.quorate.disk.files.LogWriteBatch;
 import io.quorate.disk.files.MetadataRecord;
 import io.quorate.disk.segments.SegmentCorruptor;
-import io.quorate.sim.contract.LogDisk;
-import io.quorate.sim.contract.SnapshotDisk;
+import io.quorate.sim.contract.LogStoreHarness;
+import io.quorate.sim.contract.SnapshotStoreHarness;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -148,7 +148,7 @@ final class DiskFixtures {
   }
 
   /** A log on a real disk. */
-  static final class LogFixtureDisk implements LogDisk {
+  static final class LogFixtureDisk implements LogStoreHarness {
     private final Path path;
     private final LogKind kind;
     private long crashes;
@@ -166,7 +166,7 @@ final class DiskFixtures {
 
     /** Returns a crash image. A segment log also gets a torn write at its end. */
     @Override
-    public Optional<LogDisk> crashCopy() throws IOException {
+    public Optional<LogStoreHarness> crashCopy() throws IOException {
       Path crashed = copy(path);
       if (kind == LogKind.SEGMENTS) {
         SegmentCorruptor.tear(crashed.resolve("log"), DiskFixtures.size(crashed) + crashes++);
@@ -272,7 +272,7 @@ final class DiskFixtures {
   }
 
   /** Snapshots on a real disk. */
-  static final class SnapshotFixtureDisk implements SnapshotDisk {
+  static final class SnapshotFixtureDisk implements SnapshotStoreHarness {
     private final Path path;
     private @Nullable DataDirectory directory;
 
@@ -290,7 +290,7 @@ final class DiskFixtures {
     }
 
     @Override
-    public Optional<SnapshotDisk> crashCopy() throws IOException {
+    public Optional<SnapshotStoreHarness> crashCopy() throws IOException {
       return Optional.of(new SnapshotFixtureDisk(copy(path)));
     }
 

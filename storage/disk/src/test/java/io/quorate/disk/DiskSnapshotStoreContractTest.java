@@ -2,13 +2,13 @@
 
 package io.quorate.disk;
 
-import io.quorate.sim.contract.SnapshotDisk;
 import io.quorate.sim.contract.SnapshotStoreContract;
+import io.quorate.sim.contract.SnapshotStoreHarness;
 import java.io.IOException;
 
 final class DiskSnapshotStoreContractTest extends SnapshotStoreContract {
   @Override
-  public SnapshotDisk snapshotDisk() throws IOException {
+  public SnapshotStoreHarness snapshotDisk() throws IOException {
     return new DiskFixtures.SnapshotFixtureDisk(DiskFixtures.fresh());
   }
 }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.Memory;
 import io.quorate.core.port.LogStore;
-import io.quorate.sim.contract.LogDisk;
 import io.quorate.sim.contract.LogFixture;
+import io.quorate.sim.contract.LogStoreHarness;
 import io.quorate.sim.mutant.SourceMutant;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +31,7 @@ final class InterruptedRecoveryTest {
 
   static void crashAfterTheRepair(LogKind kind) throws IOException {
     Path path = DiskFixtures.fresh();
-    try (LogDisk disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
+    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
       LogFixture log = LogFixture.empty();
       replaceFrom(disk, log, 1, 1);
       disk.rememberLog();
@@ -48,7 +48,7 @@ final class InterruptedRecoveryTest {
   @Test
   void aCrashBeforeTheRecoveryDoesNotHideALostMarker() throws IOException {
     Path path = DiskFixtures.fresh();
-    try (LogDisk disk = new DiskFixtures.LogFixtureDisk(path, LogKind.SEGMENTS)) {
+    try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, LogKind.SEGMENTS)) {
       replaceFrom(disk, LogFixture.empty(), 1, 1);
       Files.delete(path.resolve("marker"));
 
@@ -81,7 +81,7 @@ final class InterruptedRecoveryTest {
         .contains("after the crash");
   }
 
-  private static void replaceFrom(LogDisk disk, LogFixture log, long slot, long epoch)
+  private static void replaceFrom(LogStoreHarness disk, LogFixture log, long slot, long epoch)
       throws IOException {
     byte[] hardState = {(byte) epoch};
     try (LogStore store = disk.open()) {
@@ -91,7 +91,7 @@ final class InterruptedRecoveryTest {
     }
   }
 
-  private static Memory memory(LogDisk disk) throws IOException {
+  private static Memory memory(LogStoreHarness disk) throws IOException {
     try (LogStore store = disk.open()) {
       return store.recover(null, 1).memory();
     }

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DurableFiles;
-import io.quorate.sim.contract.LogDisk;
 import io.quorate.sim.contract.LogStoreContract;
+import io.quorate.sim.contract.LogStoreHarness;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Nested;
@@ -19,7 +19,7 @@ final class RocksLogTest {
   @Nested
   final class Contract extends LogStoreContract {
     @Override
-    public LogDisk disk() throws IOException {
+    public LogStoreHarness disk() throws IOException {
       return new DiskFixtures.LogFixtureDisk(DiskFixtures.fresh(), LogKind.ROCKSDB);
     }
   }

@@ -6,9 +6,9 @@ import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.machine.CommandFailureTracker;
-import io.quorate.sim.machine.Diagnosis;
 import io.quorate.sim.machine.Draw;
 import io.quorate.sim.machine.MachineTestConfig;
+import io.quorate.sim.machine.StateMachineDefect;
 import io.quorate.sim.machine.StateMachineWorkload;
 import io.quorate.sim.machine.UpgradeSpec;
 import java.time.Duration;
@@ -233,12 +233,12 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   }
 
   private String report(SeedRun<M, C, Q> seedRun, SimResult failed) {
-    Diagnosis found = seedRun.last == null ? null : seedRun.last.diagnose();
+    StateMachineDefect found = seedRun.last == null ? null : seedRun.last.diagnose();
     SimResult smaller =
         new Minimiser(seedRun.simulation, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);
     SimResult reported = smaller.passed() ? failed : smaller; // the bug may be nondeterministic
-    Diagnosis again = seedRun.last == null ? null : seedRun.last.diagnose();
-    Diagnosis finding = again == null ? found : again;
+    StateMachineDefect again = seedRun.last == null ? null : seedRun.last.diagnose();
+    StateMachineDefect finding = again == null ? found : again;
     int clients = reported.plan().workload().clients();
     StringBuilder text = new StringBuilder();
     text.append(seedRun.simulation.backend()).append(", seed ").append(failed.plan().seed());

@@ -7,7 +7,7 @@ import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.fault.Fault;
-import io.quorate.sim.fault.FaultFamilies;
+import io.quorate.sim.fault.FaultScheduleGenerator;
 import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.objectstore.StoreOptions;
 import io.quorate.sim.oracle.Traits;
@@ -116,13 +116,14 @@ final class SwarmPlanGenerator {
       boolean selected = own.chance(0.4);
       long gap = own.logBetween(400 * MILLI, 20_000 * MILLI);
       boolean enabled =
-          named.contains(family) || (swarm && selected && !family.equals(FaultFamilies.UPGRADE));
+          named.contains(family)
+              || (swarm && selected && !family.equals(FaultScheduleGenerator.UPGRADE));
       if (enabled) {
         if (family.equals("log-rot")) {
           cluster = cluster.withLimits(scrubbed(cluster.limits(), root.child("scrub")));
         }
         schedule.addAll(
-            FaultFamilies.generate(
+            FaultScheduleGenerator.generate(
                 family, new SimRandom(seed), nodes, workload.clients(), gap, timeNanos));
       }
     }
@@ -165,15 +166,15 @@ final class SwarmPlanGenerator {
   }
 
   private static List<String> families(StorageModel storageModel) {
-    List<String> families = new ArrayList<>(FaultFamilies.ALL);
+    List<String> families = new ArrayList<>(FaultScheduleGenerator.ALL);
     if (storageModel == StorageModel.STORE) {
-      families.addAll(FaultFamilies.STORE);
-      families.addAll(FaultFamilies.CHANGING);
+      families.addAll(FaultScheduleGenerator.STORE);
+      families.addAll(FaultScheduleGenerator.CHANGING);
     } else if (storageModel == StorageModel.REPAIRED) {
-      families.addAll(FaultFamilies.REPAIRED);
-      families.addAll(FaultFamilies.CHANGING);
+      families.addAll(FaultScheduleGenerator.REPAIRED);
+      families.addAll(FaultScheduleGenerator.CHANGING);
     }
-    families.add(FaultFamilies.UPGRADE);
+    families.add(FaultScheduleGenerator.UPGRADE);
     return families;
   }
 

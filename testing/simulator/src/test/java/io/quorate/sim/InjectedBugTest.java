@@ -5,8 +5,8 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.toy.FixedLeaderBackend;
-import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
+import io.quorate.sim.fake.FixedLeaderBackend;
+import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -5,9 +5,9 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.fake.FixedLeaderBackend;
+import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.fault.Fault;
-import io.quorate.sim.toy.FixedLeaderBackend;
-import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ package io.quorate.grpc.codec;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.quorate.core.protocol.Refusal;
-import io.quorate.grpc.DrainLoop;
+import io.quorate.grpc.SerializingStreamWriter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
@@ -54,7 +54,8 @@ public final class RecordSender {
   private final FrameSink wire;
   private final int frameBytes;
   private final long bytesMax;
-  private final DrainLoop writer = new DrainLoop(this::turn, this::abort);
+  private final SerializingStreamWriter writer =
+      new SerializingStreamWriter(this::turn, this::abort);
   private final ReentrantLock lock = new ReentrantLock();
 
   // Guarded by the lock.

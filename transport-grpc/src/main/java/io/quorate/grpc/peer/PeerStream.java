@@ -4,7 +4,7 @@ package io.quorate.grpc.peer;
 
 import io.grpc.Status;
 import io.quorate.core.port.MessageCodec.WireMessage;
-import io.quorate.grpc.DrainLoop;
+import io.quorate.grpc.SerializingStreamWriter;
 import io.quorate.grpc.codec.PeerFrame;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,7 +60,8 @@ final class PeerStream {
   private final Queue<WireMessage> priorityQueue = new ConcurrentLinkedQueue<>();
   private final AtomicLong priorityBytes = new AtomicLong();
   private volatile @Nullable StreamAdapter priorityStream;
-  private final DrainLoop writer = new DrainLoop(this::turn, this::abort);
+  private final SerializingStreamWriter writer =
+      new SerializingStreamWriter(this::turn, this::abort);
   private volatile @Nullable Executor loop;
   private volatile PeerFrame.@Nullable Hello hello;
   private volatile @Nullable Status closing;

@@ -12,7 +12,7 @@ import io.quorate.grpc.server.GrpcServer;
 import io.quorate.grpc.server.ServerConfig;
 import io.quorate.sim.contract.FreePorts;
 import io.quorate.sim.contract.TransportContract;
-import io.quorate.sim.contract.TransportNetwork;
+import io.quorate.sim.contract.TransportHarness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,11 +24,11 @@ import java.util.UUID;
 final class GrpcTransportContractTest extends TransportContract {
 
   @Override
-  public TransportNetwork network() throws IOException {
+  public TransportHarness network() throws IOException {
     return new LoopbackNetwork();
   }
 
-  private static final class LoopbackNetwork implements TransportNetwork {
+  private static final class LoopbackNetwork implements TransportHarness {
     private static final GroupId GROUP = GroupId.of("contract");
 
     private final SortedMap<NodeId, Endpoint> members = new TreeMap<>();

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.QuiescenceTracker;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage.PreVote;
 import io.quorate.raft.message.RaftMessage.PreVoteReply;
@@ -154,7 +154,7 @@ public final class LeaderElection {
       timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);
     }
     heardTerm = log.term();
-    long pause = Math.min(pauseNanos, Quiescence.MAX_PAUSE.toNanos());
+    long pause = Math.min(pauseNanos, QuiescenceTracker.MAX_PAUSE.toNanos());
     heardNanos = now.monotonicNanos() + pause;
     unanswered = 0;
     state.contact(heardNanos);

@@ -13,10 +13,10 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.quorum.Followers;
-import io.quorate.core.quorum.Heartbeats;
-import io.quorate.core.quorum.LeaderDuties;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.FollowerTracker;
+import io.quorate.core.quorum.HeartbeatScheduler;
+import io.quorate.core.quorum.LeaderCoordinator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.core.quorum.SnapshotTransfer;
 import io.quorate.raft.RaftConfig;
 import io.quorate.raft.message.RaftMessage.AppendEntries;
@@ -34,14 +34,17 @@ import org.jspecify.annotations.Nullable;
 public final class Replicator {
   private final RaftConfig config;
   private final RaftLog log;
-  private final Followers<Progress> followers;
-  private final Heartbeats heartbeats;
-  private final LoadIdGenerator loads;
+  private final FollowerTracker<Progress> followers;
+  private final HeartbeatScheduler heartbeats;
+  private final LogReadIdGenerator loads;
   private @Nullable AppendEntries lastBuilt;
 
   /** Creates a replicator that has no followers until {@link #follow} is called. */
   public Replicator(
-      RaftConfig config, RaftLog log, LeaderDuties<Progress> duties, LoadIdGenerator loads) {
+      RaftConfig config,
+      RaftLog log,
+      LeaderCoordinator<Progress> duties,
+      LogReadIdGenerator loads) {
     this.config = config;
     this.log = log;
     this.followers = duties.followers();

@@ -47,7 +47,7 @@ public final class RootReader {
   private final RootListener watcher;
   private List<ReadCallback> queued = new ArrayList<>();
   private List<ReadCallback> waiting = new ArrayList<>();
-  private final FaultConfirmation confirmation = new FaultConfirmation();
+  private final FatalErrorVerifier confirmation = new FatalErrorVerifier();
   private boolean inFlight;
   private long sends;
   private long firstSend;

@@ -15,7 +15,7 @@ import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.IncarnationTable;
 import io.quorate.vsr.protocol.log.VsrLog;
 import io.quorate.vsr.protocol.viewchange.SoftState;
-import io.quorate.vsr.protocol.viewchange.Status;
+import io.quorate.vsr.protocol.viewchange.ViewStatus;
 import java.util.List;
 import java.util.TreeMap;
 
@@ -90,8 +90,8 @@ public final class DiskLossRecovery {
    */
   public boolean onRecovery(NodeId from, Recovery request, boolean asPrimary, Effects out) {
     boolean healthy =
-        state.status() == Status.PRIMARY
-            || (state.status() == Status.BACKUP && log.lastNormalView() == log.view());
+        state.status() == ViewStatus.PRIMARY
+            || (state.status() == ViewStatus.BACKUP && log.lastNormalView() == log.view());
     if (!healthy || log.muted()) {
       out.trace(new Trace.Ignored(from, request.name(), "this replica is not in normal operation"));
       return false;

@@ -5,8 +5,8 @@ package io.quorate.vsr.protocol.statetransfer;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.protocol.Effects;
-import io.quorate.core.quorum.LoadIdGenerator;
 import io.quorate.core.quorum.LogCompactor;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
 
@@ -17,7 +17,7 @@ import java.util.List;
  */
 public final class CheckpointCompactor {
   private final VsrLog log;
-  private final LoadIdGenerator loads;
+  private final LogReadIdGenerator loads;
   private final LogCompactor compactor;
   private final long retainSlots;
   private long ofQuorum;
@@ -28,7 +28,7 @@ public final class CheckpointCompactor {
    *
    * @param retainSlots the number of ops to keep before the quorum's checkpoint
    */
-  public CheckpointCompactor(VsrLog log, LoadIdGenerator loads, long retainSlots) {
+  public CheckpointCompactor(VsrLog log, LogReadIdGenerator loads, long retainSlots) {
     this.log = log;
     this.loads = loads;
     this.compactor = new LogCompactor(log);

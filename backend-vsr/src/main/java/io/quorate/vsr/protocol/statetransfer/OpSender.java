@@ -7,7 +7,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.LogView;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Outgoing;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.vsr.message.VsrMessage.NewState;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /** Serves other replicas' requests for ops, from memory or from disk. */
 public final class OpSender {
   private final VsrLog log;
-  private final LoadIdGenerator loads;
+  private final LogReadIdGenerator loads;
   private final int bytesMax;
   private final TreeMap<NodeId, Long> loading = new TreeMap<>();
 
@@ -25,7 +25,7 @@ public final class OpSender {
    *
    * @param bytesMax the maximum size of the ops in one reply
    */
-  public OpSender(VsrLog log, LoadIdGenerator loads, int bytesMax) {
+  public OpSender(VsrLog log, LogReadIdGenerator loads, int bytesMax) {
     this.log = log;
     this.loads = loads;
     this.bytesMax = bytesMax;

@@ -91,7 +91,7 @@ final class DoViewChangeCollector {
   /** Adds this replica's own log once it is durable. Returns true if this call added it. */
   boolean addOwn() {
     boolean due =
-        state.status() == Status.VIEW_CHANGE
+        state.status() == ViewStatus.VIEW_CHANGE
             && group.leads(log.view())
             && log.lastNormalView() < log.view()
             && log.settled()
@@ -165,7 +165,7 @@ final class DoViewChangeCollector {
 
   /** Returns true if this replica has selected the log but has not yet started the view. */
   boolean completing() {
-    return chosen && state.status() == Status.VIEW_CHANGE;
+    return chosen && state.status() == ViewStatus.VIEW_CHANGE;
   }
 
   /** Returns true if the entire selected log is durable locally, so the view can start. */

@@ -7,7 +7,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.LostWritesMessage;
 import io.quorate.core.protocol.Trace;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.vsr.message.LogSummary;
 import io.quorate.vsr.protocol.log.VsrLog;
 import java.util.List;
@@ -29,11 +29,11 @@ final class LogInstaller {
   }
 
   private final VsrLog log;
-  private final LoadIdGenerator loads;
+  private final LogReadIdGenerator loads;
   private long loadId;
   private @Nullable Entry readBack;
 
-  LogInstaller(VsrLog log, LoadIdGenerator loads) {
+  LogInstaller(VsrLog log, LogReadIdGenerator loads) {
     this.log = log;
     this.loads = loads;
   }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** The status of a replica in its view. */
 public final class SoftState extends VolatileState {
 
-  private Status status = Status.VIEW_CHANGE;
+  private ViewStatus status = ViewStatus.VIEW_CHANGE;
 
   /** Creates the state of a replica that has not joined a view yet. */
   public SoftState(NodeId self) {
@@ -18,7 +18,7 @@ public final class SoftState extends VolatileState {
   }
 
   /** Returns the current status. */
-  public Status status() {
+  public ViewStatus status() {
     return status;
   }
 
@@ -33,8 +33,8 @@ public final class SoftState extends VolatileState {
   }
 
   /** Changes the status. */
-  public void become(Status next, @Nullable NodeId nextPrimary, String why) {
-    changePhase(next == Status.PRIMARY, nextPrimary, why);
+  public void become(ViewStatus next, @Nullable NodeId nextPrimary, String why) {
+    changePhase(next == ViewStatus.PRIMARY, nextPrimary, why);
     status = next;
   }
 }

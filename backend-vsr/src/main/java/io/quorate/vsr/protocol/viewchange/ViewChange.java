@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.LoadIdGenerator;
+import io.quorate.core.quorum.LogReadIdGenerator;
 import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.message.VsrMessage;
 import io.quorate.vsr.message.VsrMessage.DoViewChange;
@@ -53,7 +53,7 @@ public final class ViewChange {
       VsrLog log,
       ReplicaGroup group,
       SoftState state,
-      LoadIdGenerator loads,
+      LogReadIdGenerator loads,
       AdaptiveTimeout timeout,
       RandomGenerator random) {
     this.log = log;
@@ -83,7 +83,7 @@ public final class ViewChange {
                   + " log");
       announce(out);
     } else if (log.lastNormalView() < log.view()) {
-      state.become(Status.VIEW_CHANGE, null, "restarted during a view change");
+      state.become(ViewStatus.VIEW_CHANGE, null, "restarted during a view change");
       announce(out);
       sendLog(now);
     } else if (group.leads(log.view())) {
@@ -91,13 +91,13 @@ public final class ViewChange {
       // Rule: Never lead a view twice.
       stepDown("restarted as the primary of view " + log.view(), now, out);
     } else {
-      state.become(Status.BACKUP, null, "restarted as a backup");
+      state.become(ViewStatus.BACKUP, null, "restarted as a backup");
       announce(out);
     }
   }
 
-  private Status mutedStatus() {
-    return log.incarnations().diskLost() ? Status.RECOVERING : Status.RECOVERING_HEAD;
+  private ViewStatus mutedStatus() {
+    return log.incarnations().diskLost() ? ViewStatus.RECOVERING : ViewStatus.RECOVERING_HEAD;
   }
 
   /** Updates the reported status and reason of a recovering replica. */
@@ -111,7 +111,7 @@ public final class ViewChange {
   /** Returns when {@link #onTick} is due. */
   public long deadlineNanos() {
     long due = Math.min(resendNanos, lease.deadlineNanos());
-    return state.status() == Status.PRIMARY ? due : Math.min(due, timer.deadlineNanos());
+    return state.status() == ViewStatus.PRIMARY ? due : Math.min(due, timer.deadlineNanos());
   }
 
   /** Handles the view-change timeout, lease expiry and retransmissions. */
@@ -121,10 +121,10 @@ public final class ViewChange {
     if (later != 0) {
       enter(later, "a peer is in view " + later, now, out);
     }
-    if (state.status() == Status.BACKUP) {
+    if (state.status() == ViewStatus.BACKUP) {
       timer.extendAfterProcessPause(now);
     }
-    if (nowNanos >= timer.deadlineNanos() && state.status() != Status.PRIMARY) {
+    if (nowNanos >= timer.deadlineNanos() && state.status() != ViewStatus.PRIMARY) {
       timer.restart(now);
       if (!log.muted() && group.isVoter(group.self())) {
         out.trace(
@@ -138,7 +138,7 @@ public final class ViewChange {
       if (campaign > log.view()) {
         propose(campaign, now, out);
       }
-      if (state.status() == Status.VIEW_CHANGE && log.lastNormalView() < log.view()) {
+      if (state.status() == ViewStatus.VIEW_CHANGE && log.lastNormalView() < log.view()) {
         sendLogAgain(now, out);
       }
     }
@@ -146,7 +146,7 @@ public final class ViewChange {
 
   /** Handles a closed connection, which may indicate that the primary has died. */
   public void onDisconnected(NodeId peer, Now now) {
-    if (state.status() == Status.BACKUP && peer.equals(state.primary())) {
+    if (state.status() == ViewStatus.BACKUP && peer.equals(state.primary())) {
       timer.onDisconnected(now);
     }
   }
@@ -156,7 +156,7 @@ public final class ViewChange {
    * may hold a lease.
    */
   public boolean postpones(NodeId from, VsrMessage message, Now now) {
-    return state.status() != Status.PRIMARY
+    return state.status() != ViewStatus.PRIMARY
         && lease.postpones(from, message, group.primaryOf(log.view()), now);
   }
 
@@ -176,7 +176,7 @@ public final class ViewChange {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     // A primary gives up its lease before it gives up leadership.
     boolean yields =
-        group.leads(log.view()) && (collector.gaveUp() || state.status() == Status.PRIMARY);
+        group.leads(log.view()) && (collector.gaveUp() || state.status() == ViewStatus.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
     for (NodeId other : group.otherVoters()) {
       log.send(new Outgoing(other, vote), out);
@@ -208,7 +208,7 @@ public final class ViewChange {
     votes.record(from, vote.proposed(), now.monotonicNanos());
     boolean willing =
         (vote.yields() && from.equals(group.primaryOf(log.view())))
-            || (state.status() != Status.PRIMARY && timer.isQuiet(now));
+            || (state.status() != ViewStatus.PRIMARY && timer.isQuiet(now));
     if (willing && campaign != vote.proposed() && vote.proposed() > campaign) {
       propose(vote.proposed(), now, out);
     } else {
@@ -231,7 +231,7 @@ public final class ViewChange {
     installer.reset();
     collector.reset();
     timer.onView(now);
-    state.become(log.muted() ? mutedStatus() : Status.VIEW_CHANGE, null, why);
+    state.become(log.muted() ? mutedStatus() : ViewStatus.VIEW_CHANGE, null, why);
     announce(out);
     if (!log.muted()) {
       sendLog(now);
@@ -240,7 +240,7 @@ public final class ViewChange {
 
   /** Steps down as primary and proposes the next view, because a view has only one primary. */
   public void stepDown(String why, Now now, Effects out) {
-    state.become(Status.VIEW_CHANGE, null, why);
+    state.become(ViewStatus.VIEW_CHANGE, null, why);
     announce(out);
     timer.restart(now);
     collector.giveUp();
@@ -260,7 +260,7 @@ public final class ViewChange {
         log.view());
     withdraw();
     lease.renew(now);
-    if (state.status() == Status.BACKUP) {
+    if (state.status() == ViewStatus.BACKUP) {
       timer.resetBackoff();
     }
     timer.onPrimaryContact(log.view(), pauseNanos, now);
@@ -357,7 +357,7 @@ public final class ViewChange {
     withdraw();
     timer.resetBackoff();
     collector.end();
-    state.become(Status.PRIMARY, group.self(), "installed the log of view " + log.view());
+    state.become(ViewStatus.PRIMARY, group.self(), "installed the log of view " + log.view());
     announce(out);
   }
 
@@ -375,7 +375,7 @@ public final class ViewChange {
   /** Becomes a backup. The local log must be a prefix of the view's log. */
   public void follow(NodeId primary, String why, Now now, Effects out) {
     resendNanos = Long.MAX_VALUE;
-    state.become(Status.BACKUP, primary, why);
+    state.become(ViewStatus.BACKUP, primary, why);
     timer.follow(now);
     announce(out);
   }

@@ -4,7 +4,7 @@ package io.quorate.vsr.protocol.viewchange;
 
 import io.quorate.core.protocol.Now;
 import io.quorate.core.quorum.AdaptiveTimeout;
-import io.quorate.core.quorum.Quiescence;
+import io.quorate.core.quorum.QuiescenceTracker;
 import io.quorate.vsr.VsrConfig;
 import java.util.random.RandomGenerator;
 
@@ -94,7 +94,7 @@ final class ViewChangeTimer {
    * @param pauseNanos the extra delay before the primary's next heartbeat
    */
   void onPrimaryContact(long view, long pauseNanos, Now now) {
-    long pause = Math.min(pauseNanos, Quiescence.MAX_PAUSE.toNanos());
+    long pause = Math.min(pauseNanos, QuiescenceTracker.MAX_PAUSE.toNanos());
     quietSinceNanos = now.monotonicNanos() + pause;
     if (heardView == view) {
       timeout.recordHeartbeat(now.monotonicNanos() - heardNanos, now);

@@ -11,10 +11,10 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.ContenderFailure;
 import io.quorate.bench.compare.GroupSetup;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
+import io.quorate.bench.compare.RunFailedException;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +105,7 @@ public final class AeronContender implements Contender {
       return replica;
     } catch (RuntimeException e) {
       replica.abort().join();
-      throw new ContenderFailure("Aeron replica n" + node + " cannot start: " + e, e);
+      throw new RunFailedException("Aeron replica n" + node + " cannot start: " + e, e);
     }
   }
 
@@ -193,7 +193,7 @@ public final class AeronContender implements Contender {
   /** Checks for the JVM flag that Aeron's Agrona library needs for memory access. */
   private static void requireAddOpens() {
     if (!Object.class.getModule().isOpen("jdk.internal.misc", AeronContender.class.getModule())) {
-      throw new ContenderFailure(
+      throw new RunFailedException(
           "Aeron needs a JVM with --add-opens java.base/jdk.internal.misc=ALL-UNNAMED. Add this"
               + " flag, or use the ./quorate launcher");
     }

@@ -15,10 +15,10 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.RpcFactoryHelper;
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.ContenderFailure;
 import io.quorate.bench.compare.GroupSetup;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
+import io.quorate.bench.compare.RunFailedException;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -101,7 +101,7 @@ public final class JraftContender implements Contender {
     service.getRpcServer().registerProcessor(new RequestProcessor(service::getRaftNode, machine));
     Node raft = service.start();
     if (raft == null) {
-      throw new ContenderFailure("SOFAJRaft replica n" + node + " cannot start");
+      throw new RunFailedException("SOFAJRaft replica n" + node + " cannot start");
     }
     return new JraftReplica(service, raft, machine);
   }

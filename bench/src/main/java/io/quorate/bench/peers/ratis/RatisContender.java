@@ -4,10 +4,10 @@ package io.quorate.bench.peers.ratis;
 
 import io.quorate.bench.compare.Contender;
 import io.quorate.bench.compare.ContenderDescription;
-import io.quorate.bench.compare.ContenderFailure;
 import io.quorate.bench.compare.GroupSetup;
 import io.quorate.bench.compare.LoadClient;
 import io.quorate.bench.compare.Replica;
+import io.quorate.bench.compare.RunFailedException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,7 +83,7 @@ public final class RatisContender implements Contender {
       server.start();
       return new RatisReplica(server, group.getGroupId(), machine);
     } catch (IOException e) {
-      throw new ContenderFailure("Ratis replica n" + node + " cannot start: " + e, e);
+      throw new RunFailedException("Ratis replica n" + node + " cannot start: " + e, e);
     }
   }
 

@@ -9,7 +9,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import java.util.function.BiConsumer;
 import org.slf4j.Logger;
@@ -31,7 +31,7 @@ public final class ApplyLoop implements Actor {
   private final SnapshotManager snapshots;
   private final ReplyBuffer replies;
   private final LoopQueue loop;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final BiConsumer<Task.Request, Now> requests = this::serve;
 
   public ApplyLoop(
@@ -44,7 +44,7 @@ public final class ApplyLoop implements Actor {
       SnapshotManager snapshots,
       ReplyBuffer replies,
       LoopQueue loop,
-      HaltSwitch halt) {
+      HaltController halt) {
     this.backlog = backlog;
     this.applier = applier;
     this.reads = reads;

@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.runtime.shared.ReadCall;
+import io.quorate.core.runtime.shared.PendingReadRequest;
 import io.quorate.core.time.ConsensusClock;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -22,7 +22,7 @@ import java.util.List;
  * apply loop.
  */
 public final class QueryExecutor {
-  private record PendingRead(ReadCall call, ReadCall.Preconditions terms) {}
+  private record PendingRead(PendingReadRequest call, PendingReadRequest.Preconditions terms) {}
 
   private final Applier applier;
   private final int waitingMax;
@@ -51,8 +51,8 @@ public final class QueryExecutor {
   }
 
   /** Serves or queues newly arrived reads. */
-  void add(List<ReadCall> calls, ReadCall.Preconditions terms) {
-    for (ReadCall call : calls) {
+  void add(List<PendingReadRequest> calls, PendingReadRequest.Preconditions terms) {
+    for (PendingReadRequest call : calls) {
       if (isReached(terms)) {
         serve(call, terms);
       } else if (waiting.size() < waitingMax) {
@@ -90,12 +90,12 @@ public final class QueryExecutor {
     return first == null ? Long.MAX_VALUE : first.call.deadlineNanos();
   }
 
-  private boolean isReached(ReadCall.Preconditions terms) {
+  private boolean isReached(PendingReadRequest.Preconditions terms) {
     return applier.appliedSlot() >= terms.minSlot() && applier.appliedIndex() >= terms.minIndex();
   }
 
-  private void serve(ReadCall call, ReadCall.Preconditions terms) {
-    if (terms.freshUntilNanos() != ReadCall.NO_EXPIRY) {
+  private void serve(PendingReadRequest call, PendingReadRequest.Preconditions terms) {
+    if (terms.freshUntilNanos() != PendingReadRequest.NO_EXPIRY) {
       long nowNanos = clock.now().monotonicNanos();
       if (nowNanos - terms.freshUntilNanos() > 0) {
         resubmit(call, nowNanos);
@@ -122,7 +122,7 @@ public final class QueryExecutor {
    * Resubmits a read to the protocol because its confirmation is now older than the staleness
    * bound.
    */
-  private void resubmit(ReadCall call, long nowNanos) {
+  private void resubmit(PendingReadRequest call, long nowNanos) {
     if (call.deadlineNanos() - nowNanos <= 0) {
       refuse(
           call,
@@ -144,7 +144,7 @@ public final class QueryExecutor {
     }
   }
 
-  void refuse(ReadCall call, Refusal why) {
+  void refuse(PendingReadRequest call, Refusal why) {
     replies.refuse(call.sink(), call.tag(), why);
   }
 }

@@ -8,7 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.Divergence;
@@ -80,7 +80,7 @@ public final class ResultVerifier implements Actor {
   private final MajorityCheck check;
   private final Supplier<Configuration> voters;
   private final Supplier<RoleChange> role;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final Runnable onChange;
 
   /** Tasks submitted by other threads. Each task is called with the current time. */
@@ -124,7 +124,7 @@ public final class ResultVerifier implements Actor {
       int version,
       ResultHistory history,
       Supplier<RoleChange> role,
-      HaltSwitch halt,
+      HaltController halt,
       Runnable onChange) {
     this.enabled = setup.enabled();
     this.membersRegister = setup.membersRegister();

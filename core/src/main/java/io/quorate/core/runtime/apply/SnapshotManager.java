@@ -14,7 +14,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.snapshot.SnapshotDownload;
 import java.io.IOException;
 import java.io.InputStream;
@@ -65,7 +65,7 @@ public final class SnapshotManager {
     if (needs.checkpointsInLog() && applier.isCheckpointRequested()) {
       // Reset the counters even if this replica skips the checkpoint because its writer is busy.
       restart();
-      take(now, Replies.IGNORED, 0);
+      take(now, ReplyUtils.IGNORED, 0);
     }
   }
 
@@ -86,7 +86,7 @@ public final class SnapshotManager {
     boolean due =
         !needs.checkpointsInLog() && (bytes >= everyBytes || slots >= needs.snapshotEverySlots());
     if (!writer.busy() && (due || isRetryDue(lowSpace, failed, now))) {
-      take(now, Replies.IGNORED, 0);
+      take(now, ReplyUtils.IGNORED, 0);
     }
     return isWorthwhile(lowSpace, failed)
         ? Math.max(retryNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
@@ -116,9 +116,10 @@ public final class SnapshotManager {
 
   void take(Now now, ReplySink sink, long tag) {
     if (writer.busy()) {
-      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownload.IN_PROGRESS));
+      ReplyUtils.refuse(
+          sink, tag, Refusal.of(RefusalCode.OVERLOADED, SnapshotDownload.IN_PROGRESS));
     } else if (applier.appliedSlot() == 0) {
-      Replies.refuse(
+      ReplyUtils.refuse(
           sink,
           tag,
           Refusal.of(RefusalCode.NOT_READY, "this replica has not applied any entries yet"));

@@ -16,9 +16,9 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.io.IOException;
@@ -45,7 +45,7 @@ public final class SnapshotWriter implements Actor {
   private final NodeId self;
   private final SnapshotLeases leases;
   private final int keep;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final ConsensusMetrics metrics;
   private final DiskMonitor disk;
   private final LoopQueue loop;
@@ -58,7 +58,7 @@ public final class SnapshotWriter implements Actor {
       SnapshotLeases leases,
       NodeId self,
       int keep,
-      HaltSwitch halt,
+      HaltController halt,
       ConsensusMetrics metrics,
       DiskMonitor disk,
       ResultVerifier verifier) {
@@ -117,16 +117,16 @@ public final class SnapshotWriter implements Actor {
     } catch (NoSpace | SnapshotFailedException e) {
       recordFailure(e);
       request.set(null);
-      Replies.refuse(
+      ReplyUtils.refuse(
           work.sink, work.tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(e.getMessage())));
       return Long.MAX_VALUE;
     } catch (RuntimeException e) {
       request.set(null);
-      Replies.refuse(
+      ReplyUtils.refuse(
           work.sink, work.tag, Refusal.of(RefusalCode.HALTED, String.valueOf(e.getMessage())));
       throw e;
     }
-    Replies.done(work.sink, work.tag, saved.lastIndex(), saved.epoch(), new byte[0]);
+    ReplyUtils.done(work.sink, work.tag, saved.lastIndex(), saved.epoch(), new byte[0]);
     return Long.MAX_VALUE;
   }
 
@@ -175,7 +175,7 @@ public final class SnapshotWriter implements Actor {
   /** Reports that the state could not be captured. Called by the apply loop. */
   void refuse(SnapshotFailedException failure, ReplySink sink, long tag) {
     recordFailure(failure);
-    Replies.refuse(
+    ReplyUtils.refuse(
         sink, tag, Refusal.of(RefusalCode.OVERLOADED, String.valueOf(failure.getMessage())));
   }
 
@@ -199,7 +199,7 @@ public final class SnapshotWriter implements Actor {
     Request left = request.getAndSet(null);
     if (left != null) {
       left.capture.close();
-      Replies.refuse(left.sink, left.tag, halt.refusal());
+      ReplyUtils.refuse(left.sink, left.tag, halt.refusal());
     }
   }
 

@@ -7,7 +7,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
 import io.quorate.api.RoleChange;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -66,7 +66,7 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
 
   private boolean confirmLeadership() throws Exception {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
-    replica.ask((outbox, now) -> NOTHING, Replies.onReply(answered::complete));
+    replica.ask((outbox, now) -> NOTHING, ReplyUtils.onReply(answered::complete));
     return answered.get();
   }
 

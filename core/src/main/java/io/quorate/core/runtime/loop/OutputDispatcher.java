@@ -20,11 +20,11 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Trace;
 import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
-import io.quorate.core.runtime.shared.ReadCall;
+import io.quorate.core.runtime.shared.PendingReadRequest;
 import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogWriter;
 import java.util.List;
@@ -40,7 +40,7 @@ public final class OutputDispatcher implements Effects {
   private final ObjectStore objects;
   private final PeerSender sender;
   private final MembershipTracker group;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final ReplicaObserver observer;
   private final Runnable onRole;
 
@@ -59,7 +59,7 @@ public final class OutputDispatcher implements Effects {
       ObjectStore objects,
       PeerSender sender,
       MembershipTracker group,
-      HaltSwitch halt,
+      HaltController halt,
       ReplicaObserver observer,
       Runnable onRole) {
     this.loop = loop;
@@ -157,7 +157,7 @@ public final class OutputDispatcher implements Effects {
 
   @Override
   public void answer(long readId, long slot) {
-    calls.answerReads(readId, slot, ReadCall.NO_EXPIRY);
+    calls.answerReads(readId, slot, PendingReadRequest.NO_EXPIRY);
   }
 
   @Override

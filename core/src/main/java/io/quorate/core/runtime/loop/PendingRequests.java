@@ -16,8 +16,8 @@ import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
-import io.quorate.core.runtime.shared.ReadCall;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.PendingReadRequest;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,11 +37,11 @@ public final class PendingRequests {
   private final ApplyQueue apply;
   private final Duration readTimeout;
   private final ConsensusMetrics metrics;
-  private final Map<Long, List<ReadCall>> reads = new LinkedHashMap<>();
+  private final Map<Long, List<PendingReadRequest>> reads = new LinkedHashMap<>();
   private final Map<Long, AdminCall> admins = new HashMap<>();
 
   /** Reads that are waiting for a leader to be elected. */
-  private final List<ReadCall> heldReads = new ArrayList<>();
+  private final List<PendingReadRequest> heldReads = new ArrayList<>();
 
   private long nextId = 1;
   private int adminsGathered;
@@ -80,13 +80,13 @@ public final class PendingRequests {
     if (readsGathered == 0 && heldReads.isEmpty()) {
       return false;
     }
-    Map<ReadConsistency, List<ReadCall>> groups = new LinkedHashMap<>();
+    Map<ReadConsistency, List<PendingReadRequest>> groups = new LinkedHashMap<>();
     if (!held && !heldReads.isEmpty()) {
       heldReads.forEach(call -> addToGroup(call, groups));
       heldReads.clear();
     }
     for (int left = Math.min(readsGathered, READS_PER_TURN_MAX); left > 0; left--) {
-      ReadCall call = requireNonNull(queue.reads.poll());
+      PendingReadRequest call = requireNonNull(queue.reads.poll());
       if (held && !(call.consistency() instanceof ReadConsistency.Bounded)) {
         heldReads.add(call);
       } else {
@@ -102,20 +102,22 @@ public final class PendingRequests {
     return readsGathered > READS_PER_TURN_MAX;
   }
 
-  private static void addToGroup(ReadCall call, Map<ReadConsistency, List<ReadCall>> groups) {
+  private static void addToGroup(
+      PendingReadRequest call, Map<ReadConsistency, List<PendingReadRequest>> groups) {
     groups.computeIfAbsent(call.consistency(), mode -> new ArrayList<>()).add(call);
   }
 
   /** Lets the reads be served from the state at {@code slot}, until the given time. */
   void answerReads(long readId, long slot, long freshUntilNanos) {
-    List<ReadCall> group = reads.remove(readId);
+    List<PendingReadRequest> group = reads.remove(readId);
     if (group != null) { // Skip reads that have already timed out.
-      apply.offer(new Task.Reads(group, new ReadCall.Preconditions(slot, 0, freshUntilNanos)));
+      apply.offer(
+          new Task.Reads(group, new PendingReadRequest.Preconditions(slot, 0, freshUntilNanos)));
     }
   }
 
   void refuseReads(long readId, Refusal why) {
-    List<ReadCall> group = reads.remove(readId);
+    List<PendingReadRequest> group = reads.remove(readId);
     if (group != null) {
       refuse(group, why);
     }
@@ -124,16 +126,16 @@ public final class PendingRequests {
   void completeAdmin(long requestId, long epoch, @Nullable Refusal why) {
     AdminCall call = admins.remove(requestId);
     if (call != null && why != null) {
-      Replies.refuse(call.sink(), call.tag(), why);
+      ReplyUtils.refuse(call.sink(), call.tag(), why);
     } else if (call != null) {
-      Replies.done(call.sink(), call.tag(), 0, epoch, new byte[0]);
+      ReplyUtils.done(call.sink(), call.tag(), 0, epoch, new byte[0]);
     }
   }
 
   /** Rejects the reads that have timed out, and returns the next read deadline. */
   long expireReads(Now now) {
     while (!reads.isEmpty()) {
-      Map.Entry<Long, List<ReadCall>> oldest = reads.entrySet().iterator().next();
+      Map.Entry<Long, List<PendingReadRequest>> oldest = reads.entrySet().iterator().next();
       long deadlineNanos = oldest.getValue().get(0).deadlineNanos();
       if (deadlineNanos > now.monotonicNanos()) {
         return deadlineNanos;
@@ -154,11 +156,11 @@ public final class PendingRequests {
   void refuseAll(Refusal why) {
     refuse(heldReads, why);
     heldReads.clear();
-    for (ReadCall call = queue.reads.poll(); call != null; call = queue.reads.poll()) {
+    for (PendingReadRequest call = queue.reads.poll(); call != null; call = queue.reads.poll()) {
       refuse(List.of(call), why);
     }
     for (AdminCall call = queue.admins.poll(); call != null; call = queue.admins.poll()) {
-      Replies.refuse(call.sink(), call.tag(), why);
+      ReplyUtils.refuse(call.sink(), call.tag(), why);
     }
     for (long readId : List.copyOf(reads.keySet())) {
       refuseReads(readId, why);
@@ -168,11 +170,11 @@ public final class PendingRequests {
     }
   }
 
-  private static void refuse(List<ReadCall> calls, Refusal why) {
-    for (ReadCall call : calls) {
+  private static void refuse(List<PendingReadRequest> calls, Refusal why) {
+    for (PendingReadRequest call : calls) {
       call.sink().refused(call.tag(), why);
     }
-    for (ReadCall call : calls) {
+    for (PendingReadRequest call : calls) {
       call.sink().flush();
     }
   }

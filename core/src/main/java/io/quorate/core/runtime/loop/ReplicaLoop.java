@@ -17,7 +17,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.time.ConsensusClock;
 
@@ -35,12 +35,12 @@ public final class ReplicaLoop implements Actor {
   private final OutputDispatcher out;
   private final PendingRequests calls;
   private final CommitPipeline commits;
-  private final Housekeeping housekeeping;
+  private final MaintenanceTasks housekeeping;
   private final ApplyProgress progress;
   private final DiskMonitor disk;
   private final ConsensusClock time;
-  private final HaltSwitch halt;
-  private final ElectionWait leaderWait = new ElectionWait();
+  private final HaltController halt;
+  private final ElectionCommandBuffer leaderWait = new ElectionCommandBuffer();
 
   private long appliedSeen;
   private boolean refused;
@@ -58,11 +58,11 @@ public final class ReplicaLoop implements Actor {
       OutputDispatcher out,
       PendingRequests calls,
       CommitPipeline commits,
-      Housekeeping housekeeping,
+      MaintenanceTasks housekeeping,
       ApplyProgress progress,
       DiskMonitor disk,
       ConsensusClock time,
-      HaltSwitch halt) {
+      HaltController halt) {
     this.core = core;
     this.queue = queue;
     this.out = out;

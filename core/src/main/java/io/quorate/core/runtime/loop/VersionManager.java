@@ -15,7 +15,7 @@ import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.session.VersionRows;
+import io.quorate.core.session.VersionRecords;
 import io.quorate.core.version.PeerVersions;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.List;
@@ -55,7 +55,7 @@ public final class VersionManager {
       ApplyProgress progress,
       Batcher batcher) {
     this.machine = machine;
-    this.version = Math.max(VersionRows.INITIAL, machine.version());
+    this.version = Math.max(VersionRecords.INITIAL, machine.version());
     this.automatic = automatic;
     // With an object store, a replica can become the leader before it has discovered all peers.
     this.startDelayNanos = onObjectStore ? RETRY_NANOS : 0;
@@ -179,7 +179,7 @@ public final class VersionManager {
   }
 
   private boolean propose(int next, @Nullable ReplySink sink, long tag) {
-    return batcher.tryPrepend(CommandKind.OPEN_SESSION, VersionRows.proposal(next), sink, tag);
+    return batcher.tryPrepend(CommandKind.OPEN_SESSION, VersionRecords.proposal(next), sink, tag);
   }
 
   private static boolean hasNoCommands(LogView log) {

@@ -23,10 +23,10 @@ import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task.Retry;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.IdentityTracker;
-import io.quorate.core.runtime.shared.Replies;
-import io.quorate.core.session.GroupIdRows;
+import io.quorate.core.runtime.shared.ReplyUtils;
+import io.quorate.core.session.GroupIdRecords;
 import io.quorate.core.session.OpenSession;
-import io.quorate.core.session.VersionRows;
+import io.quorate.core.session.VersionRecords;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
@@ -122,8 +122,8 @@ final class CommandHandler {
       refusal = identity.check(openedIn, session);
     }
     if (kind == CommandKind.OPEN_SESSION
-        && (GroupIdRows.isProposal(payload, offset, bytes)
-            || VersionRows.isProposal(payload, offset, bytes))) {
+        && (GroupIdRecords.isProposal(payload, offset, bytes)
+            || VersionRecords.isProposal(payload, offset, bytes))) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved. Use a random nonce");
     }
     if (kind == CommandKind.DIGEST) {
@@ -136,7 +136,7 @@ final class CommandHandler {
     if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
       // Do not log the command, because a group without effects may have replicas that do not
       // support them.
-      Replies.done(sink, tag, 0, 0, Outbox.noSuchEffect());
+      ReplyUtils.done(sink, tag, 0, 0, Outbox.noSuchEffect());
       return false;
     }
     if (refusal == null) {
@@ -177,7 +177,7 @@ final class CommandHandler {
     }
     if (refusal != null) {
       metrics.commandsRefused().increment();
-      Replies.refuse(sink, tag, refusal);
+      ReplyUtils.refuse(sink, tag, refusal);
       return false;
     }
     return true;

@@ -48,7 +48,7 @@ import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.runtime.apply.SnapshotWriter;
 import io.quorate.core.runtime.apply.TimerProposer;
 import io.quorate.core.runtime.loop.CommitPipeline;
-import io.quorate.core.runtime.loop.Housekeeping;
+import io.quorate.core.runtime.loop.MaintenanceTasks;
 import io.quorate.core.runtime.loop.OutputDispatcher;
 import io.quorate.core.runtime.loop.PendingRequests;
 import io.quorate.core.runtime.loop.ReplicaLoop;
@@ -57,12 +57,12 @@ import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
 import io.quorate.core.runtime.shared.PeerSender;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.LogReader;
 import io.quorate.core.runtime.storage.LogScrubber;
 import io.quorate.core.runtime.storage.LogWriter;
@@ -111,7 +111,7 @@ public final class Replica implements AutoCloseable {
       ApplyOptions applyOptions) {}
 
   private final Components parts;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final LoopQueue queue;
   private final OutputDispatcher effects;
   private final ReplicaLoop loop;
@@ -138,7 +138,7 @@ public final class Replica implements AutoCloseable {
     ConsensusMetrics metrics = parts.metrics();
     Clock clock = parts.clock();
     this.halt =
-        new HaltSwitch(
+        new HaltController(
             parts.observer(), (role, why) -> metrics.roles().ended(role, why, wallMillis(clock)));
     Seat seat = parts.seat();
     NodeId self = seat.self();
@@ -268,7 +268,7 @@ public final class Replica implements AutoCloseable {
     // The replica loop.
     ReplicaCore core = parts.backend().core(seat);
     var housekeeping =
-        new Housekeeping(progress, tasks, batcher, calls, disk, identity, versions, guard);
+        new MaintenanceTasks(progress, tasks, batcher, calls, disk, identity, versions, guard);
     loop =
         new ReplicaLoop(
             core, queue, effects, calls, commits, housekeeping, progress, disk, time, halt);
@@ -381,7 +381,7 @@ public final class Replica implements AutoCloseable {
         done.run();
         return;
       }
-      ReplySink sink = Replies.onReply(succeeded -> done.run());
+      ReplySink sink = ReplyUtils.onReply(succeeded -> done.run());
       if (batcher.tryPrepend(CommandKind.DIGEST, record.encode(), sink, 0)) {
         queue.wake();
       } else {

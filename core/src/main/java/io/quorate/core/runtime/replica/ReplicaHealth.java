@@ -17,7 +17,7 @@ import io.quorate.core.runtime.apply.ApplyGuard;
 import io.quorate.core.runtime.loop.ReplicaLoop;
 import io.quorate.core.runtime.shared.ApplyProgress;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
@@ -30,7 +30,7 @@ final class ReplicaHealth {
   private final String backend;
   private final ReplicaLoop loop;
   private final ApplyProgress progress;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final ApplyGuard guard;
   private final DiskMonitor disk;
   private final ReplicaStorage storage;
@@ -44,7 +44,7 @@ final class ReplicaHealth {
       String backend,
       ReplicaLoop loop,
       ApplyProgress progress,
-      HaltSwitch halt,
+      HaltController halt,
       ApplyGuard guard,
       DiskMonitor disk,
       ReplicaStorage storage,

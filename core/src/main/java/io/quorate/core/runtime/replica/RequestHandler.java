@@ -22,8 +22,8 @@ import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.ApplyQueue.Task;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.runtime.shared.ReadCall;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.PendingReadRequest;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.snapshot.SnapshotDownload;
 import io.quorate.core.version.UpgradeRequest;
@@ -114,7 +114,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
   /** Sends the refusal if it is not null. Returns true if a refusal was sent. */
   private static boolean refused(@Nullable Refusal refusal, ReplySink sink, long tag) {
     if (refusal != null) {
-      Replies.refuse(sink, tag, refusal);
+      ReplyUtils.refuse(sink, tag, refusal);
     }
     return refusal != null;
   }
@@ -143,7 +143,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         }
       }
     } catch (IllegalArgumentException e) {
-      Replies.refuse(
+      ReplyUtils.refuse(
           sink, tag, Refusal.of(RefusalCode.UNSUPPORTED, String.valueOf(e.getMessage())));
     }
   }
@@ -174,15 +174,16 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
       return;
     }
     long deadline = clock.now().monotonicNanos() + readTimeout.toNanos();
-    ReadCall call = new ReadCall(consistency, query, question, sink, tag, deadline);
+    PendingReadRequest call =
+        new PendingReadRequest(consistency, query, question, sink, tag, deadline);
     if (consistency instanceof ReadConsistency.Local local) {
-      ReadCall.Preconditions terms =
-          new ReadCall.Preconditions(0, local.minIndex(), ReadCall.NO_EXPIRY);
+      PendingReadRequest.Preconditions terms =
+          new PendingReadRequest.Preconditions(0, local.minIndex(), PendingReadRequest.NO_EXPIRY);
       apply.offer(new Task.Reads(List.of(call), terms));
     } else if (queue.offerRead(call)) {
       wakeIfHalted();
     } else {
-      Replies.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
+      ReplyUtils.refuse(sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending reads"));
     }
   }
 
@@ -197,7 +198,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         apply.offer(new Task.TakeSnapshot(sink, tag));
       }
     } else if (!queue.offerAdmin(command, sink, tag)) {
-      Replies.refuse(
+      ReplyUtils.refuse(
           sink, tag, Refusal.of(RefusalCode.OVERLOADED, "too many pending admin requests"));
     }
   }

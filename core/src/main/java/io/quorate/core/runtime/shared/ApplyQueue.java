@@ -35,7 +35,8 @@ public final class ApplyQueue {
     /** A call that does not change the state. */
     sealed interface Request extends Task {}
 
-    record Reads(List<ReadCall> calls, ReadCall.Preconditions terms) implements Request {}
+    record Reads(List<PendingReadRequest> calls, PendingReadRequest.Preconditions terms)
+        implements Request {}
 
     record Watch(WatchRequestQueue.WatchRequest question) implements Request {}
 

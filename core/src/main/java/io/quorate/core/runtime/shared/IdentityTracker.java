@@ -9,7 +9,7 @@ import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.session.GroupIdRows;
+import io.quorate.core.session.GroupIdRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +22,7 @@ public final class IdentityTracker implements ReplySink {
   private final Membership members;
   private final Batcher batcher;
   private final GroupIdentity candidate;
-  private volatile GroupIdRows rows = GroupIdRows.NONE;
+  private volatile GroupIdRecords rows = GroupIdRecords.NONE;
   private volatile boolean inFlight;
   private long retryNanos = Long.MIN_VALUE; // Confined to the replica's loop.
 
@@ -34,7 +34,7 @@ public final class IdentityTracker implements ReplySink {
 
   /** Records the group id rows after an entry or snapshot is applied. May block on disk I/O. */
   @SuppressWarnings("ReferenceEquality") // The instance changes only when the rows change.
-  public void applied(GroupIdRows latest) {
+  public void applied(GroupIdRecords latest) {
     if (latest != rows) {
       rows = latest;
       inFlight = false;
@@ -80,7 +80,7 @@ public final class IdentityTracker implements ReplySink {
   private synchronized void propose() {
     // Prefer the stored id to the candidate, so that the group keeps its id if a client closed the
     // reserved session.
-    byte[] payload = GroupIdRows.proposal(members.proposedIdentity());
+    byte[] payload = GroupIdRecords.proposal(members.proposedIdentity());
     if (!inFlight) {
       // Set the flag first, because another thread may reject the proposal immediately.
       inFlight = true;
@@ -98,7 +98,7 @@ public final class IdentityTracker implements ReplySink {
    * @return the refusal, or null if the command may be logged
    */
   public @Nullable Refusal check(GroupIdentity openedIn, long session) {
-    GroupIdRows known = rows;
+    GroupIdRecords known = rows;
     // Also accept the proposed id, because a client may receive its session before the applied id
     // is published here.
     boolean ours =

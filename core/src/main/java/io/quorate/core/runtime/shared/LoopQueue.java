@@ -32,7 +32,7 @@ public final class LoopQueue {
   public final MpscUnboundedAtomicArrayQueue<Event> reports =
       new MpscUnboundedAtomicArrayQueue<>(256);
 
-  public final MessagePassingQueue<ReadCall> reads;
+  public final MessagePassingQueue<PendingReadRequest> reads;
   public final MpscAtomicArrayQueue<AdminCall> admins = new MpscAtomicArrayQueue<>(64);
 
   private final ConsensusMetrics metrics;
@@ -87,7 +87,7 @@ public final class LoopQueue {
    * Queues a read, or returns false if the queue is full. The caller must then call {@link
    * #wake()}.
    */
-  public boolean offerRead(ReadCall call) {
+  public boolean offerRead(PendingReadRequest call) {
     return reads.offer(call);
   }
 

@@ -14,7 +14,7 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.CorruptionReporter;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.Waker;
 import java.util.List;
@@ -43,7 +43,7 @@ public final class LogReader implements Actor {
   private final LogStore log;
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final LoopQueue loop;
   private final CorruptionReporter corruption;
   private final SnapshotServer snapshotServer;
@@ -59,7 +59,7 @@ public final class LogReader implements Actor {
       LogStore log,
       SnapshotStore snapshots,
       SnapshotLeases leases,
-      HaltSwitch halt,
+      HaltController halt,
       LoopQueue loop,
       CorruptionReporter corruption,
       SnapshotServer snapshotServer,

@@ -10,7 +10,7 @@ import io.quorate.core.port.LogStore.DamagedEntries;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.runtime.shared.CorruptionReporter;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
@@ -27,7 +27,7 @@ public final class LogScrubber implements Actor {
   private final LogStore log;
   private final Supplier<ReplicaStatus> status;
   private final CorruptionReporter corruption;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final ConsensusMetrics metrics;
   private final long everyNanos;
   private boolean started;
@@ -39,7 +39,7 @@ public final class LogScrubber implements Actor {
       LogStore log,
       Supplier<ReplicaStatus> status,
       CorruptionReporter corruption,
-      HaltSwitch halt,
+      HaltController halt,
       ConsensusMetrics metrics,
       Duration every) {
     this.log = log;

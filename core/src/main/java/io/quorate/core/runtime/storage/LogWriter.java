@@ -14,7 +14,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.PeerSender;
 import io.quorate.core.runtime.shared.Waker;
@@ -43,7 +43,7 @@ public final class LogWriter implements Actor {
       new SpscUnboundedAtomicArrayQueue<>(256);
   private final LogStore store;
   private final PeerSender sender;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final ConsensusMetrics metrics;
   private final LoopQueue loop;
   private final ApplyQueue apply;
@@ -61,7 +61,7 @@ public final class LogWriter implements Actor {
   public LogWriter(
       LogStore store,
       PeerSender sender,
-      HaltSwitch halt,
+      HaltController halt,
       ConsensusMetrics metrics,
       LoopQueue loop,
       ApplyQueue apply,

@@ -8,7 +8,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.shared.DiskMonitor;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayDeque;
@@ -30,13 +30,13 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
   private final SnapshotStore store;
   private final DiskMonitor disk;
   private final Runnable wakeApplyLoop;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final List<SnapshotRef> deferred;
   private final ArrayDeque<SnapshotRef> pending; // guarded by this
   private @Nullable InputStream reading; // guarded by this
 
   public SnapshotScrubber(
-      SnapshotStore store, DiskMonitor disk, Runnable wakeApplyLoop, HaltSwitch halt) {
+      SnapshotStore store, DiskMonitor disk, Runnable wakeApplyLoop, HaltController halt) {
     this.store = store;
     this.disk = disk;
     this.wakeApplyLoop = wakeApplyLoop;

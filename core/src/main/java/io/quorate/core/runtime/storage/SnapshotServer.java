@@ -9,8 +9,8 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.runtime.shared.HaltSwitch;
-import io.quorate.core.runtime.shared.Replies;
+import io.quorate.core.runtime.shared.HaltController;
+import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.snapshot.SnapshotDownload;
 import java.util.ArrayDeque;
@@ -28,13 +28,13 @@ public final class SnapshotServer {
 
   private final SnapshotStore snapshots;
   private final SnapshotLeases leases;
-  private final HaltSwitch halt;
+  private final HaltController halt;
   private final ArrayDeque<Request> waiting = new ArrayDeque<>(); // Guarded by this.
 
   /** Wakes the log reader. */
   final Waker reader = new Waker();
 
-  public SnapshotServer(SnapshotStore snapshots, SnapshotLeases leases, HaltSwitch halt) {
+  public SnapshotServer(SnapshotStore snapshots, SnapshotLeases leases, HaltController halt) {
     this.snapshots = snapshots;
     this.leases = leases;
     this.halt = halt;
@@ -50,7 +50,7 @@ public final class SnapshotServer {
       }
     }
     if (!taken) {
-      Replies.refuse(
+      ReplyUtils.refuse(
           sink,
           tag,
           halt.halted()
@@ -75,15 +75,15 @@ public final class SnapshotServer {
     try {
       byte[] answer = answer(request.query, now);
       if (answer.length == 0) {
-        Replies.refuse(
+        ReplyUtils.refuse(
             request.sink,
             request.tag,
             Refusal.of(RefusalCode.NOT_READY, "the snapshot is no longer available"));
       } else {
-        Replies.done(request.sink, request.tag, 0, 0, answer);
+        ReplyUtils.done(request.sink, request.tag, 0, 0, answer);
       }
     } catch (StorageFault e) { // Not fatal: the store no longer lists this snapshot.
-      Replies.refuse(
+      ReplyUtils.refuse(
           request.sink,
           request.tag,
           Refusal.of(RefusalCode.NOT_READY, String.valueOf(e.getMessage())));
@@ -115,7 +115,7 @@ public final class SnapshotServer {
   /** Rejects all waiting requests after the replica has halted. */
   public void refuseEverything() {
     for (Request request = next(); request != null; request = next()) {
-      Replies.refuse(request.sink, request.tag, halt.refusal());
+      ReplyUtils.refuse(request.sink, request.tag, halt.refusal());
     }
   }
 }

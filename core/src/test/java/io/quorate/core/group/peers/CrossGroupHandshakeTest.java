@@ -141,7 +141,7 @@ final class CrossGroupHandshakeTest {
   @Test
   void aGroupRestoredFromABackupDoesNotStopTheOriginal() {
     Node restored = new Node(N1, GroupIdentity.UNKNOWN);
-    RestoredMembers.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
+    RestoredMembershipWriter.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
     restored.start();
 
     assertRejectedWithoutStateChange(group(PRODUCTION).getLast(), restored, "another group");
@@ -232,7 +232,7 @@ final class CrossGroupHandshakeTest {
     Node lost = group(PRODUCTION).getLast();
     force(lost, 7, 4711);
     Node restored = new Node(N1, GroupIdentity.UNKNOWN);
-    RestoredMembers.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
+    RestoredMembershipWriter.write(restored, N1, ALL, 1_800_000_000, new byte[32]);
     restored.start();
 
     assertRejectedWithoutStateChange(restored, lost, "n2 belongs to another group");

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.log.Entry;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.verify.TestRun;
+import io.quorate.core.verify.ResultHistoryFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class ApplyWatchdogTest {
           }
           reasons.add(String.valueOf(watchdog.stallReason()));
         };
-    Entry entry = new TestRun().next(1, commands);
+    Entry entry = new ResultHistoryFixture().next(1, commands);
     queue.offerEntry(entry, null);
     watchdog.attach();
     watchdog.applying(entry);

@@ -15,11 +15,11 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.shared.ApplyQueue;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.verify.Digest;
 import io.quorate.core.verify.HashSample;
+import io.quorate.core.verify.ResultHistoryFixture;
 import io.quorate.core.verify.ResultRecord;
-import io.quorate.core.verify.TestRun;
 import io.quorate.core.verify.VerifyMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ final class ResultVerifierTest {
   private static final long SECOND = 1_000_000_000;
 
   private final Applier applier = new ScriptedMachine().newApplier();
-  private final TestRun log = new TestRun();
+  private final ResultHistoryFixture log = new ResultHistoryFixture();
   private final MemoryFile file = new MemoryFile();
   private Runnable duringTurn = () -> {};
   private final List<VerifyMessage> sent = new ArrayList<>();
@@ -56,7 +56,7 @@ final class ResultVerifierTest {
         1,
         applier.history(),
         () -> LEADER,
-        new HaltSwitch(new ReplicaObserver() {}, (role, why) -> {}),
+        new HaltController(new ReplicaObserver() {}, (role, why) -> {}),
         () -> wakeUps++);
   }
 
@@ -77,7 +77,7 @@ final class ResultVerifierTest {
 
   @Test
   void theRecordOfAReplacedLogDoesNotBlockALeader() {
-    TestRun replaced = new TestRun();
+    ResultHistoryFixture replaced = new ResultHistoryFixture();
     for (int i = 0; i < 5; i++) {
       replaced.history.append(replaced.next(2, 1), new int[] {i}, Digest.NONE);
     }

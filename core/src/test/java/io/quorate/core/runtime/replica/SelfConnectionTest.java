@@ -19,10 +19,10 @@ import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.apply.ScriptedMachine;
 import io.quorate.core.runtime.loop.VersionManager;
 import io.quorate.core.runtime.shared.ApplyProgress;
-import io.quorate.core.runtime.shared.HaltSwitch;
+import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.MembershipTracker;
-import io.quorate.core.verify.TestRun;
+import io.quorate.core.verify.ResultHistoryFixture;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -51,7 +51,7 @@ final class SelfConnectionTest {
           1,
           applier.history(),
           () -> new RoleChange(Role.LEADER, 1, SELF, "elected"),
-          new HaltSwitch(new ReplicaObserver() {}, (role, why) -> {}),
+          new HaltController(new ReplicaObserver() {}, (role, why) -> {}),
           () -> {});
   private final LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
@@ -60,7 +60,7 @@ final class SelfConnectionTest {
   @Test
   void replicaDoesNotVerifyAgainstItself() {
     assertThat(listener.meet(SELF, listener.greeting(SELF))).isNull();
-    applier.apply(new TestRun().apply(0), null);
+    applier.apply(new ResultHistoryFixture().apply(0), null);
     assertThat(verifier.allows(1)).isFalse();
 
     verifier.turn(new Now(0, 0));

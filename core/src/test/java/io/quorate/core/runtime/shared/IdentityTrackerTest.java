@@ -10,7 +10,7 @@ import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
-import io.quorate.core.session.GroupIdRows;
+import io.quorate.core.session.GroupIdRecords;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
@@ -24,12 +24,12 @@ final class IdentityTrackerTest {
     Batcher batcher = new Batcher(1 << 10, 10);
     IdentityTracker tracker =
         new IdentityTracker(Membership.unknown(NodeId.of("n1"), 200), batcher);
-    tracker.applied(new GroupIdRows(id, List.of(id), List.of(1L)));
+    tracker.applied(new GroupIdRecords(id, List.of(id), List.of(1L)));
 
-    tracker.applied(GroupIdRows.NONE);
+    tracker.applied(GroupIdRecords.NONE);
     tracker.proposeIfMissing();
 
     Entry entry = Objects.requireNonNull(batcher.cut()).seal(1, 1, 1, 0, ChainHash.ROOT);
-    assertThat(entry.body()).containsSequence(GroupIdRows.proposal(id));
+    assertThat(entry.body()).containsSequence(GroupIdRecords.proposal(id));
   }
 }

@@ -32,10 +32,10 @@ import org.junit.jupiter.api.Test;
  */
 public abstract class DamagedLogContract {
   final LogFixture log = LogFixture.empty();
-  @AutoClose LogDisk disk;
+  @AutoClose LogStoreHarness disk;
 
   /** Returns a new, empty disk, which the test closes. */
-  protected abstract LogDisk disk() throws IOException;
+  protected abstract LogStoreHarness disk() throws IOException;
 
   @BeforeEach
   final void createDisk() throws IOException {
@@ -47,7 +47,7 @@ public abstract class DamagedLogContract {
     int body = Entry.HEADER_BYTES + 40;
     for (int offset : new int[] {8, 16, 24, 50, 70, 90, 96, 100, body}) {
       LogFixture log = LogFixture.empty();
-      try (LogDisk disk = disk()) {
+      try (LogStoreHarness disk = disk()) {
         write(disk, log, log.random(1, 9, 200));
         assumeTrue(disk.corrupt(5, offset), "the adapter cannot damage an entry");
         try (LogStore store = disk.open()) {
@@ -148,9 +148,9 @@ public abstract class DamagedLogContract {
       store.write(List.of(DurableWrite.repairing(1, log.entries(5, 5))));
       LogStoreContract.assertSame(store.read(1, 8, 1 << 20), log.entries(1, 8));
       assertReadStopsAtDamage(store, 5, 9, log.entries(5, 8), faulty(log, 9));
-      Optional<LogDisk> crashed = disk.crashCopy();
+      Optional<LogStoreHarness> crashed = disk.crashCopy();
       if (crashed.isPresent()) {
-        try (LogDisk copy = crashed.get()) {
+        try (LogStoreHarness copy = crashed.get()) {
           assertFaulty(recovered(copy), log, 9);
         }
       }
@@ -234,7 +234,7 @@ public abstract class DamagedLogContract {
     assertThatThrownBy(() -> recovered(disk)).isInstanceOf(StorageFault.class);
   }
 
-  static void write(LogDisk disk, LogFixture log, List<Entry> entries) throws IOException {
+  static void write(LogStoreHarness disk, LogFixture log, List<Entry> entries) throws IOException {
     try (LogStore store = opened(disk)) {
       store.write(List.of(log.append(entries)));
     }
@@ -245,7 +245,7 @@ public abstract class DamagedLogContract {
   public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
     for (int replacements : new int[] {1, 4, 7}) {
       LogFixture old = LogFixture.empty();
-      try (LogDisk disk = disk()) {
+      try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
         assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
         LogFixture log = old.fork().truncateFrom(6);
@@ -267,7 +267,7 @@ public abstract class DamagedLogContract {
   public void lostTruncationMakesHeadUncertainWithNewerSnapshot() throws IOException {
     for (long snapshotSlot : new long[] {7, 12}) {
       LogFixture old = LogFixture.empty();
-      try (LogDisk disk = disk()) {
+      try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
         assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
         LogFixture log = old.fork().truncateFrom(6);
@@ -288,7 +288,7 @@ public abstract class DamagedLogContract {
    * head.
    */
   private static void assertRevived(
-      LogDisk disk, @Nullable SnapshotRef snapshot, LogFixture old, byte[] hardState)
+      LogStoreHarness disk, @Nullable SnapshotRef snapshot, LogFixture old, byte[] hardState)
       throws IOException {
     for (int start = 1; start <= 2; start++) {
       try (LogStore store = disk.open()) {
@@ -301,7 +301,7 @@ public abstract class DamagedLogContract {
     }
   }
 
-  private static DurableState recovered(LogDisk disk) throws IOException {
+  private static DurableState recovered(LogStoreHarness disk) throws IOException {
     try (LogStore store = disk.open()) {
       return store.recover(null, 1 << 20);
     }
@@ -340,7 +340,7 @@ public abstract class DamagedLogContract {
     assertThat(damage.slots()).isEqualTo(slots);
   }
 
-  static LogStore opened(LogDisk disk) throws IOException {
+  static LogStore opened(LogStoreHarness disk) throws IOException {
     LogStore store = disk.open();
     store.recover(null, 1 << 20);
     return store;

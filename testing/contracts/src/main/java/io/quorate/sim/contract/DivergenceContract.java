@@ -2,7 +2,7 @@
 
 package io.quorate.sim.contract;
 
-import static io.quorate.sim.contract.SumGroup.reportOf;
+import static io.quorate.sim.contract.SumClusterFixture.reportOf;
 import static io.quorate.sim.contract.SumMachine.TRIGGER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -33,7 +33,7 @@ public interface DivergenceContract {
 
   @Test
   default void aFollowerThatThrowsHaltsAloneAndRecoversAfterARestart() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.THROWS);
     long index = group.add(TRIGGER);
@@ -47,7 +47,7 @@ public interface DivergenceContract {
 
   @Test
   default void anOutvotedReplicaStopsAgainAfterItsPeersHaveForgottenTheResult() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.follower(0);
     List<SimNode> correct = List.of(group.follower(1), group.leader());
     group.breakReplica(broken, Variant.THROWS);
@@ -62,14 +62,14 @@ public interface DivergenceContract {
     group.deploy(broken, Variant.THROWS);
     group.until(
         "the replica halts or installs a correct snapshot",
-        () -> broken.haltReason() != null || SumGroup.machineOf(broken).sum() == 8);
+        () -> broken.haltReason() != null || SumClusterFixture.machineOf(broken).sum() == 8);
     group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(8);
   }
 
   @Test
   default void aLeaderThatThrowsHaltsAlone() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.leader();
     long index = reportOf(broken).appliedIndex() + 1;
     group.breakReplica(broken, Variant.THROWS);
@@ -84,7 +84,7 @@ public interface DivergenceContract {
 
   @Test
   default void aDivergedReplicaWritesNoSnapshot() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.leader();
     group.breakReplica(broken, Variant.CHANGED_RULE);
     group.add(TRIGGER);
@@ -98,7 +98,7 @@ public interface DivergenceContract {
 
   @Test
   default void aDivergedReplicaDoesNotServeAsLeader() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode leader = group.leader();
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.CHANGED_RULE);
@@ -113,7 +113,7 @@ public interface DivergenceContract {
 
   @Test
   default void aDigestRevealsADifferenceThatResultsHide() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode broken = group.follower(0);
     group.breakReplica(broken, Variant.HIDDEN_STATE);
     group.add(TRIGGER);
@@ -126,7 +126,7 @@ public interface DivergenceContract {
 
   @Test
   default void aChangedRuleStopsTheReplayAndThePreviousCodeStillWorks() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     long index = group.add(TRIGGER);
     group.run(Duration.ofSeconds(2));
     SimNode first = group.follower(0);
@@ -141,11 +141,12 @@ public interface DivergenceContract {
 
   @Test
   default void theLeaderRejectsACommandThatItCannotDecode() {
-    assertRejectsGarbage(new SumGroup(backend()));
-    assertRejectsGarbage(new SumGroup(backend(), Variant.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
+    assertRejectsGarbage(new SumClusterFixture(backend()));
+    assertRejectsGarbage(
+        new SumClusterFixture(backend(), Variant.NOT_THREAD_SAFE, ApplyOptions.DEFAULT));
   }
 
-  private static void assertRejectsGarbage(SumGroup group) {
+  private static void assertRejectsGarbage(SumClusterFixture group) {
     CompletableFuture<Receipt> garbage = group.await(group.submit(new byte[] {1, 2, 3}));
     assertThatThrownBy(garbage::join)
         .cause()
@@ -159,7 +160,7 @@ public interface DivergenceContract {
 
   @Test
   default void aReplicaStopsAtALoggedCommandThatItCannotDecode() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode old = group.follower(0);
     group.breakReplica(old, Variant.CANNOT_DECODE);
     long index = group.add(TRIGGER);
@@ -171,7 +172,7 @@ public interface DivergenceContract {
 
   @Test
   default void twoReplicasInDisputeAreSuspendedUntilTheThirdReturns() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode correct = group.leader();
     SimNode broken = group.follower(0);
     SimNode absent = group.follower(1);
@@ -194,7 +195,8 @@ public interface DivergenceContract {
 
   @Test
   default void aCommandThatCrashesAllReplicasCanBeSkipped() {
-    SumGroup group = new SumGroup(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);
+    SumClusterFixture group =
+        new SumClusterFixture(backend(), Variant.CRASHES, ApplyOptions.DEFAULT);
     SimNode leader = group.leader();
     byte[] command = {TRIGGER};
     CommandId id = CommandId.of(reportOf(leader).appliedIndex() + 1, command);
@@ -217,7 +219,7 @@ public interface DivergenceContract {
 
   @Test
   default void aVersionIsActivatedOnceAllVotersSupportIt() {
-    SumGroup group = new SumGroup(backend());
+    SumClusterFixture group = new SumClusterFixture(backend());
     SimNode first = group.follower(0);
     group.deploy(first, Variant.VERSION_2);
     group.leader().order(new AdminCommand.TransferLeadership(first.id()));
@@ -236,7 +238,7 @@ public interface DivergenceContract {
   @Test
   default void aManualUpgradeKeepsARollbackPossible() {
     ApplyOptions manual = new ApplyOptions(false, true, Duration.ofSeconds(30), List.of());
-    SumGroup group = new SumGroup(backend(), Variant.VERSION_1, manual);
+    SumClusterFixture group = new SumClusterFixture(backend(), Variant.VERSION_1, manual);
     group.nodes().forEach(node -> group.deploy(node, Variant.NEW_FORMAT));
     group.add(1);
     group.nodes().forEach(node -> node.order(new AdminCommand.TakeSnapshot()));
@@ -254,7 +256,8 @@ public interface DivergenceContract {
 
   @Test
   default void aReplicaThatIsTooOldStopsBeforeTheActivation() {
-    SumGroup group = new SumGroup(backend(), Variant.VERSION_2, ApplyOptions.DEFAULT);
+    SumClusterFixture group =
+        new SumClusterFixture(backend(), Variant.VERSION_2, ApplyOptions.DEFAULT);
     SimNode old = group.follower(0);
     old.expectHaltWithoutRestart();
     group.deploy(old, Variant.VERSION_1);

@@ -86,7 +86,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
         List<Entry> added = log.random(round, 3, 200);
         store.write(List.of(log.write(hardState(round), 0, null, added)));
 
-        try (LogDisk crashed = crashCopy(disk)) {
+        try (LogStoreHarness crashed = crashCopy(disk)) {
           assertRecovers(crashed, hardState(round), log);
         }
       }
@@ -233,7 +233,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     for (long snapshotSlot : new long[] {4, 10, 40}) {
       SnapshotRef snapshot = elsewhere.snapshotDraft(snapshotSlot);
       LogFixture log = LogFixture.empty();
-      try (LogDisk disk = disk()) {
+      try (LogStoreHarness disk = disk()) {
         try (LogStore store = opened(disk)) {
           store.write(List.of(log.write(hardState(1), 0, null, log.random(2, 10, 20))));
           log.reset(snapshot);
@@ -334,7 +334,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
     List<Entry> gap = List.of(log.random(1, 2, 10).get(1));
     List<Entry> foreign = other.entries(4, 4);
     for (List<Entry> bad : List.of(gap, foreign)) {
-      try (LogDisk disk = disk()) {
+      try (LogStoreHarness disk = disk()) {
         try (LogStore store = opened(disk)) {
           store.write(List.of(log.append(log.entries(1, 3))));
           try {
@@ -409,7 +409,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
    */
   @Test
   public void randomWritesBehaveAsTheModel() throws IOException {
-    LogDisk first = disk();
+    LogStoreHarness first = disk();
     LogStoreFuzzer.run(first, 1);
     for (long seed = 2; seed <= first.walks(); seed++) {
       LogStoreFuzzer.run(disk(), seed);
@@ -424,8 +424,8 @@ public abstract class LogStoreContract extends DamagedLogContract {
     }
   }
 
-  private static LogDisk crashCopy(LogDisk disk) throws IOException {
-    Optional<LogDisk> copy = disk.crashCopy();
+  private static LogStoreHarness crashCopy(LogStoreHarness disk) throws IOException {
+    Optional<LogStoreHarness> copy = disk.crashCopy();
     assumeTrue(copy.isPresent(), "the adapter cannot simulate a power failure");
     return copy.orElseThrow();
   }
@@ -434,13 +434,13 @@ public abstract class LogStoreContract extends DamagedLogContract {
     return new byte[] {(byte) value, 2, 3, 4, 5, 6, 7, 8};
   }
 
-  private static List<Entry> tail(LogDisk disk, long bytesMax) throws IOException {
+  private static List<Entry> tail(LogStoreHarness disk, long bytesMax) throws IOException {
     try (LogStore store = disk.open()) {
       return store.recover(null, bytesMax).tail();
     }
   }
 
-  private static List<String> configurations(LogDisk disk) throws IOException {
+  private static List<String> configurations(LogStoreHarness disk) throws IOException {
     try (LogStore store = disk.open()) {
       List<String> texts = new ArrayList<>();
       for (Entry entry : store.recover(null, 1).configurations()) {
@@ -473,8 +473,8 @@ public abstract class LogStoreContract extends DamagedLogContract {
   }
 
   /** Reopens the disk and compares the recovered state with the model. */
-  private static void assertRecovers(LogDisk disk, byte @Nullable [] hardState, LogFixture log)
-      throws IOException {
+  private static void assertRecovers(
+      LogStoreHarness disk, byte @Nullable [] hardState, LogFixture log) throws IOException {
     try (LogStore store = disk.open()) {
       assertState(store.recover(null, Long.MAX_VALUE), hardState, log);
       assertSame(store.read(log.firstSlot(), log.lastSlot(), Integer.MAX_VALUE), log.entries());

@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 final class LogStoreFuzzer implements AutoCloseable {
   private final Random random;
   private final LogFixture model = LogFixture.empty();
-  private LogDisk disk;
+  private LogStoreHarness disk;
   private LogStore store;
   private byte @Nullable [] hardState;
   private long epoch = 1;
 
-  LogStoreFuzzer(LogDisk disk, long seed) throws IOException {
+  LogStoreFuzzer(LogStoreHarness disk, long seed) throws IOException {
     this.random = new Random(seed);
     this.disk = disk;
     this.store = disk.open();
@@ -36,7 +36,7 @@ final class LogStoreFuzzer implements AutoCloseable {
   }
 
   /** Runs 120 random steps on the disk, then closes it. */
-  static void run(LogDisk disk, long seed) throws IOException {
+  static void run(LogStoreHarness disk, long seed) throws IOException {
     try (LogStoreFuzzer fuzzer = new LogStoreFuzzer(disk, seed)) {
       for (int step = 0; step < 120; step++) {
         fuzzer.step();
@@ -75,7 +75,7 @@ final class LogStoreFuzzer implements AutoCloseable {
   }
 
   private void losePower() throws IOException {
-    Optional<LogDisk> crashed = disk.crashCopy();
+    Optional<LogStoreHarness> crashed = disk.crashCopy();
     if (crashed.isPresent()) {
       close();
       disk = crashed.get();

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** The tests that every {@link ObjectStore} must pass. */
 @Timeout(300)
-public abstract class ObjectStoreContract extends ObjectRaceContract {
+public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract {
 
   @Test
   public void createdObjectCanBeRead() {

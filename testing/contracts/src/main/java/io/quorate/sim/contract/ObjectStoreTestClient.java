@@ -22,10 +22,10 @@ final class ObjectStoreTestClient {
   static final long TIMEOUT_NANOS = 20_000_000_000L;
   private static final int ATTEMPTS_MAX = 50;
 
-  private final ObjectBucket bucket;
+  private final ObjectStoreHarness bucket;
   private final ObjectStore store;
 
-  ObjectStoreTestClient(ObjectBucket bucket, ObjectStore store) {
+  ObjectStoreTestClient(ObjectStoreHarness bucket, ObjectStore store) {
     this.bucket = bucket;
     this.store = store;
   }

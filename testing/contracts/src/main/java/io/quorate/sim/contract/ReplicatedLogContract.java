@@ -2,8 +2,8 @@
 
 package io.quorate.sim.contract;
 
-import static io.quorate.sim.contract.TallyMachine.bytes;
-import static io.quorate.sim.contract.TallyMachine.text;
+import static io.quorate.sim.contract.ContractTestStateMachine.bytes;
+import static io.quorate.sim.contract.ContractTestStateMachine.text;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -40,10 +40,10 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the guarantees of {@link ReplicatedLog}, on any backend and connection. */
 @Timeout(300)
 public abstract class ReplicatedLogContract {
-  private LogGroup group;
+  private ReplicatedLogHarness group;
 
   /** Returns a new group with an empty state, which the test closes. */
-  protected abstract LogGroup group();
+  protected abstract ReplicatedLogHarness group();
 
   @BeforeEach
   final void startGroup() {
@@ -402,18 +402,19 @@ public abstract class ReplicatedLogContract {
   }
 
   private static String read(
-      LogGroup group, ReplicatedLog log, String query, ReadConsistency consistency) {
+      ReplicatedLogHarness group, ReplicatedLog log, String query, ReadConsistency consistency) {
     return text(group.get(log.read(bytes(query), consistency)));
   }
 
-  private static ConsensusException failureOf(LogGroup group, CompletableFuture<?> future) {
+  private static ConsensusException failureOf(
+      ReplicatedLogHarness group, CompletableFuture<?> future) {
     ConsensusException failure = failureOrNull(group, future);
     assertThat(failure).as("expected exception").isNotNull();
     return Objects.requireNonNull(failure);
   }
 
   private static @Nullable ConsensusException failureOrNull(
-      LogGroup group, CompletableFuture<?> future) {
+      ReplicatedLogHarness group, CompletableFuture<?> future) {
     Throwable thrown = catchThrowable(() -> group.get(future));
     return thrown == null ? null : failureIn(thrown);
   }

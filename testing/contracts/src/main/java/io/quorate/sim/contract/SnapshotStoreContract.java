@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 public abstract class SnapshotStoreContract {
   private final byte[] content = content(1000);
   private final SnapshotRef remote = remote(12, content);
-  private SnapshotDisk disk;
+  private SnapshotStoreHarness disk;
   private SnapshotStore store;
 
   /** Returns a new, empty disk, which the test closes. */
-  protected abstract SnapshotDisk snapshotDisk() throws IOException;
+  protected abstract SnapshotStoreHarness snapshotDisk() throws IOException;
 
   @BeforeEach
   final void openStore() throws IOException {
@@ -108,7 +108,7 @@ public abstract class SnapshotStoreContract {
   @Test
   public void aSavedSnapshotSurvivesAPowerFailure() throws IOException {
     SnapshotRef saved = store.save(draft(3), out -> out.write(content(70_000)));
-    try (SnapshotDisk crashed = crashCopy(disk);
+    try (SnapshotStoreHarness crashed = crashCopy(disk);
         SnapshotStore again = crashed.open()) {
       assertThat(again.list()).containsExactly(saved);
       assertThat(readAll(again, saved)).isEqualTo(content(70_000));
@@ -123,7 +123,7 @@ public abstract class SnapshotStoreContract {
         out -> {
           out.write(content(300_000));
           out.flush();
-          try (SnapshotDisk crashed = crashCopy(disk);
+          try (SnapshotStoreHarness crashed = crashCopy(disk);
               SnapshotStore again = crashed.open()) {
             assertThat(again.list()).containsExactly(earlier);
             SnapshotRef retried = again.save(draft(9), retry -> retry.write(content(10)));
@@ -198,12 +198,12 @@ public abstract class SnapshotStoreContract {
     byte[] content = content(20_000);
     SnapshotRef remote = remote(12, content);
     store.receive(remote, 0, chunk(content, 0, 9_000));
-    try (SnapshotDisk crashed = crashCopy(disk);
+    try (SnapshotStoreHarness crashed = crashCopy(disk);
         SnapshotStore again = crashed.open()) {
       assertThat(again.list()).isEmpty();
     }
     store.receive(remote, 9_000, chunk(content, 9_000, 11_000));
-    try (SnapshotDisk crashed = crashCopy(disk);
+    try (SnapshotStoreHarness crashed = crashCopy(disk);
         SnapshotStore again = crashed.open()) {
       assertThat(again.list()).containsExactly(remote);
       assertThat(readAll(again, remote)).isEqualTo(content);
@@ -340,7 +340,7 @@ public abstract class SnapshotStoreContract {
   public void damagedBytesAreNeverReturned() throws IOException {
     byte[] content = content(200_000);
     for (long offset : new long[] {0, 70_000, 199_999}) {
-      try (SnapshotDisk disk = snapshotDisk()) {
+      try (SnapshotStoreHarness disk = snapshotDisk()) {
         SnapshotRef older;
         SnapshotRef damaged;
         try (SnapshotStore store = disk.open()) {
@@ -359,8 +359,8 @@ public abstract class SnapshotStoreContract {
     }
   }
 
-  private static SnapshotDisk crashCopy(SnapshotDisk disk) throws IOException {
-    Optional<SnapshotDisk> copy = disk.crashCopy();
+  private static SnapshotStoreHarness crashCopy(SnapshotStoreHarness disk) throws IOException {
+    Optional<SnapshotStoreHarness> copy = disk.crashCopy();
     assumeTrue(copy.isPresent(), "the adapter cannot simulate a power failure");
     return copy.orElseThrow();
   }

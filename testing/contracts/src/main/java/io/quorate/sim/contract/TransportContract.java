@@ -31,18 +31,18 @@ public abstract class TransportContract {
   /** The third replica. */
   protected static final NodeId C = NodeId.of("c");
 
-  private TransportNetwork network;
+  private TransportHarness network;
   private Endpoint a;
   private Endpoint b;
 
   /** Returns a new network, which the test closes. */
-  protected abstract TransportNetwork network() throws IOException;
+  protected abstract TransportHarness network() throws IOException;
 
   /** The transport of one replica and the messages that it has received. Thread-safe. */
   private static final class Endpoint implements Transport.Listener, AutoCloseable {
     private static final int PROBE = -1;
 
-    private final TransportNetwork network;
+    private final TransportHarness network;
     private final Transport transport;
     private final NodeId self;
     private final List<TestMessage> received = new ArrayList<>();
@@ -50,7 +50,7 @@ public abstract class TransportContract {
     private final List<NodeId> heard = new ArrayList<>();
     private long probes;
 
-    private Endpoint(TransportNetwork network, NodeId self) throws IOException {
+    private Endpoint(TransportHarness network, NodeId self) throws IOException {
       this.network = network;
       this.self = self;
       transport = network.open(self, new TestMessage.Codec());

@@ -67,7 +67,7 @@ public final class ClientMutants {
   public static SourceMutant eventsSilentlyLost() {
     return SourceMutant.named("hide the events that a snapshot replaced")
         .replace(
-            "io.quorate.core.events.EventRing",
+            "io.quorate.core.events.EventRingBuffer",
             "gone = new Origin(appliedIndex, Integer.MAX_VALUE);",
             "");
   }

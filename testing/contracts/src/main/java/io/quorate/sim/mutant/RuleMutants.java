@@ -111,13 +111,13 @@ public final class RuleMutants {
                   + " ? oldest.slot <= slot.slot : oldest.durable && oldest.slot < sealedAt)) {");
       case SEAL ->
           to.replace(
-                  "io.quorate.s3.protocol.claim.EpochSealer",
+                  "io.quorate.s3.protocol.election.EpochSealer",
                   "new ObjectRequest.Create(target.key, target.seal),",
                   off
                       + " ? new ObjectRequest.Get(target.key, null)"
                       + " : new ObjectRequest.Create(target.key, target.seal),")
               .replace(
-                  "io.quorate.s3.protocol.claim.EpochSealer",
+                  "io.quorate.s3.protocol.election.EpochSealer",
                   "            resendIn(target, requests.backoffNanos(target.attempts), then);",
                   "if (%s) { target.sealed = true; scan(then, effects); } else {".formatted(off)
                       + " resendIn(target, requests.backoffNanos(target.attempts), then); }");

@@ -10,17 +10,17 @@ import java.util.Arrays;
 
 /** Tracks the possible states of a replica's disk while writes are in flight. */
 public final class DiskModel {
-  private record DiskState(long token, byte[] hardState, LogChain log) {}
+  private record DiskState(long token, byte[] hardState, ImmutableLog log) {}
 
   private final ArrayDeque<DiskState> written = new ArrayDeque<>();
 
   /** Creates an empty disk. */
-  public DiskModel(LogChain empty) {
+  public DiskModel(ImmutableLog empty) {
     written.add(new DiskState(0, new byte[0], empty));
   }
 
   /** Records the start of a write that results in the given log. */
-  public void write(DurableWrite write, LogChain log) {
+  public void write(DurableWrite write, ImmutableLog log) {
     byte[] hardState = write.hardState();
     byte[] kept = written.getLast().hardState;
     written.add(new DiskState(write.token(), hardState == null ? kept : hardState, log));
@@ -34,12 +34,12 @@ public final class DiskModel {
   }
 
   /** Returns the log that is known to be durable. */
-  public LogChain durable() {
+  public ImmutableLog durable() {
     return written.getFirst().log;
   }
 
   /** Returns the log that results once all writes are durable. */
-  public LogChain last() {
+  public ImmutableLog last() {
     return written.getLast().log;
   }
 

@@ -12,16 +12,16 @@ import java.util.Map;
 
 /** All logs that any replica of a group ever had. */
 public final class LogHistory {
-  private final Map<ChainHash, LogChain> logs = new HashMap<>();
+  private final Map<ChainHash, ImmutableLog> logs = new HashMap<>();
 
   /** Creates a history that contains only the empty log. */
-  public LogHistory(LogChain empty) {
+  public LogHistory(ImmutableLog empty) {
     logs.put(empty.hash(), empty);
   }
 
   /** Returns the log whose last entry has this hash. */
-  public LogChain of(ChainHash hash) {
-    LogChain log = logs.get(hash);
+  public ImmutableLog of(ChainHash hash) {
+    ImmutableLog log = logs.get(hash);
     if (log == null) {
       throw new InvariantViolation("no replica ever had a log with the hash " + hash);
     }
@@ -32,8 +32,8 @@ public final class LogHistory {
    * Returns the log that ends at this slot and epoch. It is unique, because a leader writes each
    * slot only once.
    */
-  public LogChain endingAt(long slot, long epoch) {
-    for (LogChain log : logs.values()) {
+  public ImmutableLog endingAt(long slot, long epoch) {
+    for (ImmutableLog log : logs.values()) {
       if (log.slot() == slot && log.epoch() == epoch) {
         return log;
       }
@@ -42,14 +42,14 @@ public final class LogHistory {
   }
 
   /** Returns the result of applying a write to a log. */
-  public LogChain after(LogChain log, DurableWrite write) {
-    LogChain result = write.truncateFrom() > 0 ? log.upTo(write.truncateFrom() - 1) : log;
+  public ImmutableLog after(ImmutableLog log, DurableWrite write) {
+    ImmutableLog result = write.truncateFrom() > 0 ? log.upTo(write.truncateFrom() - 1) : log;
     LogBase base = write.base();
     if (base != null && !of(base.hash()).isPrefixOf(result)) {
       result = of(base.hash());
     }
     for (Entry entry : write.append()) {
-      LogChain longer = of(entry.parentHash()).append(entry);
+      ImmutableLog longer = of(entry.parentHash()).append(entry);
       result = logs.computeIfAbsent(entry.hash(), hash -> longer);
     }
     return result;

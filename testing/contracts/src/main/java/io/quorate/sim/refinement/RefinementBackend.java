@@ -14,7 +14,7 @@ import io.quorate.core.protocol.Seat;
 import io.quorate.sim.oracle.ForwardingCore;
 
 /** Wraps a backend and checks every step of every replica against a specification. */
-public record RefinementBackend(Backend backend, RefinementChecker checker) implements Backend {
+public record RefinementBackend(Backend backend, Explainer checker) implements Backend {
 
   @Override
   public String name() {
@@ -38,14 +38,14 @@ public record RefinementBackend(Backend backend, RefinementChecker checker) impl
       @Override
       public void restore(DurableState state, Now now, Effects out) {
         checker.restoring(seat.self(), Configuration.ofVoters(seat.members()), state);
-        StepEffects seen = new StepEffects();
+        StepOutputRecorder seen = new StepOutputRecorder();
         core.restore(state, now, seen.forwardingTo(out));
         checker.stepped(seat.self(), null, seen, core.status());
       }
 
       @Override
       public void step(Event event, Now now, Effects out) {
-        StepEffects seen = new StepEffects();
+        StepOutputRecorder seen = new StepOutputRecorder();
         core.step(event, now, seen.forwardingTo(out));
         checker.stepped(seat.self(), event, seen, core.status());
       }

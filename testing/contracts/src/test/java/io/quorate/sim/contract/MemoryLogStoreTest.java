@@ -8,18 +8,18 @@ import java.util.Optional;
 
 final class MemoryLogStoreTest extends LogStoreContract {
   @Override
-  public LogDisk disk() {
+  public LogStoreHarness disk() {
     return new Adapter(new MemoryLogStore.Disk());
   }
 
-  private record Adapter(MemoryLogStore.Disk disk) implements LogDisk {
+  private record Adapter(MemoryLogStore.Disk disk) implements LogStoreHarness {
     @Override
     public LogStore open() {
       return disk.open();
     }
 
     @Override
-    public Optional<LogDisk> crashCopy() {
+    public Optional<LogStoreHarness> crashCopy() {
       return Optional.of(new Adapter(disk.copy()));
     }
 

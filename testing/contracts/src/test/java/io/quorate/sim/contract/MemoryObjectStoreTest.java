@@ -6,7 +6,7 @@ import io.quorate.sim.memory.MemoryObjectStore;
 
 final class MemoryObjectStoreTest extends ObjectStoreContract {
   @Override
-  public ObjectBucket bucket() {
+  public ObjectStoreHarness bucket() {
     return new MemoryObjectStore.Bucket()::open;
   }
 }

@@ -9,18 +9,18 @@ import java.util.Optional;
 
 final class MemorySnapshotStoreTest extends SnapshotStoreContract {
   @Override
-  public SnapshotDisk snapshotDisk() {
+  public SnapshotStoreHarness snapshotDisk() {
     return new Adapter(new MemorySnapshotStore.Disk());
   }
 
-  private record Adapter(MemorySnapshotStore.Disk disk) implements SnapshotDisk {
+  private record Adapter(MemorySnapshotStore.Disk disk) implements SnapshotStoreHarness {
     @Override
     public SnapshotStore open() {
       return disk.open();
     }
 
     @Override
-    public Optional<SnapshotDisk> crashCopy() {
+    public Optional<SnapshotStoreHarness> crashCopy() {
       return Optional.of(new Adapter(disk.copy()));
     }
 

@@ -18,7 +18,7 @@ final class SimObjectStoreContractTest {
   @Nested
   final class WithoutFaults extends ObjectStoreContract {
     @Override
-    public ObjectBucket bucket() {
+    public ObjectStoreHarness bucket() {
       return new Bucket(StoreOptions.CALM);
     }
   }
@@ -26,7 +26,7 @@ final class SimObjectStoreContractTest {
   @Nested
   final class WithFaults extends ObjectStoreContract {
     @Override
-    public ObjectBucket bucket() {
+    public ObjectStoreHarness bucket() {
       Bucket bucket =
           new Bucket(new StoreOptions(1_000_000, 5_000_000, 0.1, 100_000_000, 0.3, 3, false));
       bucket.store.faults().slow("p.2", 50_000_000);
@@ -34,7 +34,7 @@ final class SimObjectStoreContractTest {
     }
   }
 
-  private static final class Bucket implements ObjectBucket {
+  private static final class Bucket implements ObjectStoreHarness {
     private final World world = new World(1, 50_000_000, new TraceLog(false));
     private final SimBucket store;
     private int opened;

@@ -12,8 +12,8 @@ import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.toy.FixedLeaderBackend;
-import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
+import io.quorate.sim.fake.FixedLeaderBackend;
+import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -35,20 +35,20 @@ final class SimReplicatedLogTest extends ReplicatedLogContract {
           1024);
 
   @Override
-  public LogGroup group() {
+  public ReplicatedLogHarness group() {
     World world = new World(1, 20_000_000, new TraceLog(false));
     SimCluster cluster =
         new SimCluster(
             world,
             ClusterOptions.calm(3),
             SimBackend.of("toy", random -> new FixedLeaderBackend(InjectedBug.NONE)),
-            node -> new TallyMachine());
+            node -> new ContractTestStateMachine());
     cluster.start();
     return new SimLogGroup(world, cluster);
   }
 
   private record SimLogGroup(World world, SimCluster cluster, List<ReplicatedLog> clients)
-      implements LogGroup {
+      implements ReplicatedLogHarness {
 
     private SimLogGroup(World world, SimCluster cluster) {
       this(world, cluster, new ArrayList<>());

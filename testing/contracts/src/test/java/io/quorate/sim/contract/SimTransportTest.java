@@ -16,10 +16,10 @@ import java.util.function.BooleanSupplier;
 final class SimTransportTest extends TransportContract {
 
   @Override
-  public TransportNetwork network() {
+  public TransportHarness network() {
     World world = new World(1, 10_000_000, new TraceLog(false));
     SimNetwork links = new SimNetwork(world, (from, to) -> LinkProfile.CALM);
-    return new TransportNetwork() {
+    return new TransportHarness() {
       @Override
       public Transport open(NodeId self, MessageCodec codec) {
         SimTransport transport =

@@ -12,9 +12,9 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.sim.contract.LogDisk;
 import io.quorate.sim.contract.LogFixture;
 import io.quorate.sim.contract.LogStoreContract;
+import io.quorate.sim.contract.LogStoreHarness;
 import io.quorate.sim.mutant.SourceMutant;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.SimRandom;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Runs the log store contract on the simulated store, and tests its fault injection. */
 final class SimLogStoreTest extends LogStoreContract {
-  private static final class SimDiskAdapter implements LogDisk {
+  private static final class SimDiskAdapter implements LogStoreHarness {
     private final SimDisk disk = new SimDisk();
 
     @Override
@@ -60,7 +60,7 @@ final class SimLogStoreTest extends LogStoreContract {
   }
 
   @Override
-  public LogDisk disk() {
+  public LogStoreHarness disk() {
     return new SimDiskAdapter();
   }
 

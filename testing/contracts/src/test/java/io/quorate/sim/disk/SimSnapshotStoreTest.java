@@ -4,13 +4,13 @@ package io.quorate.sim.disk;
 
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.sim.contract.SnapshotDisk;
 import io.quorate.sim.contract.SnapshotStoreContract;
+import io.quorate.sim.contract.SnapshotStoreHarness;
 import io.quorate.sim.world.CrashSwitch;
 
 /** Runs the snapshot store contract on the simulated store. */
 final class SimSnapshotStoreTest extends SnapshotStoreContract {
-  private static final class SimDiskAdapter implements SnapshotDisk {
+  private static final class SimDiskAdapter implements SnapshotStoreHarness {
     private final SimDisk disk = new SimDisk();
 
     @Override
@@ -25,7 +25,7 @@ final class SimSnapshotStoreTest extends SnapshotStoreContract {
   }
 
   @Override
-  public SnapshotDisk snapshotDisk() {
+  public SnapshotStoreHarness snapshotDisk() {
     return new SimDiskAdapter();
   }
 }

@@ -136,7 +136,7 @@ final class ArchitectureRules {
             root + ".core.runtime..",
             root + ".grpc..",
             root + ".disk..",
-            root + ".s3.attempt..",
+            root + ".s3.request..",
             root + ".s3.aws..",
             root + ".s3.endpoint..",
             root + ".s3.folder..",

@@ -21,7 +21,7 @@ final class PublishedArtifactsTest {
           "quorate-bom",
           "quorate-samples",
           "quorate-bench",
-          "quorate-browser-parts",
+          "quorate-browser-shims",
           "quorate-browser",
           "quorate-cli",
           "quorate-it");

@@ -3,8 +3,8 @@
 package io.quorate.it.contract;
 
 import io.quorate.s3.endpoint.S3Endpoint;
-import io.quorate.sim.contract.LogGroup;
 import io.quorate.sim.contract.ReplicatedLogContract;
+import io.quorate.sim.contract.ReplicatedLogHarness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,7 +39,7 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
    * and tested separately.
    */
   @Override
-  public LogGroup group() {
+  public ReplicatedLogHarness group() {
     String backend =
         """
         backend = s3
@@ -51,6 +51,6 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
         }
         """
             .formatted(GROUPS.incrementAndGet(), endpoint.uri());
-    return new NodeGroup(backend, tempDir);
+    return new EmbeddedNodeCluster(backend, tempDir);
   }
 }

@@ -2,8 +2,8 @@
 
 package io.quorate.it.contract;
 
-import io.quorate.sim.contract.LogGroup;
 import io.quorate.sim.contract.ReplicatedLogContract;
+import io.quorate.sim.contract.ReplicatedLogHarness;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -11,7 +11,7 @@ final class VsrReplicatedLogTest extends ReplicatedLogContract {
   @TempDir private Path tempDir;
 
   @Override
-  public LogGroup group() {
-    return new NodeGroup("backend = vsr", tempDir);
+  public ReplicatedLogHarness group() {
+    return new EmbeddedNodeCluster("backend = vsr", tempDir);
   }
 }

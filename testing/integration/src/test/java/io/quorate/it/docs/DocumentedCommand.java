@@ -25,7 +25,7 @@ public record DocumentedCommand(String section, String text) {
 
   /** Returns the commands of a document in the order in which they appear. */
   public static List<DocumentedCommand> in(String document) {
-    return parse(document, Documents.read(document));
+    return parse(document, DocumentationFiles.read(document));
   }
 
   static List<DocumentedCommand> parse(String document, String content) {

@@ -48,10 +48,10 @@ final class DocumentedCommandsTest {
   @TestFactory
   @Execution(ExecutionMode.CONCURRENT)
   Stream<DynamicTest> everySectionWorksAsWritten() throws IOException {
-    assertThat(Documents.ROOT.resolve("cli/target/quorate/lib"))
+    assertThat(DocumentationFiles.ROOT.resolve("cli/target/quorate/lib"))
         .as("the distribution, which mvn package builds")
         .isNotEmptyDirectory();
-    Checkout checkout = new Checkout(scratch);
+    SourceCheckout checkout = new SourceCheckout(scratch);
     Set<String> alreadyRun = ConcurrentHashMap.newKeySet();
     Map<String, List<String>> sections =
         commands()
@@ -69,11 +69,12 @@ final class DocumentedCommandsTest {
             dynamicTest(
                 section.getKey(),
                 () -> {
-                  boolean archive = section.getKey().startsWith(Documents.ARCHIVE_README);
+                  boolean archive = section.getKey().startsWith(DocumentationFiles.ARCHIVE_README);
                   Shell shell = archive ? unpackedArchive() : clonedRepository();
                   // Launchers of the clone and the archive differ, so they do not share results.
                   Set<String> run = archive ? ConcurrentHashMap.newKeySet() : alreadyRun;
-                  try (Walkthrough walkthrough = new Walkthrough(shell, checkout, run)) {
+                  try (DocumentSectionRunner walkthrough =
+                      new DocumentSectionRunner(shell, checkout, run)) {
                     walkthrough.follow(section.getValue());
                   } catch (AssertionError e) {
                     throw new AssertionError(section.getKey() + ": " + e.getMessage(), e);
@@ -98,21 +99,21 @@ final class DocumentedCommandsTest {
   }
 
   private static Stream<DocumentedCommand> commands() {
-    return Documents.forUsers().stream().map(DocumentedCommand::in).flatMap(List::stream);
+    return DocumentationFiles.forUsers().stream().map(DocumentedCommand::in).flatMap(List::stream);
   }
 
   /** Returns a shell in an empty directory that has the launcher and the samples of a clone. */
   private static Shell clonedRepository() throws IOException {
     Shell shell = new Shell(Files.createTempDirectory(scratch, "clone-"));
     Files.createSymbolicLink(
-        shell.directory().resolve("quorate"), Documents.ROOT.resolve("quorate"));
+        shell.directory().resolve("quorate"), DocumentationFiles.ROOT.resolve("quorate"));
     Path samples = Files.createDirectory(shell.directory().resolve("samples"));
-    for (Path sample : list(Documents.ROOT.resolve("samples"))) {
+    for (Path sample : list(DocumentationFiles.ROOT.resolve("samples"))) {
       if (!sample.endsWith("conf")) {
         Files.createSymbolicLink(samples.resolve(sample.getFileName()), sample);
       }
     }
-    for (Path config : list(Documents.ROOT.resolve("samples/conf"))) {
+    for (Path config : list(DocumentationFiles.ROOT.resolve("samples/conf"))) {
       shell.write("samples/conf/" + config.getFileName(), Files.readString(config));
     }
     return shell;
@@ -120,7 +121,10 @@ final class DocumentedCommandsTest {
 
   private static Shell unpackedArchive() throws IOException {
     Shell shell = new Shell(Files.createTempDirectory(scratch, "archive-"));
-    shell.run("tar --strip-components=1 -xzf '" + Documents.ROOT + "'/cli/target/quorate-*.tar.gz");
+    shell.run(
+        "tar --strip-components=1 -xzf '"
+            + DocumentationFiles.ROOT
+            + "'/cli/target/quorate-*.tar.gz");
     shell.write(
         "conf/quorate.conf", Files.readString(shell.directory().resolve("conf/quorate.conf")));
     return shell;

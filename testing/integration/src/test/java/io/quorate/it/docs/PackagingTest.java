@@ -51,13 +51,13 @@ final class PackagingTest {
       jars.add(Files.isDirectory(built) ? jar(module, built) : built.toString());
     }
     String program =
-        Documents.codeBlock(Documents.GETTING_STARTED, "class Accounts")
+        DocumentationFiles.codeBlock(DocumentationFiles.GETTING_STARTED, "class Accounts")
             .replace(":7301", ":" + FreePorts.one());
     Path source =
         Files.writeString(directory.resolve("Accounts.java"), "package example;" + program);
     Path descriptor =
         Files.writeString(
-            directory.resolve("module-info.java"), Documents.codeBlock(PAGE, "requires"));
+            directory.resolve("module-info.java"), DocumentationFiles.codeBlock(PAGE, "requires"));
     Path classes = directory.resolve("classes");
     tool("javac", "-p", String.join(File.pathSeparator, jars), "-d", classes, source, descriptor);
     jars.add(jar("example", classes));
@@ -65,7 +65,7 @@ final class PackagingTest {
 
   @Test
   void runsOnTheModulePath() throws Exception {
-    String[] command = Documents.codeBlock(PAGE, "java -p ").strip().split(" ");
+    String[] command = DocumentationFiles.codeBlock(PAGE, "java -p ").strip().split(" ");
     command[2] = String.join(File.pathSeparator, jars);
 
     assertThat(run(command)).contains("ann has -200, ben 200");

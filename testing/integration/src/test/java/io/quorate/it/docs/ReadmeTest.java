@@ -11,11 +11,12 @@ import org.junit.jupiter.api.Test;
 final class ReadmeTest {
   @Test
   void exampleIsExcerptOfGettingStartedProgram() {
-    assertThat(codeLines(Documents.GETTING_STARTED)).containsSubsequence(codeLines("README.md"));
+    assertThat(codeLines(DocumentationFiles.GETTING_STARTED))
+        .containsSubsequence(codeLines("README.md"));
   }
 
   private static List<String> codeLines(String page) {
-    return Documents.codeBlock(page, "class Accounts")
+    return DocumentationFiles.codeBlock(page, "class Accounts")
         .lines()
         .map(line -> line.replaceFirst("//.*", "").strip())
         .filter(line -> !line.isEmpty())

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class AbstractCorruptionTest {
   private final LogKind kind;
-  private StoppedReplica victim;
+  private StoppedReplicaFixture victim;
 
   AbstractCorruptionTest(LogKind kind) {
     this.kind = kind;
@@ -33,7 +33,7 @@ abstract class AbstractCorruptionTest {
   @BeforeAll
   void start(@TempDir Path tempDir) throws IOException {
     String log = kind.name().toLowerCase(Locale.ROOT);
-    victim = StoppedReplica.of(tempDir, "backend = raft, rocksdb.log = " + log);
+    victim = StoppedReplicaFixture.of(tempDir, "backend = raft, rocksdb.log = " + log);
   }
 
   @AfterAll
@@ -56,7 +56,7 @@ abstract class AbstractCorruptionTest {
   void corruptionIsRepairedOrPreventsStart(String what) throws IOException {
     FileCorruptor.damage(victim.files(), kind, what);
 
-    ReplicaProcess process = victim.group().startOnly(StoppedReplica.NODE);
+    ReplicaProcess process = victim.group().startOnly(StoppedReplicaFixture.NODE);
     Await.until(
         () -> !process.isAlive() || process.out().contains("is ready"),
         () -> "the replica neither started nor exited" + process.output());
@@ -65,7 +65,7 @@ abstract class AbstractCorruptionTest {
       victim.assertRecovers();
     } else {
       int code = process.awaitExit();
-      StoppedReplica.assertRefused(
+      StoppedReplicaFixture.assertRefused(
           new CliResult(code, process.out(), process.err()), victim.files().toString());
       victim.assertNothingLost();
     }
@@ -77,8 +77,8 @@ abstract class AbstractCorruptionTest {
   void unreadableIdentityOrLogPreventsStart(String what) throws IOException {
     FileCorruptor.damage(victim.files(), kind, what);
 
-    StoppedReplica.assertRefused(
-        StoppedReplica.serve(Path.of(victim.group().config()), StoppedReplica.NODE),
+    StoppedReplicaFixture.assertRefused(
+        StoppedReplicaFixture.serve(Path.of(victim.group().config()), StoppedReplicaFixture.NODE),
         victim.files().toString());
     victim.assertNothingLost();
   }

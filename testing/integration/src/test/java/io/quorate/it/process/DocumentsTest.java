@@ -5,8 +5,8 @@ package io.quorate.it.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.Main;
+import io.quorate.it.docs.DocumentationFiles;
 import io.quorate.it.docs.DocumentedCommand;
-import io.quorate.it.docs.Documents;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,7 +42,7 @@ class DocumentsTest {
   @Test
   void everyCommandParses() {
     List<DocumentedCommand> commands =
-        Documents.all().stream()
+        DocumentationFiles.all().stream()
             .flatMap(document -> DocumentedCommand.in(document).stream())
             .filter(command -> command.text().matches("\\./quorate [^…]+"))
             .toList();
@@ -105,12 +105,13 @@ class DocumentsTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "s3", "paxos"})
   void everyRuleOfAProtocolIsInTheCodeAndHasATest(String protocol) throws IOException {
-    ProtocolRules code = new ProtocolRules(ROOT);
+    ProtocolRuleScanner code = new ProtocolRuleScanner(ROOT);
     String page = code.page(protocol);
-    Map<String, String> rules = ProtocolRules.rules(page);
+    Map<String, String> rules = ProtocolRuleScanner.rules(page);
     assertThat(rules)
         .hasSizeGreaterThan(5)
-        .allSatisfy((rule, text) -> assertThat(ProtocolRules.namesTests(text)).as(rule).isTrue());
+        .allSatisfy(
+            (rule, text) -> assertThat(ProtocolRuleScanner.namesTests(text)).as(rule).isTrue());
     assertThat(code.missingTests(page)).as("documented tests that do not exist").isEmpty();
 
     String module = "backend-" + protocol + "/src/";
@@ -126,10 +127,10 @@ class DocumentsTest {
 
   @Test
   void everyRuleThatIsCitedHasItsHeading() throws IOException {
-    ProtocolRules code = new ProtocolRules(ROOT);
+    ProtocolRuleScanner code = new ProtocolRuleScanner(ROOT);
     Map<String, String> unknown = code.citedIn("");
     for (String protocol : List.of("raft", "vsr", "s3", "paxos")) {
-      unknown.keySet().removeAll(ProtocolRules.rules(code.page(protocol)).keySet());
+      unknown.keySet().removeAll(ProtocolRuleScanner.rules(code.page(protocol)).keySet());
     }
     assertThat(unknown).isEmpty();
   }
@@ -183,7 +184,7 @@ class DocumentsTest {
   }
 
   private static List<Path> documents() {
-    return Documents.all().stream()
+    return DocumentationFiles.all().stream()
         .filter(name -> name.endsWith(".md"))
         .map(ROOT::resolve)
         .toList();

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 class StartupErrorsTest {
   @TempDir private static Path tempDir;
-  private static StoppedReplica victim;
+  private static StoppedReplicaFixture victim;
 
   @BeforeAll
   static void start() throws IOException {
-    victim = StoppedReplica.of(tempDir, "backend = raft");
+    victim = StoppedReplicaFixture.of(tempDir, "backend = raft");
   }
 
   @AfterAll
@@ -52,12 +52,14 @@ class StartupErrorsTest {
 
   @Test
   void failsIfPortIsInUse() throws IOException {
-    String address = group().address(StoppedReplica.NODE);
+    String address = group().address(StoppedReplicaFixture.NODE);
     int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
     try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1"))) {
       assertThat(taken.isBound()).isTrue();
-      StoppedReplica.assertRefused(
-          StoppedReplica.serve(Path.of(group().config()), StoppedReplica.NODE), address, "in use");
+      StoppedReplicaFixture.assertRefused(
+          StoppedReplicaFixture.serve(Path.of(group().config()), StoppedReplicaFixture.NODE),
+          address,
+          "in use");
     }
     victim.assertUntouched();
   }
@@ -67,11 +69,12 @@ class StartupErrorsTest {
     Path config = tempDir.resolve("renamed.conf");
     Files.writeString(
         config,
-        Files.readString(Path.of(group().config())).replace(StoppedReplica.NODE + " = ", "n4 = "));
+        Files.readString(Path.of(group().config()))
+            .replace(StoppedReplicaFixture.NODE + " = ", "n4 = "));
     Files.move(victim.files(), group().data("n4"));
 
-    StoppedReplica.assertRefused(
-        StoppedReplica.serve(config, "n4"),
+    StoppedReplicaFixture.assertRefused(
+        StoppedReplicaFixture.serve(config, "n4"),
         group().data("n4").toString(),
         "belongs to node n3 of group orders");
     Files.move(group().data("n4"), victim.files());
@@ -87,7 +90,7 @@ class StartupErrorsTest {
     Path config =
         Files.writeString(tempDir.resolve("swapped.conf"), text.replace("n1 = ", "n5 = "));
 
-    try (ReplicaProcess started = ReplicaProcess.start(config, StoppedReplica.NODE)) {
+    try (ReplicaProcess started = ReplicaProcess.start(config, StoppedReplicaFixture.NODE)) {
       assertThat(started.awaitReady()).contains("follower in epoch");
       Await.until(
           () ->
@@ -105,12 +108,12 @@ class StartupErrorsTest {
     String text = Files.readString(Path.of(group().config()));
     Path config = Files.writeString(tempDir.resolve("grown.conf"), text.replace("n3 = ", "n4 = "));
 
-    StoppedReplica.assertRefused(
-        StoppedReplica.serve(config, "n4"),
+    StoppedReplicaFixture.assertRefused(
+        StoppedReplicaFixture.serve(config, "n4"),
         "n4 is new, and the group has the members n1, n2, n3 according to n",
         "lists n1, n2, n4. The group's membership takes precedence",
         "start a new member with quorate serve --join");
-    StoppedReplica.delete(group().data("n4"));
+    StoppedReplicaFixture.delete(group().data("n4"));
   }
 
   @Test
@@ -119,11 +122,11 @@ class StartupErrorsTest {
     Files.writeString(
         config,
         Files.readString(Path.of(group().config())).replace("group = orders", "group = invoices"));
-    Path wrong = tempDir.resolve("data/invoices/" + StoppedReplica.NODE);
-    StoppedReplica.copy(victim.backup(), wrong);
+    Path wrong = tempDir.resolve("data/invoices/" + StoppedReplicaFixture.NODE);
+    StoppedReplicaFixture.copy(victim.backup(), wrong);
 
-    StoppedReplica.assertRefused(
-        StoppedReplica.serve(config, StoppedReplica.NODE),
+    StoppedReplicaFixture.assertRefused(
+        StoppedReplicaFixture.serve(config, StoppedReplicaFixture.NODE),
         wrong.toString(),
         "belongs to node n3 of group orders");
   }
@@ -136,8 +139,8 @@ class StartupErrorsTest {
         Files.readString(Path.of(group().config()))
             .replace(group().address("n1"), "127.0.0.1:" + FreePorts.one()));
 
-    StoppedReplica.assertRefused(
-        StoppedReplica.serve(config, "n1"),
+    StoppedReplicaFixture.assertRefused(
+        StoppedReplicaFixture.serve(config, "n1"),
         group().data("n1").toString(),
         "in use by another process");
     assertThat(group().process("n1").isAlive()).isTrue();
@@ -145,11 +148,11 @@ class StartupErrorsTest {
 
   @Test
   void failsIfDataDirectoryIsFile() throws IOException {
-    StoppedReplica.delete(victim.files());
+    StoppedReplicaFixture.delete(victim.files());
     Files.writeString(victim.files(), "in the way");
 
-    StoppedReplica.assertRefused(
-        StoppedReplica.serve(Path.of(group().config()), StoppedReplica.NODE),
+    StoppedReplicaFixture.assertRefused(
+        StoppedReplicaFixture.serve(Path.of(group().config()), StoppedReplicaFixture.NODE),
         victim.files().toString());
     assertThat(Files.readString(victim.files())).isEqualTo("in the way");
   }
@@ -165,7 +168,7 @@ class StartupErrorsTest {
                 "raft { electoin-timeout = 1 s .. 2 s, heartbeat-interval = 50 }\n"
                     + "  limits {"));
 
-    try (ReplicaProcess process = ReplicaProcess.start(config, StoppedReplica.NODE)) {
+    try (ReplicaProcess process = ReplicaProcess.start(config, StoppedReplicaFixture.NODE)) {
       int code = process.awaitExit();
       assertThat(code).as(process.output()).isEqualTo(2);
       assertThat(process.err())

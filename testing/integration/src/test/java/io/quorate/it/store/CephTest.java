@@ -12,8 +12,8 @@ import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.probe.ProbeOptions;
 import io.quorate.s3.probe.ProbeReport;
 import io.quorate.s3.probe.StoreProbe;
-import io.quorate.sim.contract.ObjectBucket;
 import io.quorate.sim.contract.ObjectStoreContract;
+import io.quorate.sim.contract.ObjectStoreHarness;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -54,9 +54,9 @@ final class CephTest extends ObjectStoreContract {
   }
 
   @Override
-  public ObjectBucket bucket() {
+  public ObjectStoreHarness bucket() {
     String prefix = "contract-" + BUCKETS.incrementAndGet() + "/";
-    return new ObjectBucket() {
+    return new ObjectStoreHarness() {
       @Override
       public ObjectStore open() {
         return AwsObjectStore.open(gateway.bucket());

@@ -42,19 +42,19 @@ final class BugDetectionTest {
 
   static Stream<Arguments> mistakes() {
     return Stream.of(
-        mistake(BuggyMachines.WallClockInResult::new, DivergenceCause.CLOCK),
-        mistake(BuggyMachines.WallClockInState::new, DivergenceCause.CLOCK),
-        mistake(BuggyMachines.NanoTimeInResult::new, DivergenceCause.RANDOMNESS),
-        mistake(BuggyMachines.UnseededRandom::new, DivergenceCause.RANDOMNESS),
-        mistake(BuggyMachines.StaticCounter::new, DivergenceCause.RANDOMNESS),
-        mistake(BuggyMachines.IdentityHashOrder::new, DivergenceCause.ORDER),
-        mistake(BuggyMachines.EnumHashOrder::new, DivergenceCause.ORDER_OF_ENUMS),
-        mistake(BuggyMachines.IncompleteSnapshot::new, DivergenceCause.SNAPSHOT),
-        mistake(BuggyMachines.RestoreWithoutClear::new, DivergenceCause.INCOMPLETE_RESTORE),
-        mistake(BuggyMachines.SnapshotWithoutCopy::new, DivergenceCause.LIVE_VIEW),
-        mistake(BuggyMachines.MutatingQuery::new, DivergenceCause.QUERY),
-        mistake(BuggyMachines.ReusedResultBuffer::new, DivergenceCause.RESULT),
-        mistake(BuggyMachines.HashOrderSnapshot::new, DivergenceCause.ORDER));
+        mistake(BuggyStateMachines.WallClockInResult::new, DivergenceCause.CLOCK),
+        mistake(BuggyStateMachines.WallClockInState::new, DivergenceCause.CLOCK),
+        mistake(BuggyStateMachines.NanoTimeInResult::new, DivergenceCause.RANDOMNESS),
+        mistake(BuggyStateMachines.UnseededRandom::new, DivergenceCause.RANDOMNESS),
+        mistake(BuggyStateMachines.StaticCounter::new, DivergenceCause.RANDOMNESS),
+        mistake(BuggyStateMachines.IdentityHashOrder::new, DivergenceCause.ORDER),
+        mistake(BuggyStateMachines.EnumHashOrder::new, DivergenceCause.ORDER_OF_ENUMS),
+        mistake(BuggyStateMachines.IncompleteSnapshot::new, DivergenceCause.SNAPSHOT),
+        mistake(BuggyStateMachines.RestoreWithoutClear::new, DivergenceCause.INCOMPLETE_RESTORE),
+        mistake(BuggyStateMachines.SnapshotWithoutCopy::new, DivergenceCause.LIVE_VIEW),
+        mistake(BuggyStateMachines.MutatingQuery::new, DivergenceCause.QUERY),
+        mistake(BuggyStateMachines.ReusedResultBuffer::new, DivergenceCause.RESULT),
+        mistake(BuggyStateMachines.HashOrderSnapshot::new, DivergenceCause.ORDER));
   }
 
   private static Arguments mistake(
@@ -74,7 +74,7 @@ final class BugDetectionTest {
   @Test
   void invariantViolationIsReportedWithMinimalRun() {
     MachineSimulation<InventoryMachine, byte[], byte[]> wrong =
-        simulation(Backends.RAFT, BuggyMachines.NegativeStock::new).seeds(1, 5);
+        simulation(Backends.RAFT, BuggyStateMachines.NegativeStock::new).seeds(1, 5);
     assertThatThrownBy(wrong::assertPasses)
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("\"stock is never negative\" is violated on n")

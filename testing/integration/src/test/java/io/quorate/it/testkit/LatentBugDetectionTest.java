@@ -5,9 +5,9 @@ package io.quorate.it.testkit;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
-import io.quorate.it.testkit.CashRegisters.OldCommand;
-import io.quorate.it.testkit.CashRegisters.RegisterV1;
-import io.quorate.it.testkit.CashRegisters.Total;
+import io.quorate.it.testkit.CashRegisterStateMachines.OldCommand;
+import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV1;
+import io.quorate.it.testkit.CashRegisterStateMachines.Total;
 import io.quorate.sim.Backends;
 import io.quorate.sim.MachineSimulation;
 import io.quorate.sim.Simulation;

@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.statemachine.ApplyContext;
 import io.quorate.api.statemachine.QueryContext;
-import io.quorate.it.testkit.CashRegisters.NewCommand;
-import io.quorate.it.testkit.CashRegisters.OldCommand;
-import io.quorate.it.testkit.CashRegisters.RegisterV1;
-import io.quorate.it.testkit.CashRegisters.RegisterV2;
-import io.quorate.it.testkit.CashRegisters.Total;
+import io.quorate.it.testkit.CashRegisterStateMachines.NewCommand;
+import io.quorate.it.testkit.CashRegisterStateMachines.OldCommand;
+import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV1;
+import io.quorate.it.testkit.CashRegisterStateMachines.RegisterV2;
+import io.quorate.it.testkit.CashRegisterStateMachines.Total;
 import io.quorate.sim.Backends;
 import io.quorate.sim.MachineSimulation;
 import io.quorate.sim.Simulation;

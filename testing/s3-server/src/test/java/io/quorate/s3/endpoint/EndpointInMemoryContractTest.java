@@ -2,14 +2,14 @@
 
 package io.quorate.s3.endpoint;
 
-import io.quorate.sim.contract.ObjectBucket;
 import io.quorate.sim.contract.ObjectStoreContract;
+import io.quorate.sim.contract.ObjectStoreHarness;
 import java.io.IOException;
 
 /** Runs the object store contract with the AWS SDK adapter against the in-memory server. */
 final class EndpointInMemoryContractTest extends ObjectStoreContract {
   @Override
-  public ObjectBucket bucket() throws IOException {
-    return EndpointBucket.start(S3Endpoint.Options.DEFAULT);
+  public ObjectStoreHarness bucket() throws IOException {
+    return EmbeddedS3Harness.start(S3Endpoint.Options.DEFAULT);
   }
 }

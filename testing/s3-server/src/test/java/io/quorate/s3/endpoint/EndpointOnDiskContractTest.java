@@ -2,8 +2,8 @@
 
 package io.quorate.s3.endpoint;
 
-import io.quorate.sim.contract.ObjectBucket;
 import io.quorate.sim.contract.ObjectStoreContract;
+import io.quorate.sim.contract.ObjectStoreHarness;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -18,7 +18,7 @@ final class EndpointOnDiskContractTest extends ObjectStoreContract {
   @TempDir Path tempDir;
 
   @Override
-  public ObjectBucket bucket() throws IOException {
-    return EndpointBucket.start(S3Endpoint.Options.DEFAULT.withFolder(tempDir));
+  public ObjectStoreHarness bucket() throws IOException {
+    return EmbeddedS3Harness.start(S3Endpoint.Options.DEFAULT.withFolder(tempDir));
   }
 }

@@ -31,7 +31,7 @@ final class FaultInjectionTest {
     List<ObjectResult> results = new ArrayList<>();
     try (S3Endpoint endpoint =
             S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(FaultConfig.parse(faults)));
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       for (int i = 0; i < count; i++) {
         results.add(call(store, new ObjectRequest.Create("slot-" + i, new byte[] {1})));
       }
@@ -98,7 +98,7 @@ final class FaultInjectionTest {
   void aLateWriteIsExecutedAfterItsConnectionWasCut() throws IOException {
     FaultConfig faults = FaultConfig.parse("late=1,late-max-ms=400");
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(faults));
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       ObjectResult result = call(store, new ObjectRequest.Create("slot", new byte[] {1}));
       assertThat(result).isInstanceOf(ObjectResult.Unclear.class);
       long start = System.nanoTime();
@@ -113,7 +113,7 @@ final class FaultInjectionTest {
   @Test
   void faultsCanBeChangedAtRuntime() throws IOException {
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       endpoint.setFaults(FaultConfig.parse("throttled=1"));
       assertThat(call(store, new ObjectRequest.Create("slot", new byte[] {1})))
           .isInstanceOf(ObjectResult.Throttled.class);
@@ -178,7 +178,7 @@ final class FaultInjectionTest {
   void requestsAreDelayedByLatencyModel() throws IOException {
     try (S3Endpoint endpoint =
             S3Endpoint.start(S3Endpoint.Options.DEFAULT.withLatency(LatencyModel.STANDARD));
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       call(store, new ObjectRequest.Put("first", new byte[1]));
       long start = System.nanoTime();
       for (int i = 0; i < 10; i++) {

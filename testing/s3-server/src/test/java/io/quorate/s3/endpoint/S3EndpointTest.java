@@ -63,12 +63,12 @@ final class S3EndpointTest {
     ObjectResult stored;
     S3Endpoint.Options options = S3Endpoint.Options.DEFAULT.withFolder(tempDir);
     try (S3Endpoint endpoint = S3Endpoint.start(options);
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       stored = call(store, new ObjectRequest.Create("root", new byte[] {1}));
       assertThat(stored).isInstanceOf(ObjectResult.Stored.class);
     }
     try (S3Endpoint endpoint = S3Endpoint.start(options);
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       assertThat(call(store, new ObjectRequest.Create("root", new byte[] {2})))
           .isEqualTo(new ObjectResult.PreconditionFailed());
       String etag = ((ObjectResult.Stored) stored).etag();
@@ -377,7 +377,7 @@ final class S3EndpointTest {
   @Test
   void passesProbe() throws IOException {
     try (S3Endpoint endpoint = start();
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
       assertThat(report.refusal("the endpoint")).isEmpty();
       assertThat(report.leftBehind()).isEmpty();
@@ -389,7 +389,7 @@ final class S3EndpointTest {
     FaultConfig faults =
         FaultConfig.parse("errors=0.02,lost=0.01,throttled=0.02,conflicts=0.05,seed=3");
     try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withFaults(faults));
-        AwsObjectStore store = AwsObjectStore.open(EndpointBucket.access(endpoint))) {
+        AwsObjectStore store = AwsObjectStore.open(EmbeddedS3Harness.access(endpoint))) {
       var report = StoreProbe.run(store, "probe/", FEW_ROUNDS);
       assertThat(report.refusal("the endpoint")).isEmpty();
       assertThat(endpoint.counters()).containsKeys("fault.throttled", "fault.conflict");

@@ -23,7 +23,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
       LinearizationSearch search,
       TransitionTable<S> steps,
       int[] positions,
-      @Nullable ValueIntervals periods) {
+      @Nullable ValueLifetimes periods) {
 
     /** Maps the search's operation numbers to operations. */
     List<Operation> operations(KeyHistory history, int[] numbers) {
@@ -74,7 +74,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
       answers[number] = ended.get(positions[number]) ? operation.answer() : null;
       symbols[number] = steps.symbol(operation.call(), answers[number]);
     }
-    ValueIntervals periods = ValueIntervals.of(model, asked, answers);
+    ValueLifetimes periods = ValueLifetimes.of(model, asked, answers);
     int[] ranks = ranks(model, Arrays.copyOf(positions, size), answers, periods);
     LinearizationSearch search =
         new LinearizationSearch(steps, symbols, ranks, Arrays.copyOf(kept, keptCount));
@@ -118,13 +118,13 @@ record KeyHistory(List<Operation> operations, int[] events) {
 
   /**
    * Ranks the operations by log index if all completed commands have one, otherwise by their {@code
-   * ValueIntervals} period. Indeterminate operations without a hint come last.
+   * ValueLifetimes} period. Indeterminate operations without a hint come last.
    */
   private int[] ranks(
       Model<?> model,
       int[] positions,
       @Nullable Answer[] answers,
-      @Nullable ValueIntervals periods) {
+      @Nullable ValueLifetimes periods) {
     boolean commandsIndexed = true;
     boolean readsIndexed = false;
     for (int number = 0; number < positions.length; number++) {

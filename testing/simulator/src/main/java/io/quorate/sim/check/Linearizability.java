@@ -121,12 +121,12 @@ public final class Linearizability {
   private record PendingSearch<S>(KeyHistory key, PreparedSearch<S> prepared) {}
 
   private static Verdict.@Nullable Violated contradiction(
-      KeyHistory key, @Nullable ValueIntervals periods) {
+      KeyHistory key, @Nullable ValueLifetimes periods) {
     if (periods == null) {
       return null;
     }
     Operation unwritten = periods.unwritten();
-    ValueIntervals.OrderingConflict conflict = periods.conflict();
+    ValueLifetimes.OrderingConflict conflict = periods.conflict();
     String begin = "not linearizable: key " + keyOf(key) + ", ";
     if (unwritten != null) {
       String text = begin + "no operation wrote the value that " + unwritten + " read";

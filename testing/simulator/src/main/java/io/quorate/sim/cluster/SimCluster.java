@@ -329,7 +329,7 @@ public final class SimCluster {
    */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {
-    return current.get().client(name, clientOptions, new CurrentClusterDirectory(current, name));
+    return current.get().client(name, clientOptions, new SimGatewayDirectory(current, name));
   }
 
   /** Creates a client that knows only the given replicas, or all if the list is empty. */

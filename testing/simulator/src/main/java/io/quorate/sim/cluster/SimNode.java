@@ -33,7 +33,7 @@ import io.quorate.sim.net.SimTransport;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
-import io.quorate.sim.oracle.ObservedBackend;
+import io.quorate.sim.oracle.InstrumentedBackend;
 import io.quorate.sim.oracle.ProtocolInvariant;
 import io.quorate.sim.outside.Receiver;
 import io.quorate.sim.outside.SimEffectHost;
@@ -221,7 +221,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     Replica.Components parts =
         new Replica.Components(
             new Seat(cluster.group(), id, founders, id + ":1", own.child("core")),
-            new ObservedBackend(cluster.backend(), watching, made -> core = made),
+            new InstrumentedBackend(cluster.backend(), watching, made -> core = made),
             machine,
             new ReplicaStorage(
                 new SimLogStore(

@@ -20,10 +20,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which messages an {@link ElectionStorm} delays (holds). Only messages between replicas
- * without a leader are eligible. A short hold swaps adjacent steps of one election. A long hold, at
- * most one per round, delays a message until a random sequence of events has occurred, so that the
- * receiver's state has changed when it arrives.
+ * Decides which messages an {@link ElectionStormInjector} delays (holds). Only messages between
+ * replicas without a leader are eligible. A short hold swaps adjacent steps of one election. A long
+ * hold, at most one per round, delays a message until a random sequence of events has occurred, so
+ * that the receiver's state has changed when it arrives.
  */
 final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.Listener {
   private static final long MILLI = 1_000_000;

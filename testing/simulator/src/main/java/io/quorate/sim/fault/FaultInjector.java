@@ -28,7 +28,7 @@ public final class FaultInjector {
   private final TriggerMonitor triggers;
   private final ScriptedClient calls;
   private InjectedFault currentFault = new InjectedFault("");
-  private @Nullable ElectionStorm storm;
+  private @Nullable ElectionStormInjector storm;
   private boolean stopped;
   private long injected;
 
@@ -138,7 +138,8 @@ public final class FaultInjector {
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
       case RESET -> forEachTarget(fault.place(), node -> breakConnections(fault, node));
       case OTHER_GROUP -> {
-        ForeignGroup other = new ForeignGroup(cluster.members(), new SimRandom(fault.amount()));
+        ForeignGroupInjector other =
+            new ForeignGroupInjector(cluster.members(), new SimRandom(fault.amount()));
         forEachTarget(fault.place(), node -> other.connectTo(node, world));
       }
       case WRITE -> calls.write(Long.parseLong(fault.place()));
@@ -175,7 +176,9 @@ public final class FaultInjector {
     if (storm != null) {
       storm.stop();
     }
-    storm = new ElectionStorm(world, cluster, new SimRandom(fault.amount()), new StormRestarter());
+    storm =
+        new ElectionStormInjector(
+            world, cluster, new SimRandom(fault.amount()), new StormRestarter());
     storm.start();
     scheduleEnd(fault, storm::stop);
   }

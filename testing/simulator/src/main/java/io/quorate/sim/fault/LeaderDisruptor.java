@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Injects the faults that an {@link ElectionStorm} uses to cause elections. Each fault lasts until
- * the storm ends it.
+ * Injects the faults that an {@link ElectionStormInjector} uses to cause elections. Each fault
+ * lasts until the storm ends it.
  */
 final class LeaderDisruptor {
   /** A way to make followers look for another leader. */

@@ -4,7 +4,7 @@ package io.quorate.sim.fault;
 
 import io.quorate.sim.cluster.SimNode;
 
-/** Restarts replicas for an {@link ElectionStorm}, within the limit on lost disks. */
+/** Restarts replicas for an {@link ElectionStormInjector}, within the limit on lost disks. */
 interface NodeRestarter {
   /** Allows a replica's disk to be wiped. Returns false if the group cannot tolerate the loss. */
   boolean reserveDisk(SimNode node);

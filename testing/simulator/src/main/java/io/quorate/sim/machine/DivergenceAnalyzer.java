@@ -37,12 +37,13 @@ final class DivergenceAnalyzer {
   }
 
   /** Returns the first defect found in the state machine, or null. */
-  static @Nullable Diagnosis of(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+  static @Nullable StateMachineDefect of(
+      Supplier<? extends StateMachine> factory, ExecutionLog log) {
     return of(factory, log, System::currentTimeMillis);
   }
 
   /** Examines a state machine that may read the given clock. */
-  static @Nullable Diagnosis of(
+  static @Nullable StateMachineDefect of(
       Supplier<? extends StateMachine> factory, ExecutionLog log, LongSupplier millis) {
     return new DivergenceAnalyzer(factory, log).run(new NondeterminismClassifier(millis));
   }
@@ -74,7 +75,7 @@ final class DivergenceAnalyzer {
     return null;
   }
 
-  private @Nullable Diagnosis run(NondeterminismClassifier repetition) {
+  private @Nullable StateMachineDefect run(NondeterminismClassifier repetition) {
     repetition.awaitClockTick(); // so that the replay sees a different time than the run
     StateMachine model = factory.get();
     StateMachine used = factory.get();
@@ -84,7 +85,7 @@ final class DivergenceAnalyzer {
     for (AppliedCommand applied : log.commands()) {
       SnapshotSource captured = StateSerializer.capture(model);
       StateMachine copy = restored(factory.get(), before);
-      Diagnosis finding =
+      StateMachineDefect finding =
           compareStates(before, StateSerializer.of(copy), DivergenceCause.SNAPSHOT, applied);
       if (finding == null) {
         restored(restored(used, end), before);
@@ -101,11 +102,11 @@ final class DivergenceAnalyzer {
       ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
       ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
       if (!Arrays.equals(before, StateSerializer.written(captured))) {
-        return new Diagnosis(
+        return new StateMachineDefect(
             DivergenceCause.LIVE_VIEW, "a captured snapshot was modified by " + log.text(applied));
       }
       if (last != null && last.resultHasChanged()) {
-        return new Diagnosis(
+        return new StateMachineDefect(
             DivergenceCause.RESULT, "an earlier result was modified by " + log.text(applied));
       }
       finding = compareCopies(ofModel, ofCopy, before, used, applied);
@@ -113,7 +114,7 @@ final class DivergenceAnalyzer {
         byte[] state = before;
         DivergenceCause cause =
             repetition.cause(() -> restored(factory.get(), state), applied, ofCopy);
-        return cause == null ? finding : new Diagnosis(cause, finding.symptom());
+        return cause == null ? finding : new StateMachineDefect(cause, finding.symptom());
       }
       finding = checkQueries(model, ofModel.state(), applied);
       if (finding != null) {
@@ -134,13 +135,13 @@ final class DivergenceAnalyzer {
     return StateSerializer.of(model);
   }
 
-  private @Nullable Diagnosis compareCopies(
+  private @Nullable StateMachineDefect compareCopies(
       ReplayOutcome ofModel,
       ReplayOutcome ofCopy,
       byte[] before,
       StateMachine used,
       AppliedCommand applied) {
-    Diagnosis finding = compare(ofModel, ofCopy, DivergenceCause.SNAPSHOT, applied);
+    StateMachineDefect finding = compare(ofModel, ofCopy, DivergenceCause.SNAPSHOT, applied);
     if (finding == null) {
       finding =
           compare(
@@ -178,12 +179,12 @@ final class DivergenceAnalyzer {
   }
 
   /** Checks that queries do not modify the state. */
-  private @Nullable Diagnosis checkQueries(
+  private @Nullable StateMachineDefect checkQueries(
       StateMachine model, byte[] state, AppliedCommand applied) {
     for (RecordedQuery question : queries.getOrDefault(applied.index(), List.of())) {
       model.query(question.query().clone(), question);
       if (!Arrays.equals(state, StateSerializer.of(model))) {
-        return new Diagnosis(DivergenceCause.QUERY, "a query after " + log.text(applied));
+        return new StateMachineDefect(DivergenceCause.QUERY, "a query after " + log.text(applied));
       }
     }
     return null;
@@ -194,17 +195,18 @@ final class DivergenceAnalyzer {
     return machine;
   }
 
-  private @Nullable Diagnosis compareStates(
+  private @Nullable StateMachineDefect compareStates(
       byte[] one, byte[] other, DivergenceCause cause, AppliedCommand applied) {
     if (Arrays.equals(one, other)) {
       return null;
     }
     DivergenceCause likely =
         StateSerializer.areReordered(one, other) ? DivergenceCause.ORDER : cause;
-    return new Diagnosis(likely, "the state that was restored before " + log.text(applied));
+    return new StateMachineDefect(
+        likely, "the state that was restored before " + log.text(applied));
   }
 
-  private @Nullable Diagnosis compare(
+  private @Nullable StateMachineDefect compare(
       ReplayOutcome one, ReplayOutcome other, DivergenceCause cause, AppliedCommand applied) {
     String difference = one.difference(other);
     return difference == null
@@ -212,12 +214,14 @@ final class DivergenceAnalyzer {
         : finding(one.isReordered(other) ? DivergenceCause.ORDER : cause, difference, applied);
   }
 
-  private Diagnosis finding(DivergenceCause cause, String difference, AppliedCommand applied) {
-    return new Diagnosis(cause, "a different " + difference + " on replay of " + log.text(applied));
+  private StateMachineDefect finding(
+      DivergenceCause cause, String difference, AppliedCommand applied) {
+    return new StateMachineDefect(
+        cause, "a different " + difference + " on replay of " + log.text(applied));
   }
 
   /** Replays with reloaded classes, to find behavior that differs only between JVMs. */
-  private @Nullable Diagnosis replayWithReloadedClasses() {
+  private @Nullable StateMachineDefect replayWithReloadedClasses() {
     StateMachine audited = DeterminismAudit.of(factory);
     int tried = 0;
     for (AppliedCommand applied : log.commands()) {
@@ -227,7 +231,8 @@ final class DivergenceAnalyzer {
       try {
         applied.replayOn(audited);
       } catch (AssertionError e) {
-        return new Diagnosis(DivergenceCause.ORDER_OF_ENUMS, String.valueOf(e.getMessage()));
+        return new StateMachineDefect(
+            DivergenceCause.ORDER_OF_ENUMS, String.valueOf(e.getMessage()));
       }
     }
     return null;

@@ -50,12 +50,13 @@ final class JvmDefaultsCheck {
   }
 
   /** Returns a diagnosis if the state machine depends on the default time zone, otherwise null. */
-  static @Nullable Diagnosis timeZone(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+  static @Nullable StateMachineDefect timeZone(
+      Supplier<? extends StateMachine> factory, ExecutionLog log) {
     JvmDefaultsCheck check = new JvmDefaultsCheck(factory, log);
     for (String zone : ZONES) {
       String difference = check.compareWith(() -> ThreadTimeZone.call(zone, check::replay));
       if (difference != null) {
-        return new Diagnosis(
+        return new StateMachineDefect(
             DivergenceCause.TIME_ZONE, "in the time zone " + zone + ", " + difference);
       }
     }
@@ -63,14 +64,16 @@ final class JvmDefaultsCheck {
   }
 
   /** Returns a diagnosis if the state machine depends on the default locale, otherwise null. */
-  static @Nullable Diagnosis locale(Supplier<? extends StateMachine> factory, ExecutionLog log) {
+  static @Nullable StateMachineDefect locale(
+      Supplier<? extends StateMachine> factory, ExecutionLog log) {
     JvmDefaultsCheck check = new JvmDefaultsCheck(factory, log);
     synchronized (LOCK) {
       Locale other = Locale.getDefault().getLanguage().equals("tr") ? Locale.US : TURKISH;
       String difference = check.compareWith(() -> check.replayIn(other));
       return difference == null
           ? null
-          : new Diagnosis(DivergenceCause.LOCALE, "in the locale " + other + ", " + difference);
+          : new StateMachineDefect(
+              DivergenceCause.LOCALE, "in the locale " + other + ", " + difference);
     }
   }
 

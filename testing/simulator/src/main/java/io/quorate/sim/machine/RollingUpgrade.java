@@ -91,7 +91,7 @@ final class RollingUpgrade {
   }
 
   /** Returns the first incompatibility between the versions; null if the run shows none. */
-  @Nullable Diagnosis check() {
+  @Nullable StateMachineDefect check() {
     return new UpgradeCheck(upgrade, log).run(newCommands);
   }
 

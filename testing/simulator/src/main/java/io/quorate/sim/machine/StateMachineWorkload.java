@@ -29,7 +29,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   private final ExecutionLog log;
   private final List<StateMachineClient<C, Q>> clients = new ArrayList<>();
   private final @Nullable RollingUpgrade rollout;
-  private @Nullable Diagnosis finding;
+  private @Nullable StateMachineDefect finding;
 
   /**
    * Creates the workload, which must then be connected to a cluster.
@@ -153,8 +153,8 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
    * Checks for behavior that depends on JVM defaults or on the code version, which the run itself
    * may not expose.
    */
-  private @Nullable Diagnosis checkDeployment(boolean withLocale) {
-    Diagnosis found = JvmDefaultsCheck.timeZone(setup.latest(), log);
+  private @Nullable StateMachineDefect checkDeployment(boolean withLocale) {
+    StateMachineDefect found = JvmDefaultsCheck.timeZone(setup.latest(), log);
     if (found == null && withLocale) {
       found = JvmDefaultsCheck.locale(setup.latest(), log);
     }
@@ -162,7 +162,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   }
 
   /** Replays the run's commands and returns the first defect found, or null. */
-  public @Nullable Diagnosis diagnose() {
+  public @Nullable StateMachineDefect diagnose() {
     try {
       if (finding == null) {
         finding = checkDeployment(setup.audit());

@@ -38,19 +38,19 @@ final class UpgradeCheck {
   }
 
   /** Returns the first incompatibility, or null. */
-  @Nullable Diagnosis run(List<byte[]> newCommands) {
-    Diagnosis finding = replay(newCommands);
+  @Nullable StateMachineDefect run(List<byte[]> newCommands) {
+    StateMachineDefect finding = replay(newCommands);
     return nondeterministic ? null : finding;
   }
 
-  private @Nullable Diagnosis replay(List<byte[]> newCommands) {
+  private @Nullable StateMachineDefect replay(List<byte[]> newCommands) {
     Map<Long, List<RecordedQuery>> questions =
         log.queries().stream().collect(Collectors.groupingBy(RecordedQuery::index));
     List<AppliedCommand> commands =
         log.commands().stream().filter(each -> each.version() <= upgrade.oldVersion()).toList();
     for (int i = 0; i < commands.size(); i++) {
       AppliedCommand applied = commands.get(i);
-      Diagnosis finding = apply(applied, log.text(applied));
+      StateMachineDefect finding = apply(applied, log.text(applied));
       if (finding == null
           && (i < SNAPSHOT_INTERVAL || i % SNAPSHOT_INTERVAL == 0 || i == commands.size() - 1)) {
         finding = exchangeSnapshots(log.text(applied));
@@ -69,7 +69,7 @@ final class UpgradeCheck {
    * Applies the new commands that a leader with the new code would log while the old version is
    * active.
    */
-  private @Nullable Diagnosis tryNewCommands(List<byte[]> commands, AppliedCommand last) {
+  private @Nullable StateMachineDefect tryNewCommands(List<byte[]> commands, AppliedCommand last) {
     long index = last.index();
     for (byte[] command : commands) {
       if (UpgradeSpec.decodeFailure(newMachine, command) != null) {
@@ -77,10 +77,10 @@ final class UpgradeCheck {
       }
       String text = log.formatters().command().apply(command);
       int required = newMachine.requiredVersion(command.clone());
-      Diagnosis finding = null;
+      StateMachineDefect finding = null;
       if (required > upgrade.newVersion()) {
         finding =
-            new Diagnosis(
+            new StateMachineDefect(
                 DivergenceCause.VERSION_NOT_RAISED,
                 text
                     + " requires version "
@@ -109,14 +109,16 @@ final class UpgradeCheck {
     return index == last.index() ? null : exchangeSnapshots("the new commands");
   }
 
-  private @Nullable Diagnosis apply(AppliedCommand applied, String text) {
+  private @Nullable StateMachineDefect apply(AppliedCommand applied, String text) {
     if (!applied.isUpgrade()) {
       String ofOld = UpgradeSpec.decodeFailure(oldMachine, applied.command());
       String ofNew = UpgradeSpec.decodeFailure(newMachine, applied.command());
       if ((ofOld == null) != (ofNew == null)) {
         return ofOld != null
-            ? new Diagnosis(DivergenceCause.NEW_COMMAND, text + ": the old code throws " + ofOld)
-            : new Diagnosis(DivergenceCause.OLD_COMMAND, text + ": the new code throws " + ofNew);
+            ? new StateMachineDefect(
+                DivergenceCause.NEW_COMMAND, text + ": the old code throws " + ofOld)
+            : new StateMachineDefect(
+                DivergenceCause.OLD_COMMAND, text + ": the new code throws " + ofNew);
       }
     }
     CommandOutcome ofOld = applied.replayOn(oldMachine).ignoringText();
@@ -127,7 +129,7 @@ final class UpgradeCheck {
       return null;
     }
     boolean onlyOldThrew = ofOld.thrown() != null && ofNew.thrown() == null;
-    return new Diagnosis(
+    return new StateMachineDefect(
         onlyOldThrew ? DivergenceCause.NEW_COMMAND : DivergenceCause.CHANGED_RULE,
         text
             + ": the "
@@ -138,13 +140,13 @@ final class UpgradeCheck {
             + ofNew.text(log.formatters()));
   }
 
-  private @Nullable Diagnosis compareQueries(List<RecordedQuery> questions) {
+  private @Nullable StateMachineDefect compareQueries(List<RecordedQuery> questions) {
     for (RecordedQuery question : questions) {
       byte[] ofOld = answer(oldMachine, question);
       byte[] ofNew = answer(newMachine, question);
       nondeterministic |= !Arrays.equals(ofOld, answer(control, question));
       if (!Arrays.equals(ofOld, ofNew)) {
-        return new Diagnosis(
+        return new StateMachineDefect(
             DivergenceCause.CHANGED_RULE,
             "the answer to the query "
                 + log.formatters().query().apply(question.query())
@@ -164,7 +166,7 @@ final class UpgradeCheck {
   }
 
   /** Compares states as the old code writes them, since the new code may write other bytes. */
-  private @Nullable Diagnosis exchangeSnapshots(String after) {
+  private @Nullable StateMachineDefect exchangeSnapshots(String after) {
     byte[] state = StateSerializer.of(oldMachine);
     nondeterministic |=
         !Arrays.equals(state, StateSerializer.of(control))
@@ -174,10 +176,10 @@ final class UpgradeCheck {
     try {
       upgraded = rewrite(upgrade.newCode(), state);
     } catch (RuntimeException e) {
-      return new Diagnosis(DivergenceCause.OLD_SNAPSHOT, where + ": " + e);
+      return new StateMachineDefect(DivergenceCause.OLD_SNAPSHOT, where + ": " + e);
     }
     if (newMachine.snapshotVersion() > upgrade.oldVersion()) {
-      return new Diagnosis(
+      return new StateMachineDefect(
           DivergenceCause.NEW_SNAPSHOT,
           where
               + ": snapshotVersion() is "
@@ -193,13 +195,15 @@ final class UpgradeCheck {
       if (sameState) {
         return survives
             ? null
-            : new Diagnosis(DivergenceCause.OLD_SNAPSHOT, where + " restores a different state");
+            : new StateMachineDefect(
+                DivergenceCause.OLD_SNAPSHOT, where + " restores a different state");
       }
       return survives
-          ? new Diagnosis(DivergenceCause.CHANGED_RULE, "the state differs after " + after)
-          : new Diagnosis(DivergenceCause.NEW_SNAPSHOT, where + " restores a different state");
+          ? new StateMachineDefect(DivergenceCause.CHANGED_RULE, "the state differs after " + after)
+          : new StateMachineDefect(
+              DivergenceCause.NEW_SNAPSHOT, where + " restores a different state");
     } catch (RuntimeException e) {
-      return new Diagnosis(DivergenceCause.NEW_SNAPSHOT, where + ": " + e);
+      return new StateMachineDefect(DivergenceCause.NEW_SNAPSHOT, where + ": " + e);
     }
   }
 

@@ -261,7 +261,7 @@ public final class KvWorkload implements SimWorkload {
         NodeId node,
         long index,
         KvCommand command,
-        KvResult answer,
+        KvAnswer answer,
         long digest,
         boolean repeated) {
       ledger().onApplied(node, index, command, answer, digest, repeated);
@@ -288,7 +288,7 @@ public final class KvWorkload implements SimWorkload {
     }
 
     @Override
-    public void onEffectChain(
+    public void onErrand(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {
       TimerAndEffectChecker checker = effectChecker;
       if (checker != null) {

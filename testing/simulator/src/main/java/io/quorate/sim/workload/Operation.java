@@ -54,7 +54,7 @@ final class Operation {
   Status status = Status.OPEN;
   long endedNanos;
   long index;
-  @Nullable KvResult answer;
+  @Nullable KvAnswer answer;
 
   Operation(
       String client,
@@ -119,7 +119,7 @@ final class Operation {
   }
 
   /** Returns the response in the format of the key-value model. */
-  @Nullable String modelAnswer(KvResult given) {
+  @Nullable String modelAnswer(KvAnswer given) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
     return switch (op) {
@@ -155,7 +155,7 @@ final class Operation {
 
   @Override
   public String toString() {
-    KvResult found = answer;
+    KvAnswer found = answer;
     String end =
         found == null
             ? status.name()

@@ -35,7 +35,7 @@ public final class SimKvStateMachine implements StateMachine {
      * @param repeated whether this is an at-most-once operation that had already been applied
      */
     void onApplied(
-        NodeId node, long index, KvCommand command, KvResult answer, long digest, boolean repeated);
+        NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
 
     /** Reports the epoch in which a command was applied. */
     default void onEpoch(long index, KvCommand command, long epoch) {}
@@ -54,7 +54,7 @@ public final class SimKvStateMachine implements StateMachine {
      *
      * @param cancelled whether the command cancelled a timer
      */
-    default void onEffectChain(
+    default void onErrand(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
   }
 
@@ -85,7 +85,7 @@ public final class SimKvStateMachine implements StateMachine {
               NodeId at,
               long index,
               KvCommand command,
-              KvResult answer,
+              KvAnswer answer,
               long digest,
               boolean twice) {}
 
@@ -162,7 +162,7 @@ public final class SimKvStateMachine implements StateMachine {
       context.publish(PublishedEvents.payloadOf(decoded, ordinal));
     }
     watcher.onEpoch(lastIndex, decoded, context.epoch());
-    KvResult answer = new KvResult(ok, value, lastIndex);
+    KvAnswer answer = new KvAnswer(ok, value, lastIndex);
     watcher.onApplied(node, lastIndex, decoded, answer, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
@@ -186,13 +186,13 @@ public final class SimKvStateMachine implements StateMachine {
       }
     }
     mix(cancelled ? 1 : 0);
-    watcher.onEffectChain(node, context.index(), context.timeNanos(), command, cancelled);
+    watcher.onErrand(node, context.index(), context.timeNanos(), command, cancelled);
   }
 
   @Override
   public byte[] query(byte[] query) {
     int key = Bytes.getInt(query, 0);
-    return new KvResult(true, values.getOrDefault(key, 0L), lastIndex).encode();
+    return new KvAnswer(true, values.getOrDefault(key, 0L), lastIndex).encode();
   }
 
   static byte[] queryOf(int key) {

@@ -81,8 +81,8 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
   }
 
   /**
-   * Handles {@link SimKvStateMachine.ApplyListener#onEffectChain}. Only the first report of each
-   * index counts.
+   * Handles {@link SimKvStateMachine.ApplyListener#onErrand}. Only the first report of each index
+   * counts.
    */
   void onApplied(long index, long timeNanos, KvCommand command, boolean cancelled) {
     if (index <= lastIndex) {

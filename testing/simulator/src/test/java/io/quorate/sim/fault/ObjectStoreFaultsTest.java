@@ -8,9 +8,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.sim.SimPlan;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.fake.FixedLeaderBackend;
+import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.oracle.Traits;
-import io.quorate.sim.toy.FixedLeaderBackend;
-import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,11 +31,11 @@ final class ObjectStoreFaultsTest {
 
   @Test
   void storeFaultsRoundTripThroughText() {
-    for (String family : FaultFamilies.STORE) {
+    for (String family : FaultScheduleGenerator.STORE) {
       List<Fault> drawn = new ArrayList<>();
       for (long seed = 1; seed <= 30; seed++) { // some families inject only one fault per run
         drawn.addAll(
-            FaultFamilies.generate(
+            FaultScheduleGenerator.generate(
                 family, new SimRandom(seed), 3, 2, 200_000_000, 20_000_000_000L));
       }
       assertThat(drawn).as(family).hasSizeGreaterThan(20);
@@ -52,17 +52,18 @@ final class ObjectStoreFaultsTest {
     for (long seed = 1; seed <= 100; seed++) {
       List<Fault> disks = Simulation.of(DISKS).seed(seed).plan().faults();
       SimPlan store = Simulation.of(STORE).seed(seed).plan();
-      assertThat(disks).noneMatch(fault -> FaultFamilies.STORE.contains(fault.kind().family()));
+      assertThat(disks)
+          .noneMatch(fault -> FaultScheduleGenerator.STORE.contains(fault.kind().family()));
       // The fault families that both backends support have identical schedules.
       assertThat(
               store.faults().stream()
-                  .filter(fault -> !FaultFamilies.STORE.contains(fault.kind().family()))
-                  .filter(fault -> !FaultFamilies.CHANGING.contains(fault.kind().family()))
+                  .filter(fault -> !FaultScheduleGenerator.STORE.contains(fault.kind().family()))
+                  .filter(fault -> !FaultScheduleGenerator.CHANGING.contains(fault.kind().family()))
                   .toList())
           .isEqualTo(disks);
       store.faults().forEach(fault -> injected.add(fault.kind().family()));
     }
-    assertThat(injected).containsAll(FaultFamilies.STORE);
+    assertThat(injected).containsAll(FaultScheduleGenerator.STORE);
   }
 
   @Test

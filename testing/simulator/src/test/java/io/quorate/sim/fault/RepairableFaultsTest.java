@@ -9,9 +9,9 @@ import io.quorate.sim.SimPlan;
 import io.quorate.sim.SimScript;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.fake.FixedLeaderBackend;
+import io.quorate.sim.fake.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.oracle.Traits;
-import io.quorate.sim.toy.FixedLeaderBackend;
-import io.quorate.sim.toy.FixedLeaderBackend.InjectedBug;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;
 import java.util.OptionalLong;
@@ -33,7 +33,8 @@ final class RepairableFaultsTest {
   void faultsRoundTripThroughText() {
     TreeSet<FaultKind> kinds = new TreeSet<>();
     for (Fault fault :
-        FaultFamilies.generate("log-rot", new SimRandom(3), 3, 2, 200_000_000, 20_000_000_000L)) {
+        FaultScheduleGenerator.generate(
+            "log-rot", new SimRandom(3), 3, 2, 200_000_000, 20_000_000_000L)) {
       kinds.add(fault.kind());
       assertThat(fault.kind().family()).isEqualTo("log-rot");
       assertThat(Fault.parse(fault.toString())).isEqualTo(fault);
@@ -50,8 +51,8 @@ final class RepairableFaultsTest {
       SimPlan repairing = Simulation.of(REPAIRING).seed(seed).plan();
       List<Fault> others =
           repairing.faults().stream()
-              .filter(fault -> !FaultFamilies.REPAIRED.contains(fault.kind().family()))
-              .filter(fault -> !FaultFamilies.CHANGING.contains(fault.kind().family()))
+              .filter(fault -> !FaultScheduleGenerator.REPAIRED.contains(fault.kind().family()))
+              .filter(fault -> !FaultScheduleGenerator.CHANGING.contains(fault.kind().family()))
               .toList();
       assertThat(others).isEqualTo(plain.faults());
       affected += others.size() < repairing.faults().size() ? 1 : 0;

@@ -1,0 +1,50 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.mutant;
+
+import io.quorate.paxos.world.PaxosWorlds;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantCase.Worlds;
+import io.quorate.sim.mutant.MutantSuite;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Random election storms find the bugs that need a rare message order. */
+@Tag("full")
+final class PaxosRandomFaultMutantsTest implements MutantSuite {
+
+  /** Election storms in a group of three. */
+  static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation storms = Simulation.of(PaxosWorlds.swarm()).faults("election").nodes(3);
+      return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
+    }
+  }
+
+  /** Election storms in a group of five. */
+  static final class FiveNodeElectionStorm implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation storms = Simulation.of(PaxosWorlds.swarm()).faults("election").nodes(5);
+      return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        new MutantCase(
+            PaxosMutants.fetchedVotesLearned(),
+            new Worlds(FiveNodeElectionStorm.class, 1, 100),
+            "undecided votes were committed"),
+        new MutantCase(
+            PaxosMutants.stalePromiseCounted(),
+            new Worlds(ThreeNodeElectionStorm.class, 1, 150),
+            ""));
+  }
+}

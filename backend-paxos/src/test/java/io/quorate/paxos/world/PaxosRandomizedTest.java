@@ -1,0 +1,87 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.paxos.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.paxos.PaxosConfig;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.FlexibleQuorumContract;
+import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.SwarmContract;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ */
+final class PaxosRandomizedTest implements FlexibleQuorumContract {
+  private static final Simulation SWARM =
+      Simulation.of(PaxosWorlds.swarm()).time(Duration.ofSeconds(10));
+
+  private static final List<String> RARE =
+      List.of(
+          "node.frozen inside a turn",
+          "snapshot.installed",
+          "log.conflict truncated",
+          "note.paxos gap",
+          "note.paxos transfer",
+          "note.paxos repair",
+          "session.command logged again",
+          "node.crash inside a turn",
+          "disk.restart with uncertain head",
+          "operation.UNKNOWN Indeterminate",
+          "read.linearizable",
+          "read.bounded",
+          "read.lease",
+          "read.local");
+
+  @Override
+  public Simulation swarm() {
+    return SWARM;
+  }
+
+  @Override
+  public List<String> rare() {
+    return RARE;
+  }
+
+  @Test
+  void electionStormsHoldMessagesAcrossChangesOfLeadersAndDisks() {
+    assertThat(SwarmContract.electionStorms(SWARM))
+        .containsKeys(
+            "storm.held until the receiver follows a leader",
+            "storm.held until the receiver campaigns",
+            "storm.held until the sender has restarted and follows a leader",
+            "node.disk lost");
+  }
+
+  /** Combines membership changes with crashes, partitions and leader changes. */
+  @Test
+  void staysCorrectDuringMembershipChanges() {
+    Simulation changing = SWARM.faults("members,crash,partition,takeover");
+    assertThat(SwarmContract.staysRight(changing, 1, 12))
+        .containsKeys("members.joint", "members.leader leaves");
+  }
+
+  /** Tests Flexible Paxos. Disk loss is excluded, because a quorum of two survives only one. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 4})
+  void staysCorrectWithFlexibleQuorums(int acceptQuorum) {
+    Simulation flexible =
+        Simulation.of(PaxosWorlds.with(PaxosConfig.defaults().withAcceptQuorum(acceptQuorum)))
+            .nodes(5)
+            .time(Duration.ofSeconds(10))
+            .faults("crash,pause,partition,flap,clog,loss,reset,takeover,members");
+    assertThat(SwarmContract.staysRight(flexible, 1, 2)).containsKey("leader.elected");
+  }
+
+  /** Regression: an invariant check missed the votes of a replica on an old copy of its disk. */
+  @Test
+  void aVoterOnAnOldCopyOfItsDiskHelpsToChangeTheMembers() {
+    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));
+  }
+}

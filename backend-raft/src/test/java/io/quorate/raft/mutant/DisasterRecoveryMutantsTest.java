@@ -1,0 +1,30 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.mutant;
+
+import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.contract.DisasterRecoverySimulation;
+import io.quorate.sim.mutant.DisasterRecoveryMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Checks that random disaster scenarios detect each injected recovery bug. */
+@Tag("full")
+final class DisasterRecoveryMutantsTest implements MutantSuite {
+
+  static final class DisasterSeeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return DisasterRecoverySimulation.run(RaftWorlds.swarm(), null, seed).failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return DisasterRecoveryMutants.foundBy(DisasterSeeds.class);
+  }
+}

@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.mutant;
+
+import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.Simulation;
+import io.quorate.sim.mutant.MemberMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantCase.Worlds;
+import io.quorate.sim.mutant.MutantSuite;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Random faults find the bugs that need a rare message order or a second group. */
+@Tag("full")
+final class RaftRandomFaultMutantsTest implements MutantSuite {
+
+  /** Election storms in a group of three. */
+  static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation storms = Simulation.of(RaftWorlds.swarm()).faults("election").nodes(3);
+      return storms.time(Duration.ofSeconds(60)).seed(seed).run().failure();
+    }
+  }
+
+  /** Replicas of a second group connect to a group of three. */
+  static final class ForeignGroupSimulation implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      Simulation calls = Simulation.of(RaftWorlds.swarm()).faults("other-group").nodes(3);
+      return calls.time(Duration.ofSeconds(20)).seed(seed).run().failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        new MutantCase(
+            MemberMutants.groupIdIgnored(),
+            new Worlds(ForeignGroupSimulation.class, 1, 50),
+            "of another group"),
+        new MutantCase(
+            RaftMutants.voteDuringLease(),
+            new Worlds(ThreeNodeElectionStorm.class, 1, 150),
+            "vote during a lease"));
+  }
+}

@@ -1,0 +1,197 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.scenario;
+
+import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
+import static io.quorate.sim.contract.DamagedLogStories.corrupt;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Tests that corrupt log entries are repaired from intact copies on peers. */
+public final class DamagedLogScenariosTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+  /** Uses a tiny in-memory log window, so that entries are read from disk. */
+  private static Scenario.Builder withTinyLogWindow() {
+    RaftConfig config =
+        RaftConfig.defaults().with(new RaftConfig.Pipeline(4_000, 8, 64_000, 32, 1 << 20, 1_000));
+    return Scenario.of(RaftWorlds.with(config)).seed(11).limits(limits(1 << 30, Duration.ZERO));
+  }
+
+  private static RuntimeLimits limits(long snapshotEveryLogBytes, Duration scrubEvery) {
+    return DamagedLogStories.limits(snapshotEveryLogBytes, 2, 1_000).withScrubEvery(scrubEvery);
+  }
+
+  @Test // A follower fetches corrupt entries from peers before it applies them.
+  void repairsFollower() {
+    Scenario s = withTinyLogWindow().start();
+    s.puts(1, 30, 100);
+    SimNode follower = s.follower(1);
+    s.crash(follower);
+    corrupt(follower, 5, 6, 7, 20, follower.disk().lastSlot());
+    s.puts(1, 5, 100);
+    s.restart(follower);
+    checkRepaired(s);
+    assertThat(s.count("disk.restart with faulty slots")).isPositive();
+  }
+
+  @Test // A leader that restarts with corrupt entries repairs them from its peers.
+  void repairsLeader() {
+    Scenario s = withTinyLogWindow().start();
+    s.puts(1, 30, 100);
+    SimNode leader = s.leader();
+    s.crash(leader);
+    corrupt(leader, 3, 12, 13, 14, leader.disk().lastSlot());
+    s.restart(leader);
+    s.puts(2, 5, 100);
+    checkRepaired(s);
+  }
+
+  @Test // Each replica has different corrupt entries, and all restart at once.
+  void repairsDifferentSlotsOnAllReplicas() {
+    Scenario s = withTinyLogWindow().start();
+    s.puts(1, 30, 100);
+    s.run(TIMEOUT);
+    s.cluster().nodes().forEach(s::crash);
+    long slot = 4;
+    for (SimNode node : s.cluster().nodes()) {
+      corrupt(node, slot, slot + 10, slot + 11);
+      slot += 3;
+    }
+    s.cluster().nodes().forEach(s::restart);
+    s.puts(2, 5, 100);
+    checkRepaired(s);
+  }
+
+  @Test // A disk read that hits a corrupt entry pauses replication until the entry is repaired.
+  void leaderRepairsEntryBeforeSendingIt() {
+    Scenario s = withTinyLogWindow().start();
+    s.puts(1, 3, 100);
+    SimNode late = s.follower(1);
+    s.crash(late);
+    s.puts(1, 30, 100);
+    SimNode leader = s.leader();
+    corrupt(leader, late.disk().lastSlot() + 1, late.disk().lastSlot() + 4);
+    s.restart(late);
+    checkRepaired(s);
+    assertThat(s.count("log.damage met")).isPositive();
+  }
+
+  @Test // A scrub detects corruption and misdirected writes in entries that are never read.
+  void scrubDetectsLatentCorruption() {
+    Scenario s = withTinyLogWindow().limits(limits(1 << 30, Duration.ofSeconds(2))).start();
+    s.puts(1, 30, 100);
+    SimDisk disk = s.follower(1).disk();
+    assertThat(disk.rotEntry(4, 900)).isTrue();
+    assertThat(disk.misdirect(9, 10)).isTrue();
+    SimNode follower = s.follower(1);
+    checkRepaired(s);
+    s.run(TIMEOUT); // let the scrub finish
+    Map<String, Long> counters = Objects.requireNonNull(follower.report()).counters();
+    assertThat(counters.get("log_scrubs")).isPositive();
+    assertThat(counters.get("entries_repaired")).isEqualTo(2);
+  }
+
+  @Test // The peers have already compacted the corrupt entries.
+  void snapshotReplacesEntriesCompactedOnPeers() {
+    RaftConfig config =
+        RaftConfig.defaults()
+            .with(new RaftConfig.Pipeline(4_000, 8, 64_000, 32, 1 << 20, 1_000))
+            .with(new RaftConfig.Snapshots(1 << 16, 0, 0));
+    Scenario s =
+        Scenario.of(RaftWorlds.with(config)).seed(5).limits(limits(3_000, Duration.ZERO)).start();
+    s.puts(1, 8, 100);
+    SimNode follower = s.follower(1);
+    s.crash(follower);
+    SimDisk disk = follower.disk();
+    corrupt(follower, disk.lastSlot() - 1, disk.lastSlot());
+    s.puts(1, 60, 100);
+    assertThat(s.leader().disk().base().slot()).isGreaterThan(disk.lastSlot());
+    s.restart(follower);
+    checkRepaired(s);
+    assertThat(s.count("snapshot.installed")).isPositive();
+  }
+
+  @Test
+  public void leaderWithUnrepairableEntryTransfersLeadership() {
+    RaftConfig config =
+        RaftConfig.defaults()
+            .with(new RaftConfig.Pipeline(4_000, 8, 64_000, 32, 1 << 20, 1_000))
+            .with(new RaftConfig.Snapshots(1 << 16, 0, 0));
+    DamagedLogStories.aLeaderThatCannotFeedLetsAnotherLead(
+        Scenario.of(RaftWorlds.with(config)).limits(limits(1 << 30, Duration.ZERO)).start());
+  }
+
+  @Test
+  public void aLostTruncationIsRepairedFromPeers() {
+    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
+        () -> RaftWorlds.with(RaftConfig.defaults()));
+  }
+
+  @Test // All peers nack the entry, which proves that it was never committed.
+  void discardsUncommittedCorruptEntry() {
+    Scenario s = withTinyLogWindow().start();
+    s.puts(1, 10, 100);
+    s.run(TIMEOUT);
+    final SimNode leader = s.leader();
+    List<SimNode> others = s.cluster().nodes().stream().filter(n -> n != leader).toList();
+    s.crash(others.get(1));
+    s.happens("isolate " + leader.id() + " for 100ms");
+    long slot = leader.disk().lastSlot() + 1;
+    Pending lost = s.client(1).put(1, 77);
+    s.until(() -> leader.disk().lastSlot() >= slot, TIMEOUT, "only the leader has the entry");
+    s.crash(leader);
+    s.crash(others.get(0));
+    s.run(Duration.ofSeconds(1));
+    corrupt(leader, slot);
+    s.restart(leader);
+    s.restart(others.get(0));
+    s.until(
+        () -> s.cluster().leader() == leader,
+        TIMEOUT,
+        "the replica with the longest log is elected");
+    s.run(TIMEOUT);
+    assertThat(leader.disk().isDamaged(slot)).as("one nack is not enough").isTrue();
+    assertThat(s.count("note.raft repair discard")).isZero();
+    s.restart(others.get(1));
+    s.until(() -> s.count("note.raft repair discard") > 0, TIMEOUT, "the entry is discarded");
+    s.until(lost::isDone, Duration.ofSeconds(20), "the client learns the outcome");
+    checkRepaired(s);
+  }
+
+  @Test // Both copies of a committed entry are corrupt, and the third replica never had it.
+  void keepsCommittedEntryWithTwoCorruptCopies() {
+    Scenario s = withTinyLogWindow().start();
+    s.puts(1, 10, 100);
+    SimNode late = s.follower(1);
+    s.crash(late);
+    s.puts(1, 1, 100);
+    s.run(TIMEOUT);
+    long slot = s.leader().disk().lastSlot();
+    for (SimNode node : s.cluster().nodes()) {
+      if (node != late) {
+        s.crash(node);
+        corrupt(node, slot);
+      }
+    }
+    s.cluster().nodes().forEach(s::restart);
+    s.run(Duration.ofSeconds(20));
+    for (SimNode node : s.cluster().nodes()) {
+      assertThat(node.disk().isDamaged(slot)).isEqualTo(node != late);
+    }
+    assertThat(s.count("note.raft repair discard")).isZero();
+  }
+}

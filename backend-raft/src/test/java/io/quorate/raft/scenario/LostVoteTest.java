@@ -1,0 +1,175 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.Role;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.raft.RaftConfig;
+import io.quorate.raft.world.RaftWorlds;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.net.Link;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+/** Tests a replica that votes and then loses its disk, including its current term. */
+public final class LostVoteTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
+  private static final Duration LATE = Duration.ofSeconds(5);
+
+  private Scenario s = group(3);
+
+  @Test // Rule: Count no replica that may have lost its votes
+  public void aLostDiskDoesNotConfirmAReadOfADeposedLeader() {
+    deposeLeaderAndLoseAVotersDisk();
+
+    Pending read = s.client(1).get(1);
+    s.run(TIMEOUT);
+    s.heal();
+    s.await(read);
+
+    assertThat(read.value()).as("the value that was read").isEqualTo(2);
+    s.check();
+  }
+
+  @Test // Rule: Count no replica that may have lost its votes
+  public void aLostDiskDoesNotCommitAWriteOfADeposedLeader() {
+    deposeLeaderAndLoseAVotersDisk();
+
+    Pending write = s.client(1).put(2, 3);
+    s.run(TIMEOUT);
+    s.heal();
+    s.await(write);
+
+    s.check();
+  }
+
+  /** Afterwards the old leader can reach only the replica that has forgotten the new term. */
+  private void deposeLeaderAndLoseAVotersDisk() {
+    SimNode old = s.leader();
+    s.pause(old);
+    s.isolate(old);
+    SimNode next = s.untilAnotherLeads(TIMEOUT, old);
+    SimNode voter = s.follower(1) == old ? s.follower(2) : s.follower(1);
+    s.await(s.client(2).put(1, 2));
+    voter.loseDisk();
+    s.cluster().network().heal();
+    s.isolate(next);
+    s.restart(voter);
+    s.resume(old);
+  }
+
+  @Test // Rule: Count a vote only for the process that asked for it
+  public void aVoteFromALostDiskDoesNotElectACandidateThatLostItsDisk() {
+    SimNode leader = s.leader();
+    SimNode candidate = s.follower(1);
+    SimNode voter = s.follower(2);
+    long term = status(leader).epoch() + 1;
+
+    link(candidate, voter).single(1, TIMEOUT.toNanos());
+    link(candidate, leader).cut();
+    leader.order(new AdminCommand.TransferLeadership(candidate.id()));
+    s.until(() -> status(candidate).epoch() == term, TIMEOUT, "the candidate campaigns");
+    s.run(Duration.ofMillis(20));
+    loseDiskAndRecover(candidate, leader);
+
+    link(voter, candidate).single(1, LATE.toNanos());
+    s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter gets the old request");
+    long voteArrives = s.world().now() + LATE.toNanos();
+    link(voter, leader).cut();
+    s.run(Duration.ofMillis(20));
+    loseDiskAndRecover(voter, leader);
+
+    // A delayed TimeoutNow makes the candidate use the term again just before the vote arrives.
+    s.run(Duration.ofMillis(200));
+    long delay = voteArrives - Duration.ofMillis(50).toNanos() - s.world().now();
+    link(leader, candidate).single(1, delay);
+    leader.order(new AdminCommand.TransferLeadership(candidate.id()));
+    link(leader, candidate).dropKind("AppendEntries");
+    s.await(s.client(1).put(1, 2));
+    link(candidate, leader).cut();
+    link(candidate, voter).cut();
+    s.until(() -> status(candidate).epoch() == term, LATE, "the term is used again");
+    s.run(Duration.ofMillis(100));
+
+    assertThat(status(candidate).role()).isEqualTo(Role.CANDIDATE);
+    s.check();
+  }
+
+  private void loseDiskAndRecover(SimNode node, SimNode leader) {
+    node.loseDisk();
+    link(node, leader).mend();
+    s.restart(node);
+    s.run(Duration.ofMillis(10));
+    s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");
+  }
+
+  /** The leader's log has removed the candidate, so the recovering replica does not query it. */
+  @Test // Rule: Ask the voters of a committed configuration
+  public void aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite() {
+    s = group(4);
+    SimNode leader = s.leader();
+    SimNode leaving = s.follower(1);
+    SimNode voter = s.follower(2);
+    SimNode slow = s.follower(3);
+    long term = status(leader).epoch() + 1;
+
+    // A delayed TimeoutNow starts the election when only the leader has the final configuration.
+    link(leader, leaving).single(1, TIMEOUT.toNanos());
+    leader.order(new AdminCommand.TransferLeadership(leaving.id()));
+    s.run(TIMEOUT.minusMillis(80));
+    long joint = status(leader).lastSlot() + 2;
+    s.happens("remove " + leaving.id());
+    s.until(() -> status(leader).lastSlot() == joint, TIMEOUT, "the joint configuration is sent");
+    link(leader, leaving).dropKind("AppendEntries");
+    link(leader, voter).dropKind("AppendEntries");
+    link(leader, slow).dropKind("AppendEntries");
+    s.until(
+        () -> status(leader).lastSlot() > joint, TIMEOUT, "the final configuration is appended");
+    link(leaving, leader).cut();
+    link(leaving, slow).single(1, LATE.toNanos());
+    s.until(() -> status(voter).epoch() == term, TIMEOUT, "the voter receives the vote request");
+    s.run(Duration.ofMillis(20));
+    s.pause(leaving);
+
+    voter.loseDisk();
+    link(leader, leaving).cut();
+    link(voter, leaving).cut();
+    link(leaving, voter).cut();
+    link(leader, voter).passKind("AppendEntries");
+    s.restart(voter);
+    s.run(TIMEOUT);
+    Pending write = s.client(1).put(1, 2);
+    s.until(() -> status(slow).epoch() == term, LATE, "the last voter receives the vote request");
+    s.run(Duration.ofMillis(20));
+    s.resume(leaving);
+    s.until(leaving::isLeader, TIMEOUT, "the leaving member is elected");
+    s.heal();
+    s.await(write);
+
+    s.check();
+  }
+
+  private static Scenario group(int size) {
+    Scenario group = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).nodes(size).start();
+    group.await(group.client(1).put(1, 1));
+    group.run(Duration.ofMillis(200));
+    return group;
+  }
+
+  private Link link(SimNode from, SimNode to) {
+    return s.cluster().network().link(from.id().value(), to.id().value());
+  }
+
+  private static ReplicaStatus status(SimNode node) {
+    ReplicaStatus status = node.status();
+    if (status == null) {
+      throw new AssertionError(node.id() + " is not running");
+    }
+    return status;
+  }
+}

@@ -1,0 +1,106 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.raft.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.SwarmContract;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ */
+final class RaftRandomizedTest implements SwarmContract {
+  private static final Simulation SWARM =
+      Simulation.of(RaftWorlds.swarm()).time(Duration.ofSeconds(10));
+
+  private static final List<String> RARE =
+      List.of(
+          "node.frozen inside a turn",
+          "snapshot.installed",
+          "log.conflict truncated",
+          "note.raft §6.2 check quorum",
+          "note.raft §3.10 transfer",
+          "session.command logged again",
+          "node.crash inside a turn",
+          "node.halted by storage",
+          "disk.restart with uncertain head",
+          "operation.UNKNOWN Indeterminate",
+          "read.linearizable",
+          "read.lease",
+          "read.bounded",
+          "read.local");
+
+  @Override
+  public Simulation swarm() {
+    return SWARM;
+  }
+
+  @Override
+  public List<String> rare() {
+    return RARE;
+  }
+
+  @Test
+  void electionStormsHoldMessagesAcrossChangesOfLeadersAndDisks() {
+    assertThat(SwarmContract.electionStorms(SWARM))
+        .containsKeys(
+            "storm.held until the receiver follows a leader",
+            "storm.held until the receiver campaigns",
+            "storm.held until the sender has restarted and follows a leader",
+            "node.disk lost");
+  }
+
+  /** Combines membership changes with crashes, partitions and leader changes. */
+  @Test
+  void membershipChangesCoverRareEvents() {
+    Simulation changing = SWARM.faults("members,crash,partition,takeover");
+    assertThat(SwarmContract.staysRight(changing, 1, 24))
+        .containsKeys(
+            "members.joint",
+            "members.leader leaves",
+            "members.promotion cut short",
+            "members.restart in a change",
+            "members.removed stops");
+  }
+
+  // Regression seeds. 1251: a snapshot arrived during a disk read of committed entries. 1344: the
+  // entries after a snapshot were compacted during its transfer.
+  @ParameterizedTest
+  @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
+  void seedsThatOnceFailed(long seed) {
+    RegressionSeeds.assertPasses(SWARM.seed(seed));
+  }
+
+  /**
+   * Regression: the old members stayed in effect after a snapshot replaced a corrupt configuration.
+   */
+  @Test
+  void snapshotReplacesCorruptConfiguration() {
+    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(80289));
+  }
+
+  /**
+   * Regression: a leader that started with a corrupt configuration never replicated to a new
+   * member.
+   */
+  @Test
+  void repairedConfigurationTakesEffect() {
+    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(51742));
+  }
+
+  // Regression: retried keep-alives filled the log faster than it was applied. LogClientTest has a
+  // fast test for the same bug.
+  @Test
+  @Tag("slow")
+  void keepAliveRetriesDoNotFloodLog() {
+    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(45)).seed(610));
+  }
+}

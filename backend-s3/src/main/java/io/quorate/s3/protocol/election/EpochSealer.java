@@ -1,0 +1,195 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.election;
+
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import io.quorate.s3.protocol.store.TimerQueue;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the end of a segment by sealing it. It tries to write seals to the next N + 1 slots, where
+ * N is the leader's limit on in-flight slots. The end is the lowest slot that holds a seal and is
+ * preceded only by entries. Every replica finds the same end, because each key is written once.
+ */
+final class EpochSealer {
+  private static final long CONFLICT_NANOS = 50_000_000;
+
+  /** Receives the result of sealing. */
+  interface Listener {
+    /** Called when the slot after the last committed one holds a seal. */
+    void onSealedEnd(Now now, Effects out);
+
+    /** Called when a slot holds neither the next entry nor a seal. */
+    void onMismatch(String what, Now now, Effects out);
+  }
+
+  private static final class SealAttempt {
+    final long slot;
+    final String key;
+    final byte[] seal;
+    int attempts;
+    boolean sealed;
+    @Nullable Entry data;
+    @Nullable String corrupt;
+
+    SealAttempt(long slot, String key, byte[] seal) {
+      this.slot = slot;
+      this.key = key;
+      this.seal = seal;
+    }
+  }
+
+  private final ReplicaContext context;
+  private final RootManifest baseRoot;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
+  private final S3Log log;
+  private final Listener listener;
+  private final TreeMap<Long, SealAttempt> targets = new TreeMap<>();
+  private boolean stopped;
+
+  EpochSealer(StoreContext store, RootManifest baseRoot, S3Log log, Listener listener) {
+    this.context = store.context();
+    this.baseRoot = baseRoot;
+    this.requests = store.requests();
+    this.timers = store.timers();
+    this.log = log;
+    this.listener = listener;
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  /** Sends a round of seals, starting at the first uncommitted slot. */
+  void begin(Now now, Effects out) {
+    targets.clear();
+    long from = log.committed().slot() + 1;
+    for (long slot = from; slot <= from + context.config().append().putsInFlightMax(); slot++) {
+      LogObject.Seal seal =
+          new LogObject.Seal(
+              baseRoot.epoch(),
+              slot,
+              context.incarnation(),
+              baseRoot.version(),
+              LogObject.SealReason.TAKEOVER,
+              now.wallNanos());
+      targets.put(
+          slot,
+          new SealAttempt(
+              slot, context.keys().slot(baseRoot.epoch(), slot), seal.bytes(baseRoot.group())));
+    }
+    for (SealAttempt target : targets.values()) {
+      send(target, now, out);
+    }
+  }
+
+  private void send(SealAttempt target, Now now, Effects out) {
+    target.attempts++;
+    requests.attempt(
+        new ObjectRequest.Create(target.key, target.seal),
+        target.attempts,
+        (result, sentNanos, then, effects) -> onResponse(target, result, then, effects),
+        now,
+        out);
+  }
+
+  private void onResponse(SealAttempt target, ObjectResult result, Now now, Effects out) {
+    if (stopped) {
+      return;
+    }
+    switch (result) {
+      case ObjectResult.Stored stored -> {
+        target.sealed = true;
+        scan(now, out);
+      }
+      case ObjectResult.Conflict conflict ->
+          resendIn(target, context.jitterNanos(CONFLICT_NANOS), now);
+      case ObjectResult.Refused refused ->
+          resendIn(target, requests.backoffNanos(target.attempts + 4), now);
+      default -> readBack(target, now, out);
+    }
+  }
+
+  private void resendIn(SealAttempt target, long nanos, Now now) {
+    timers.at(
+        now.monotonicNanos() + nanos,
+        (then, out) -> {
+          if (!stopped) {
+            send(target, then, out);
+          }
+        });
+  }
+
+  private void readBack(SealAttempt target, Now now, Effects out) {
+    requests.sendWithRetries(
+        new ObjectRequest.Get(target.key, null),
+        () -> !stopped,
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Found found) {
+            read(target, found.bytes());
+            scan(then, effects);
+          } else {
+            resendIn(target, requests.backoffNanos(target.attempts), then);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void read(SealAttempt target, byte[] found) {
+    try {
+      switch (LogObject.decode(
+          target.key, baseRoot.group(), baseRoot.epoch(), target.slot, found)) {
+        case LogObject.Data data -> target.data = data.entry();
+        case LogObject.Seal seal -> target.sealed = true;
+      }
+    } catch (CorruptObjectException e) {
+      target.corrupt = e.getMessage();
+    }
+  }
+
+  /** Processes the available results in slot order. */
+  private void scan(Now now, Effects out) {
+    while (!stopped) {
+      SealAttempt next = targets.get(log.committed().slot() + 1);
+      if (next == null) {
+        // Every slot held an entry, so the leader has written past this round of seals.
+        begin(now, out);
+        return;
+      }
+      Entry entry = next.data;
+      if (next.sealed) {
+        listener.onSealedEnd(now, out);
+        return;
+      }
+      if (next.corrupt != null) {
+        stopped = true;
+        listener.onMismatch(next.corrupt, now, out);
+        return;
+      }
+      if (entry == null) {
+        return;
+      }
+      if (!log.committed().linksTo(entry)) {
+        stopped = true;
+        listener.onMismatch(
+            "object " + next.key + " does not link to the previous entry", now, out);
+        return;
+      }
+      log.appendCommitted(entry, out);
+    }
+  }
+}

@@ -1,0 +1,94 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.election;
+
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootReader;
+import io.quorate.s3.protocol.store.StoreContext;
+import io.quorate.s3.protocol.store.StoreRequestTracker;
+import io.quorate.s3.protocol.store.TimerQueue;
+
+/**
+ * Bootstraps a group under an empty prefix. All attempts carry the same bytes. The replica whose
+ * root is stored becomes the first leader.
+ */
+public final class GroupBootstrap {
+
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final RootReader reader;
+  private final StoreRequestTracker requests;
+  private final TimerQueue timers;
+  private final TimerQueue.Action onCreated;
+  private final RootManifest root;
+  private int attempts;
+  private boolean ended;
+
+  /**
+   * Generates the first root of a new group.
+   *
+   * @param onCreated called once the cache holds a root manifest, created by this or another
+   *     replica
+   */
+  public GroupBootstrap(StoreContext store, TimerQueue.Action onCreated, Now now) {
+    this.context = store.context();
+    this.view = store.view();
+    this.reader = store.reader();
+    this.requests = store.requests();
+    this.timers = store.timers();
+    this.onCreated = onCreated;
+    this.root =
+        RootManifest.first(
+            context.group(),
+            context.randomId(),
+            context.randomId(),
+            context.asLeader(),
+            context.config().reads().lease().toMillis(),
+            now.wallNanos());
+  }
+
+  /** Sends one attempt to create the root. */
+  public void send(Now now, Effects out) {
+    attempts++;
+    requests.attempt(
+        new ObjectRequest.Create(context.keys().root(), root.bytes()),
+        attempts,
+        (result, sentNanos, then, effects) -> onResponse(result, then, effects),
+        now,
+        out);
+  }
+
+  private void onResponse(ObjectResult result, Now now, Effects out) {
+    if (ended) {
+      return;
+    }
+    if (result instanceof ObjectResult.Stored stored) {
+      view.accept(root, stored.etag(), view.floor());
+      end(now, out);
+      return;
+    }
+    reader.read((sentNanos, then, effects) -> onRead(then, effects), now, out);
+  }
+
+  private void onRead(Now now, Effects out) {
+    if (ended) {
+      return;
+    }
+    if (view.root() != null) {
+      end(now, out);
+    } else {
+      timers.at(now.monotonicNanos() + requests.backoffNanos(attempts), this::send);
+    }
+  }
+
+  private void end(Now now, Effects out) {
+    ended = true;
+    onCreated.run(now, out);
+  }
+}

@@ -1,0 +1,187 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.election;
+
+import io.quorate.core.check.Check;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Trace;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.protocol.log.S3Log;
+import io.quorate.s3.protocol.store.ReplicaContext;
+import io.quorate.s3.protocol.store.RootCache;
+import io.quorate.s3.protocol.store.RootReader;
+import io.quorate.s3.protocol.store.RootUpdate;
+import io.quorate.s3.protocol.store.StoreContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One takeover attempt. It first seals the open segment, which fixes its end. It then replaces the
+ * root, conditional on the ETag that was read before anything else. Any concurrent change to the
+ * root, in particular a new watermark, therefore makes the claim fail.
+ *
+ * <p>Rule: Seal before taking over. Rule: Replace the root that you read first.
+ */
+public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.Listener {
+
+  /** Callbacks to the replica that is trying to become leader. */
+  public interface Listener {
+    /** Called when the end of the old epoch is known and the root is about to be replaced. */
+    void onReplacingRoot(Now now, Effects out);
+
+    /**
+     * Called when this replica has won the new epoch.
+     *
+     * @param leaseMillis the duration of the previous leader's lease, which must expire before the
+     *     first write
+     */
+    void onWon(long leaseMillis, Now now, Effects out);
+
+    /** Called when the root has changed: the leader is alive or another candidate was faster. */
+    void onLost(String reason, Now now, Effects out);
+  }
+
+  private final StoreContext store;
+  private final ReplicaContext context;
+  private final RootCache view;
+  private final RootReader reader;
+  private final S3Log log;
+  private final Listener candidate;
+  private final RootManifest baseRoot;
+  private final String etag;
+  private final EpochSealer sealing;
+  private boolean ended;
+  private @Nullable RootUpdate replacement;
+
+  /**
+   * Creates a takeover attempt based on the latest known root. Everything else that the attempt
+   * depends on must be read after that root.
+   */
+  public TakeoverAttempt(StoreContext store, S3Log log, Listener candidate) {
+    this.store = store;
+    this.context = store.context();
+    this.view = store.view();
+    this.reader = store.reader();
+    this.log = log;
+    this.candidate = candidate;
+    this.baseRoot = view.known();
+    this.etag = String.valueOf(view.etag());
+    this.sealing = new EpochSealer(store, baseRoot, log, this);
+  }
+
+  /**
+   * Returns true if this attempt is still active and is based on the latest known root manifest.
+   */
+  public boolean isValid() {
+    return !ended && view.isCurrent(baseRoot);
+  }
+
+  /** Abandons the takeover attempt. Requests already sent may still be executed, which is safe. */
+  public void abandon() {
+    ended = true;
+    sealing.stop();
+    RootUpdate started = replacement;
+    if (started != null) {
+      started.abandon();
+    }
+  }
+
+  /**
+   * Continues once the log has been read to its end and all entries are committed locally.
+   *
+   * @param sealed whether a seal was read in the next slot
+   */
+  public void onEnd(boolean sealed, Now now, Effects out) {
+    if (!isValid()) {
+      lose(now, out);
+      return;
+    }
+    Check.that(
+        log.committed().slot() + 1 >= baseRoot.open().start(),
+        "the log was read only up to slot %s, but epoch %s starts at slot %s",
+        log.committed().slot(),
+        baseRoot.epoch(),
+        baseRoot.open().start());
+    if (sealed) {
+      onSealedEnd(now, out);
+    } else {
+      sealing.begin(now, out);
+    }
+  }
+
+  /** Fails the takeover attempt if another writer has changed the root. */
+  public void onNewRoot(Now now, Effects out) {
+    if (!ended && !view.isCurrent(baseRoot) && !isMine()) {
+      lose(now, out);
+    }
+  }
+
+  private boolean isMine() {
+    RootUpdate started = replacement;
+    return started != null && started.writes(view.known());
+  }
+
+  @Override
+  public void onSealedEnd(Now now, Effects out) {
+    if (ended) {
+      return;
+    }
+    sealing.stop();
+    RootManifest next =
+        baseRoot.takenOver(
+            context.randomId(),
+            context.asLeader(),
+            log.committed().slot() + 1,
+            log.committed().hash(),
+            context.config().reads().lease().toMillis(),
+            log.committed().timeFloorNanos());
+    out.trace(
+        new Trace.Noted(
+            "s3 rule: Seal before taking over",
+            "epoch " + baseRoot.epoch() + " ends at slot " + (log.committed().slot() + 1)));
+    candidate.onReplacingRoot(now, out);
+    RootUpdate started = new RootUpdate(store, baseRoot, etag, next, this);
+    replacement = started;
+    started.send(now, out);
+  }
+
+  @Override
+  public void onReplaced(Now now, Effects out) {
+    ended = true;
+    candidate.onWon(baseRoot.leaseMillis(), now, out);
+  }
+
+  @Override
+  public void onSuperseded(Now now, Effects out) {
+    lose(now, out);
+  }
+
+  @Override
+  public void onMismatch(String what, Now now, Effects out) {
+    // If the truncation watermark has passed this slot, its content is meaningless. Otherwise the
+    // mismatch indicates corruption.
+    reader.read(
+        (sentNanos, then, effects) -> {
+          if (ended) {
+            return;
+          }
+          if (view.isCurrent(baseRoot)) {
+            effects.halt(
+                what
+                    + ", but the root includes it in the log; restore the object from the "
+                    + "bucket's version history, then restart");
+          } else {
+            lose(then, effects);
+          }
+        },
+        now,
+        out);
+  }
+
+  private void lose(Now now, Effects out) {
+    if (!ended) {
+      abandon();
+      candidate.onLost("the root changed to version " + view.known().version(), now, out);
+    }
+  }
+}

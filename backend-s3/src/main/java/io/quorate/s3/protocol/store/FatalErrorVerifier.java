@@ -1,0 +1,47 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol.store;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Confirms a fatal fault, such as a missing required object, before the replica halts. The fault
+ * must persist for some time, because a store that has just started or been replaced may briefly
+ * report existing objects as missing. Rule: Confirm a fault before halting.
+ */
+public final class FatalErrorVerifier {
+  private static final long CONFIRMATION_NANOS = 5_000_000_000L;
+
+  private @Nullable String found;
+  private long firstNanos;
+  private int times;
+
+  /**
+   * Records one observation of a fault.
+   *
+   * @param what a description of the fault; a different description restarts the confirmation
+   *     period
+   * @param sentNanos when the request was sent
+   * @return true if the fault is confirmed
+   */
+  public boolean isConfirmed(String what, long sentNanos) {
+    if (!what.equals(found)) {
+      found = what;
+      firstNanos = sentNanos;
+      times = 0;
+    }
+    times++;
+    return times > 1 && sentNanos - firstNanos >= CONFIRMATION_NANOS;
+  }
+
+  /** Returns how many times the suspected fault was observed, or 0 if no fault is suspected. */
+  public int times() {
+    return times;
+  }
+
+  /** Clears the suspected fault. */
+  public void end() {
+    found = null;
+    times = 0;
+  }
+}

@@ -1,0 +1,184 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.request;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
+import static java.time.Duration.ofSeconds;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.backup.Waits;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** Blocking access to an object store, which retries requests after transient failures. */
+public final class BlockingStore {
+  /**
+   * A retry policy. The timeout and the pause double with each retry, up to their limits.
+   *
+   * @param budget the time after the first failure during which retries may start
+   */
+  private record RetryPolicy(
+      int attemptsMax, Duration timeout, int timeoutDoublings, Duration pause, Duration budget) {
+    Duration timeoutAfter(int failures) {
+      return timeout.multipliedBy(1L << Math.min(failures, timeoutDoublings));
+    }
+
+    Duration pauseAfter(int failures) {
+      return pause.multipliedBy(1L << Math.min(failures - 1, 5));
+    }
+  }
+
+  /** A request whose first attempt is in flight. */
+  public record PendingRequest(ObjectRequest request, CompletableFuture<ObjectResult> response) {}
+
+  private final ObjectStore store;
+  private final RetryPolicy policy;
+
+  private BlockingStore(ObjectStore store, RetryPolicy policy) {
+    this.store = store;
+    this.policy = policy;
+  }
+
+  /**
+   * Returns a wrapper that pauses between retries, so that a long transfer survives a short outage.
+   */
+  public static BlockingStore forBackups(ObjectStore store) {
+    return new BlockingStore(
+        store, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
+  }
+
+  /**
+   * Returns a wrapper for interactive commands, which retries without pausing and gives up after
+   * about a minute.
+   */
+  public static BlockingStore forInspection(ObjectStore store) {
+    return new BlockingStore(
+        store, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
+  }
+
+  /** Returns the object, or null if there is none. */
+  public byte @Nullable [] get(String key) throws IOException {
+    return getAll(List.of(key)).get(0);
+  }
+
+  /** Reads objects concurrently; an element is null if its object does not exist. */
+  public List<byte @Nullable []> getAll(List<String> keys) throws IOException {
+    List<byte @Nullable []> objects = new ArrayList<>();
+    for (PendingRequest read :
+        keys.stream().map(key -> begin(new ObjectRequest.Get(key, null))).toList()) {
+      objects.add(finish(read) instanceof ObjectResult.Found found ? found.bytes() : null);
+    }
+    return objects;
+  }
+
+  /** Writes an object whose key no other writer uses. */
+  public void put(String key, byte[] bytes) throws IOException {
+    finish(begin(new ObjectRequest.Put(key, bytes)));
+  }
+
+  /**
+   * Creates an object, whose content must be unique to this writer. Returns false if the key
+   * already holds different content.
+   */
+  public boolean create(String key, byte[] bytes) throws IOException {
+    // An existing object may come from an earlier attempt of this call.
+    return finish(begin(new ObjectRequest.Create(key, bytes))) instanceof ObjectResult.Stored
+        || Arrays.equals(get(key), bytes);
+  }
+
+  /** Deletes an object if it exists. */
+  public void delete(String key) throws IOException {
+    finish(begin(new ObjectRequest.Delete(key)));
+  }
+
+  /** Lists all objects whose keys start with a prefix. */
+  public List<ObjectResult.Item> list(String prefix) throws IOException {
+    List<ObjectResult.Item> items = new ArrayList<>();
+    String continuation = null;
+    do {
+      ObjectResult result = finish(begin(new ObjectRequest.List(prefix, continuation)));
+      if (!(result instanceof ObjectResult.Listed listed)) {
+        throw new IOException("unexpected response when listing " + prefix + ": " + result);
+      }
+      items.addAll(listed.items());
+      continuation = listed.continuation();
+    } while (continuation != null);
+    return items;
+  }
+
+  /** Sends a request without waiting. */
+  public PendingRequest begin(ObjectRequest request) {
+    return new PendingRequest(request, attempt(request, 0));
+  }
+
+  /** Waits for the result; throws if the store refuses the request or all retries fail. */
+  public ObjectResult finish(PendingRequest pending) throws IOException {
+    String key = pending.request.key();
+    ObjectResult result = await(pending.response, 0);
+    long startNanos = System.nanoTime();
+    for (int failures = 1; result.isTransient(); failures++) {
+      if (failures == policy.attemptsMax
+          || System.nanoTime() - startNanos > policy.budget.toNanos()) {
+        throw new IOException(
+            "the store request for "
+                + key
+                + " failed after all retries: "
+                + describeFailure(result));
+      }
+      Waits.pause(policy.pauseAfter(failures));
+      result = await(attempt(pending.request, failures), failures);
+    }
+    if (result instanceof ObjectResult.Refused refused) {
+      throw new IOException("the store rejected the request for " + key + ": " + refused.what());
+    }
+    return result;
+  }
+
+  private CompletableFuture<ObjectResult> attempt(ObjectRequest request, int failures) {
+    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+    store.submit(request, policy.timeoutAfter(failures).toNanos(), response::complete);
+    return response;
+  }
+
+  private ObjectResult await(CompletableFuture<ObjectResult> response, int failures)
+      throws IOException {
+    try {
+      // This timeout is only a safeguard. The store's own request timeout expires much earlier.
+      return Waits.on(response, policy.timeoutAfter(failures).multipliedBy(10));
+    } catch (ExecutionException e) {
+      throw new IOException(Waits.cause(e));
+    }
+  }
+
+  private static String describeFailure(ObjectResult failure) {
+    return switch (failure) {
+      case ObjectResult.Unclear unclear -> unclear.what();
+      case ObjectResult.Throttled throttled -> "requests are being throttled";
+      default -> "conflict with a concurrent write";
+    };
+  }
+
+  /** Runs the deletions on a best-effort basis, even if this thread was interrupted. */
+  public static void cleanUp(Closeable deletions) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      deletions.close();
+    } catch (IOException e) {
+      // Ignore the failure. The objects that were not deleted are unreferenced and harmless.
+    } finally {
+      if (interrupted) {
+        Thread.currentThread().interrupt();
+      }
+    }
+  }
+}

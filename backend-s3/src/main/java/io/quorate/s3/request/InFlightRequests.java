@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.request;
+
+import io.quorate.core.port.ObjectCounters;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Tracks the in-flight requests of one store. Each request completes exactly once: with its result,
+ * on timeout, or when the store is closed. Thread-safe.
+ */
+public final class InFlightRequests {
+  private static final ObjectResult CLOSED =
+      new ObjectResult.Unclear("the store was closed before the request completed");
+
+  private final ConcurrentHashMap<Long, CompletableFuture<ObjectResult>> inFlight =
+      new ConcurrentHashMap<>();
+  private final AtomicLong lastId = new AtomicLong();
+  private final ObjectCounters counters = new ObjectCounters();
+  private volatile boolean closed;
+
+  /**
+   * Registers a request and starts its timeout.
+   *
+   * @return a future for the caller to complete with the result; already complete if the store is
+   *     closed
+   */
+  public CompletableFuture<ObjectResult> begin(
+      ObjectRequest request, long timeoutNanos, ObjectStore.Listener listener) {
+    CompletableFuture<ObjectResult> response = new CompletableFuture<>();
+    long id = lastId.incrementAndGet();
+    inFlight.put(id, response);
+    var unused =
+        response.thenAccept(result -> {
+          inFlight.remove(id);
+          try {
+            counters.count(request, result);
+          } finally { // always notify the listener
+            listener.onDone(result);
+          }
+        });
+    if (closed) {
+      response.complete(CLOSED);
+    } else {
+      response.completeOnTimeout(
+          new ObjectResult.Unclear(
+              "request timed out after " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms"),
+          timeoutNanos,
+          TimeUnit.NANOSECONDS);
+    }
+    return response;
+  }
+
+  /** Returns the request counts in the format of {@link ObjectStore#counters()}. */
+  public SortedMap<String, Long> counters() {
+    return counters.snapshot();
+  }
+
+  /** Completes all in-flight and future requests with an unknown outcome. */
+  public void close() {
+    closed = true;
+    inFlight.values().forEach(response -> response.complete(CLOSED));
+  }
+}

@@ -1,0 +1,46 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import static io.quorate.sim.contract.Await.call;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.node.plugin.GroupSeed;
+import io.quorate.s3.backup.GroupRestorer;
+import io.quorate.s3.world.S3Worlds;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.contract.DisasterRecoveryScenarios;
+import io.quorate.sim.contract.DisasterRecoverySimulation;
+import io.quorate.sim.memory.MemoryObjectStore;
+import io.quorate.sim.objectstore.SimBucket;
+import java.util.List;
+import java.util.Objects;
+
+/** Runs the disaster recovery scenarios on S3, with a random configuration per seed. */
+public final class DisasterRecoveryScenariosTest implements DisasterRecoveryScenarios {
+  /** Omits the bucket invariants, which assume that the log starts at slot 1. */
+  @Override
+  public SimBackend backend() {
+    SimBackend swarm = S3Worlds.swarm();
+    return new SimBackend(swarm.name(), swarm.create(), swarm.traits(), List::of);
+  }
+
+  /** The restore blocks, so it writes to memory, and the objects are copied from there. */
+  @Override
+  public DisasterRecoverySimulation.BucketRestore bucketRestore() {
+    return (group, draft, epoch, state) -> {
+      SimBucket bucket = Objects.requireNonNull(group.bucket());
+      try (ObjectStore store = new MemoryObjectStore.Bucket().open()) {
+        new GroupRestorer(store, "", group.group())
+            .createGroup(group.members().getFirst(), new GroupSeed(draft, epoch, state), 1 << 10);
+        var all = (ObjectResult.Listed) call(store, new ObjectRequest.List("", null));
+        for (ObjectResult.Item item : all.items()) {
+          var found = (ObjectResult.Found) call(store, new ObjectRequest.Get(item.key(), null));
+          bucket.plant(item.key(), found.bytes());
+        }
+      }
+    };
+  }
+}

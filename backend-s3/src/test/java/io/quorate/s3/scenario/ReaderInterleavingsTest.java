@@ -1,0 +1,473 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
+import static io.quorate.s3.scenario.S3ScenarioFixture.by;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.S3Config;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.Hold;
+import io.quorate.sim.objectstore.StoreOptions;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests races between reads, snapshots and deletes, as well as clock jumps and bucket rollbacks.
+ */
+public final class ReaderInterleavingsTest {
+
+  /**
+   * A follower behind the watermark finds slots missing, reads the root and installs the snapshot.
+   */
+  @Test
+  public void slowReader() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode slow = s.follower(2);
+    final long n = b.next();
+    cutOff(s, slow);
+    b.truncateAbove(1, n + 4, 1);
+    b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
+    s.until(() -> s.count("snapshot.installed") > 0, TIMEOUT, "the follower installs the snapshot");
+    s.heal();
+    s.untilEqual();
+    s.check();
+  }
+
+  /**
+   * A delayed write recreates a truncated slot. A lagging follower must still converge on the same
+   * log.
+   */
+  @Test
+  public void slowReaderOfARecreatedSlot() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode slow = s.follower(2);
+    final long n = b.next();
+    cutOff(s, slow);
+    Hold duplicate = b.bucket().hold(b.data().and(b.slot(n)), 1);
+    s.await(s.client(1).put(1, 11)); // succeeds on the second attempt
+    assertThat(duplicate.holds()).isTrue();
+    b.truncateAbove(1, n + 4, 1);
+    duplicate.release();
+    assertThat(b.isData(1, n)).as("the slot was recreated").isTrue();
+    assertThat(s.count("s3.late data below the watermark")).isEqualTo(1);
+    s.heal();
+    s.untilEqual();
+    s.check();
+  }
+
+  private static void cutOff(Scenario s, SimNode node) {
+    s.isolate(node);
+    s.happens("store-cut " + node.id());
+  }
+
+  /**
+   * A snapshot is deleted while a follower downloads it. The follower restarts from the current
+   * root.
+   */
+  @Test
+  public void snapshotRace() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode slow = s.follower(2);
+    final long n = b.next();
+    cutOff(s, slow);
+    b.truncateAbove(1, n + 4, 1);
+    b.bucket().heal(); // the follower reaches the bucket before it reaches the leader
+    Hold parts =
+        b.bucket()
+            .hold(
+                r -> r.request() instanceof ObjectRequest.Get && r.key().contains("/part-"), 1_000);
+    s.until(parts::holds, TIMEOUT, "the follower reads a snapshot part");
+    s.cluster().network().heal();
+    String part = parts.caught().getFirst().key();
+    for (int i = 0; i < 3; i++) {
+      s.puts(1, 3, 10);
+      b.publish();
+    }
+    s.until(() -> b.bucket().get(part) == null, TIMEOUT, "the snapshot is deleted");
+    parts.release();
+    s.untilEqual();
+    s.check();
+  }
+
+  /**
+   * A deposed leader's delayed snapshot publication fails, and the uploaded objects are garbage
+   * collected.
+   */
+  @Test
+  public void lateSnapshotOfADeposedLeader() {
+    S3Config sweeping =
+        S3ScenarioFixture.config()
+            .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofMillis(700)));
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, sweeping, StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.puts(1, 4, 10);
+    Hold late = b.bucket().hold(b.publication().and(by(old)), 100);
+    b.askForSnapshot();
+    s.until(late::holds, TIMEOUT, "the snapshot's root update is in flight");
+    final long slot = b.next() - 1;
+    s.pause(old);
+    b.untilAnotherLeads(old);
+    late.release();
+    assertThat(b.snapshotSlot()).isZero();
+    s.resume(old);
+    s.puts(2, 4, 10);
+    b.publish();
+    s.until(() -> !hasSnapshot(b, slot), TIMEOUT, "the old leader's snapshot is deleted");
+    s.check();
+  }
+
+  private static boolean hasSnapshot(S3ScenarioFixture b, long slot) {
+    String prefix = b.keys().snapshots() + String.format("%016x-", slot);
+    return b.bucket().objects().keySet().stream().anyMatch(key -> key.startsWith(prefix));
+  }
+
+  /**
+   * A snapshot publication makes a concurrent takeover fail. The next takeover finds the existing
+   * seals.
+   */
+  @Test
+  public void snapshotCasBeforeTakeoverCas() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode candidate = s.follower(1);
+    s.puts(1, 4, 10);
+    final long n = b.next();
+    Hold claim = b.bucket().hold(b.claim().and(by(candidate)), 1);
+    s.isolate(candidate);
+    s.until(claim::holds, TIMEOUT, "the candidate sends its root update");
+    b.publish();
+    claim.release();
+    assertThat(s.count("s3.root replacement lost")).isPositive();
+    s.until(() -> b.root().epoch() > 1, TIMEOUT, "a second takeover succeeds");
+    assertThat(b.endOf(1)).isEqualTo(n);
+    s.await(s.client(1).put(1, 11));
+    s.check();
+  }
+
+  /** A takeover makes a concurrent snapshot publication fail, and the old leader steps down. */
+  @Test
+  public void snapshotCasAfterTakeoverCas() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.puts(1, 4, 10);
+    Hold publication = b.bucket().hold(b.publication().and(by(old)), 100);
+    b.askForSnapshot();
+    s.until(publication::holds, TIMEOUT, "the leader publishes a snapshot");
+    s.isolate(old);
+    b.untilAnotherLeads(old);
+    publication.release();
+    assertThat(b.snapshotSlot()).isZero();
+    s.until(() -> !old.isLeader(), TIMEOUT, "the old leader steps down");
+    s.check();
+  }
+
+  /**
+   * A leader that is partitioned from its peers, but not from its clients, must not serve stale
+   * reads.
+   */
+  @Test
+  public void staleRead() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.isolate(old);
+    onlySees(s, "c1", old);
+    s.happens("cut-client c2 " + old.id());
+    final Pending write = s.client(2).put(1, 12);
+    for (int i = 0; i < 300; i++) {
+      s.client(1).get(1);
+      s.run(Duration.ofMillis(10));
+    }
+    assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
+    s.heal();
+    Pending read = s.client(1).get(1);
+    s.await(read);
+    assertThat(read.value()).isEqualTo(12);
+    s.check();
+  }
+
+  /**
+   * A partitioned leader's lease reads are not stale, because the new leader waits for the lease to
+   * expire.
+   */
+  @Test
+  public void staleReadByLease() {
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.await(s.client(1).put(1, 11));
+    s.isolate(old);
+    onlySees(s, "c1", old);
+    s.happens("cut-client c2 " + old.id());
+    final Pending write = s.client(2).put(1, 12);
+    for (int i = 0; i < 500; i++) {
+      s.client(1).get(1, new ReadConsistency.Lease());
+      s.run(Duration.ofMillis(10));
+    }
+    assertThat(write.succeeded()).as("the new leader has acknowledged a write").isTrue();
+    s.heal();
+    Pending read = s.client(1).get(1, new ReadConsistency.Lease());
+    s.await(read);
+    assertThat(read.value()).isEqualTo(12);
+    s.check();
+  }
+
+  private static void onlySees(Scenario s, String client, SimNode only) {
+    for (SimNode node : s.cluster().nodes()) {
+      if (node != only) {
+        s.happens("cut-client " + client + " " + node.id());
+      }
+    }
+  }
+
+  /** A late confirmation of an old write must not renew the leader's lease. */
+  @Test
+  public void leaseFromRetry() {
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.await(s.client(3).put(3, 10)); // lets the client discover the leader
+    final long n = b.next();
+    Hold writes = b.bucket().hold(b.data().and(by(old)), 1_000);
+    Hold reads = b.bucket().hold(by(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(writes::holds, TIMEOUT, "the write is in flight");
+    writes.releaseSilently();
+    s.isolate(old);
+    s.happens("cut-client c2 " + old.id());
+    onlySees(s, "c3", old);
+    b.untilAnotherLeads(old);
+    assertThat(b.isData(1, n)).isTrue();
+    s.await(s.client(2).put(1, 12));
+    s.until(
+        () -> reads.caught().stream().anyMatch(b.slot(n).and(r -> !r.answered())),
+        TIMEOUT,
+        "the old leader reads back its slot");
+    reads.release(b.slot(n)); // confirms the write long after the takeover
+    for (int i = 0; i < 50; i++) {
+      s.client(3).get(1, new ReadConsistency.Lease());
+      s.run(Duration.ofMillis(10));
+    }
+    reads.release();
+    s.heal();
+    s.await(first);
+    s.check();
+  }
+
+  /**
+   * A follower exposes an entry before the leader knows that it is durable. Later leader reads must
+   * see it too.
+   */
+  @Test
+  public void readRegressionAcrossReaders() {
+    leaderIsReadAfterFollower(ReadConsistency.LINEARIZABLE);
+  }
+
+  /**
+   * A bounded read on the leader must see an entry that a follower exposed longer ago than the
+   * staleness bound.
+   */
+  @Test
+  public void boundedReadBehindAFollower() {
+    leaderIsReadAfterFollower(ReadConsistency.bounded(Duration.ofMillis(60)));
+  }
+
+  private static void leaderIsReadAfterFollower(ReadConsistency consistency) {
+    S3Config barrier =
+        S3ScenarioFixture.config()
+            .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.SENT));
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, barrier, StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode leader = s.leader();
+    onlySees(s, "c1", leader);
+    s.await(s.client(1).get(1, consistency)); // lets the client discover the leader
+    final long n = b.next();
+    Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
+    Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(write::holds, TIMEOUT, "the write is in flight");
+    write.releaseSilently();
+    Pending shown = null;
+    for (int i = 0; i < 40 && (shown == null || !shown.isDone() || shown.value() != 11); i++) {
+      shown = s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
+      s.run(Duration.ofMillis(50));
+    }
+    assertThat(shown.value()).as("a follower read the write from the bucket").isEqualTo(11);
+    assertThat(leader.commitSlot()).isLessThan(n);
+    s.run(Duration.ofMillis(200));
+    Pending read = s.client(1).get(1, consistency);
+    s.run(Duration.ofMillis(500));
+    assertThat(read.isDone()).as("the leader's read waits for slot n").isFalse();
+    readBack.release();
+    s.heal();
+    s.await(first);
+    s.await(read);
+    assertThat(read.value()).isEqualTo(11);
+    s.check();
+  }
+
+  /** Deletes that are delayed until after a takeover are harmless. */
+  @Test
+  public void lateDelete() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.puts(1, 6, 10);
+    b.publish();
+    s.puts(1, 6, 10);
+    Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
+    b.publish();
+    s.until(deletes::holds, TIMEOUT, "slots below the watermark are being deleted");
+    s.crash(old);
+    b.untilAnotherLeads(old);
+    s.restart(old);
+    s.puts(2, 6, 10);
+    b.publish();
+    deletes.release();
+    s.puts(2, 2, 10);
+    s.check();
+  }
+
+  /**
+   * Hedged writes race for one key. One succeeds, and the others get 409 or find identical data.
+   */
+  @Test
+  public void hedgeStorm() {
+    S3Config hedging =
+        S3ScenarioFixture.config()
+            .with(
+                new S3Config.Requests(
+                    Duration.ofMillis(200),
+                    Duration.ofMillis(400),
+                    Duration.ofMillis(5),
+                    Duration.ofMillis(20),
+                    true,
+                    4,
+                    1 << 20,
+                    Duration.ofMillis(20),
+                    Duration.ofMillis(100)));
+    StoreOptions tails =
+        new StoreOptions(6_000_000, 2_000_000, 0.2, 300_000_000, 0.5, 1_000, false);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, hedging, tails);
+    Scenario s = b.scenario();
+    s.puts(1, 120, 10);
+    assertThat(s.count("s3.412 on own data")).isPositive();
+    assertThat(s.count("store.409")).isPositive();
+    s.check();
+  }
+
+  /**
+   * A follower that has received entries from epoch 2 must ignore an orphan from epoch 1 in the
+   * bucket.
+   */
+  @Test
+  public void pushThenStalePull() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    SimNode successor = s.follower(1);
+    SimNode reader = s.follower(2);
+    final long n = b.next();
+    Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(lost::holds, TIMEOUT, "slot n is in flight");
+    final Pending second = s.client(2).put(2, 12);
+    s.until(() -> b.isData(1, n + 1), TIMEOUT, "the orphan is stored");
+    // The partitioned successor takes over. The reader stays connected to the old leader but cannot
+    // reach the bucket.
+    Hold roots = b.bucket().hold(by(reader).and(r -> r.key().equals(b.keys().root())), 1_000);
+    s.happens("store-cut " + reader.id());
+    s.partition(successor);
+    b.bucket().hold(b.data().and(by(successor)).and(b.slot(n + 1)), 1_000);
+    b.untilAnotherLeads(old);
+    assertThat(s.leader()).isSameAs(successor);
+    join(s, successor, reader);
+    s.until(() -> reader.commitSlot() >= n, TIMEOUT, "the follower receives slot n of epoch 2");
+    assertThat(reader.commitSlot()).isEqualTo(n);
+    s.isolate(reader);
+    Hold orphan = b.bucket().hold(by(reader).and(b.slot(n + 1)), 1);
+    b.bucket().faults().mend(reader.id());
+    s.until(orphan::holds, TIMEOUT, "the follower reads the next slot using its stale root");
+    assertThat(orphan.caught().getFirst().key()).isEqualTo(b.keys().slot(1, n + 1));
+    orphan.release();
+    s.run(Duration.ofMillis(100));
+    assertThat(reader.commitSlot()).isEqualTo(n);
+    roots.release();
+    s.heal();
+    s.await(first);
+    s.await(second);
+    s.check();
+  }
+
+  private static void join(Scenario s, SimNode one, SimNode other) {
+    s.cluster().network().link(one.id().value(), other.id().value()).mend();
+    s.cluster().network().link(other.id().value(), one.id().value()).mend();
+  }
+
+  /**
+   * Clock jumps are safe: only consensus time uses the wall clock, and leases depend only on clock
+   * rates.
+   */
+  @Test
+  public void clockJump() {
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofMillis(500)), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    for (int i = 1; i <= 3; i++) {
+      s.node(i).clock().step(i == 2 ? -3_600_000_000_000L : 7_200_000_000_000L);
+      s.await(s.client(1).put(1, 20 + i));
+      Pending read = s.client(2).get(1, new ReadConsistency.Lease());
+      s.await(read);
+      assertThat(read.value()).isEqualTo(20 + i);
+    }
+    SimNode old = s.leader();
+    s.crash(old);
+    b.untilAnotherLeads(old);
+    s.await(s.client(1).put(1, 30));
+    s.check();
+  }
+
+  /** If an operator restores an old root, all replicas halt with an error. */
+  @Test
+  public void rootWentBackwards() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    String key = b.keys().root();
+    byte[] backup = Arrays.copyOf(b.bucket().get(key), b.bucket().get(key).length);
+    SimNode old = s.leader();
+    s.crash(old);
+    b.untilAnotherLeads(old);
+    s.restart(old);
+    s.await(s.client(1).put(1, 11));
+    s.untilEqual();
+    s.run(Duration.ofSeconds(3));
+    final byte[] newest = b.bucket().get(key);
+    s.cluster().nodes().forEach(SimNode::expectHalt);
+    b.bucket().plant(key, backup);
+    s.until(() -> allHalted(s), TIMEOUT, "all replicas reject the root");
+    b.bucket().plant(key, newest);
+    s.await(s.client(1).put(1, 12));
+    s.check();
+  }
+
+  private static boolean allHalted(Scenario s) {
+    return s.cluster().nodes().stream().noneMatch(SimNode::isLive);
+  }
+}

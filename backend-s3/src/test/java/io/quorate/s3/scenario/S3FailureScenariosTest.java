@@ -1,0 +1,248 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
+import static io.quorate.s3.scenario.S3ScenarioFixture.by;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.s3.S3Config;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.Hold;
+import io.quorate.sim.objectstore.StoreOptions;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Single-fault scenarios that cover the backend's guarantees and past bugs. */
+final class S3FailureScenariosTest {
+
+  /**
+   * Simulates a power loss with the default settings, so no connection reset signals the failure.
+   */
+  @Test
+  void aKilledLeaderIsReplacedInTime() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.run(Duration.ofSeconds(2));
+    s.crash(old);
+    s.untilAnotherLeads(Duration.ofMillis(2_500), old);
+    s.await(s.client(1).put(1, 11));
+    s.check();
+  }
+
+  /** Uses the default settings and S3-like latencies, with a command in flight. */
+  @ParameterizedTest
+  @ValueSource(ints = {0, 60, 120, 180, 240})
+  void unreachableLeaderIsReplacedWithinThreeSeconds(int afterMs) {
+    StoreOptions amazon =
+        new StoreOptions(15_000_000, 10_000_000, 0.05, 100_000_000, 0, 1_000, false);
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), amazon);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.run(Duration.ofMillis(2_000 + afterMs));
+    final Pending inFlight = s.client(1).put(1, 11);
+    s.run(Duration.ofMillis(10));
+    s.happens("isolate " + old.id() + " for 20s");
+    s.happens("store-cut " + old.id() + " for 20s");
+    s.untilAnotherLeads(Duration.ofMillis(2_800), old);
+    s.heal();
+    s.await(inFlight);
+    s.check();
+  }
+
+  /** Each response takes six times the initial request timeout. */
+  @Test
+  void toleratesSlowStore() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.happens("store-slow - by 3s for 1000s");
+    s.crash(old);
+    s.restart(old);
+    s.until(() -> s.cluster().leader() != null, Duration.ofMinutes(1), "a leader is elected");
+    s.await(s.client(1).put(1, 11));
+    s.check();
+  }
+
+  /** A full store blocks writes but not reads, and does not cause a takeover. */
+  @Test
+  void aFullBucketServesReads() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode leader = s.leader();
+    s.await(s.client(1).put(1, 11));
+    s.happens("store-full");
+    final Pending stuck = s.client(1).put(1, 12);
+    s.until(
+        () -> Objects.requireNonNull(leader.report()).health().contains("the bucket is full"),
+        TIMEOUT,
+        "the leader reports the full bucket");
+    final Pending refused = s.client(2).put(1, 13);
+    for (int i = 0; i < 15; i++) {
+      Pending read = s.client(3).get(1);
+      s.await(read);
+      assertThat(read.value()).isEqualTo(11);
+      s.run(Duration.ofSeconds(1));
+    }
+    assertThat(stuck.succeeded() || refused.succeeded()).isFalse();
+    assertThat(s.leader()).isSameAs(leader);
+    s.heal();
+    s.await(s.client(4).put(2, 14));
+    s.check();
+  }
+
+  /** Unlike the quorum backends, the S3 backend needs no recovery after a disk loss. */
+  @Test
+  void replicaRestartsAfterDiskLoss() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    s.await(s.client(1).put(1, 11));
+    s.happens("lose-disk " + s.follower(1).id() + " for 1ms");
+    s.await(s.client(1).put(1, 12));
+    s.untilEqual();
+    s.check();
+  }
+
+  /** A replica's local disk is only a cache. */
+  @Test
+  void fullLocalDiskDoesNotBlockWrites() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode leader = s.leader();
+    s.happens("fill-disk n1+n2+n3 for 20s");
+    s.puts(1, 20, 0);
+    assertThat(s.leader()).isSameAs(leader);
+    s.check();
+  }
+
+  /** Uses the default settings. A leadership transfer does not wait for the failure timeout. */
+  @Test
+  void leadershipTransferTakesLessThanASecond() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.run(Duration.ofSeconds(1));
+    b.transfer(null);
+    s.untilAnotherLeads(Duration.ofSeconds(1), old);
+    s.await(s.client(1).put(1, 11));
+    s.check();
+  }
+
+  /**
+   * Regression test: followers relayed each other's reports of leader contact, so they never
+   * detected the failure.
+   */
+  @Test
+  void recoversFromTransferToPausedSuccessor() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(5);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    SimNode frozen = s.follower(2);
+    s.pause(frozen);
+    b.transfer(frozen);
+    s.until(() -> !old.isLeader(), TIMEOUT, "the leader has sealed its epoch");
+    s.until(() -> s.cluster().leader() != null, TIMEOUT, "another replica takes over");
+    s.await(s.client(1).put(1, 11));
+    s.check();
+  }
+
+  /**
+   * Regression test: a linearizable follower read exposed an entry that the leader had not
+   * committed yet.
+   */
+  @Test
+  void withoutTheBarrierFollowersServeNoLinearizableReads() {
+    S3Config config =
+        S3ScenarioFixture.config()
+            .with(new S3Config.Reads(Duration.ZERO, 0.01, S3Config.ReadBarrier.COMMITTED));
+    S3ScenarioFixture b = S3ScenarioFixture.start(3, config, StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode leader = s.leader();
+    final long n = b.next();
+    Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
+    Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(write::holds, TIMEOUT, "the write is in flight");
+    write.releaseSilently();
+    for (int i = 0; i < 20; i++) {
+      s.client(2 + i % 6).get(1, new ReadConsistency.Bounded(Duration.ofMillis(60)));
+      s.run(Duration.ofMillis(20));
+    }
+    assertThat(s.follower(1).commitSlot() + s.follower(2).commitSlot())
+        .as("a follower is ahead of the leader")
+        .isGreaterThan(2 * leader.commitSlot());
+    for (int client = 2; client < 8; client++) {
+      s.await(s.client(client).get(1)); // includes the followers' clients
+    }
+    s.await(s.client(1).get(1));
+    readBack.release();
+    s.await(first);
+    s.check();
+  }
+
+  /** A new leader that is waiting for the old lease to expire must not be suspected. */
+  @Test
+  void leaseWaitDoesNotTriggerTakeover() {
+    S3ScenarioFixture b =
+        S3ScenarioFixture.start(
+            3, S3ScenarioFixture.leases(Duration.ofSeconds(2)), StoreOptions.CALM);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.isolate(old);
+    b.untilAnotherLeads(old);
+    assertThat(b.root().epoch()).isEqualTo(2);
+    s.check();
+  }
+
+  /** Local disks are only caches, so losing all of them at once loses no data. */
+  @Test
+  void allDisksAreLost() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    s.puts(1, 20, 10);
+    b.publish();
+    s.puts(1, 5, 10);
+    s.happens("wipe n1+n2+n3 for 100ms");
+    s.run(Duration.ofMillis(200));
+    s.until(() -> s.cluster().leader() != null, TIMEOUT, "a leader is elected");
+    Pending read = s.client(1).get(5);
+    s.await(read);
+    assertThat(read.value()).isEqualTo(1_005);
+    s.check();
+  }
+
+  /** A store outage only pauses the group. */
+  @Test
+  void resumesAfterStoreOutage() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    s.happens("store-outage for 20s");
+    final Pending write = s.client(1).put(1, 11);
+    s.run(Duration.ofSeconds(19));
+    assertThat(write.isDone()).isFalse();
+    s.await(write);
+    s.check();
+  }
+
+  /**
+   * A leader that cannot reach the store is replaced, and then follows through the new leader's
+   * pushes.
+   */
+  @Test
+  void theLeaderLosesTheStore() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    s.happens("store-cut " + old.id());
+    b.untilAnotherLeads(old);
+    s.await(s.client(2).put(1, 12));
+    s.check();
+  }
+}

@@ -1,0 +1,238 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import io.quorate.api.GroupId;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.S3Config;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.ObjectKeys.ParsedKey;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.world.S3BucketInvariant;
+import io.quorate.s3.world.S3Worlds;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.objectstore.SimRequest;
+import io.quorate.sim.objectstore.StoreOptions;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A simulated group for scenario tests, with helpers that decode its bucket and match its requests.
+ */
+final class S3ScenarioFixture {
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+  private final Scenario scenario;
+  private final S3BucketInvariant rules;
+
+  private S3ScenarioFixture(Scenario scenario, S3BucketInvariant rules) {
+    this.scenario = scenario;
+    this.rules = rules;
+  }
+
+  /** Returns a configuration with short timeouts and no automatic snapshots or hedging. */
+  static S3Config config() {
+    return S3Config.defaults()
+        .with(
+            new S3Config.Timing(
+                Duration.ofMillis(50),
+                Duration.ofMillis(300),
+                Duration.ofMillis(100),
+                Duration.ofMillis(200),
+                Duration.ofSeconds(5),
+                Duration.ofSeconds(1)))
+        .with(
+            new S3Config.Append(
+                4, 1 << 20, 1 << 16, 1_000, Duration.ZERO, Duration.ofMillis(100), 0, 10))
+        .with(
+            new S3Config.Requests(
+                Duration.ofMillis(200),
+                Duration.ofMillis(400),
+                Duration.ofMillis(20),
+                Duration.ofMillis(100),
+                false,
+                4,
+                1 << 20,
+                Duration.ofMillis(20),
+                Duration.ofMillis(100)))
+        .with(new S3Config.Snapshots(1_000_000, 2_000, 2, Duration.ofHours(1)));
+  }
+
+  static S3Config leases(Duration lease) {
+    return config().with(new S3Config.Reads(lease, 0.01, S3Config.ReadBarrier.COMMITTED));
+  }
+
+  static S3ScenarioFixture start(int nodes) {
+    return start(nodes, config(), StoreOptions.CALM);
+  }
+
+  static S3ScenarioFixture start(int nodes, S3Config config, StoreOptions store) {
+    S3BucketInvariant rules = new S3BucketInvariant(config.prefix());
+    Scenario scenario =
+        Scenario.of(S3Worlds.with(config, rules)).nodes(nodes).seed(7).store(store).start();
+    S3ScenarioFixture fixture = new S3ScenarioFixture(scenario, rules);
+    scenario.await(scenario.client(1).put(1, 10));
+    scenario.await(scenario.client(2).put(2, 10));
+    scenario.untilEqual();
+    return fixture;
+  }
+
+  Scenario scenario() {
+    return scenario;
+  }
+
+  SimBucket bucket() {
+    return scenario.bucket();
+  }
+
+  ObjectKeys keys() {
+    return rules.keys();
+  }
+
+  RootManifest root() {
+    return Objects.requireNonNull(rules.root());
+  }
+
+  /** Returns the slot after the last committed entry. */
+  long next() {
+    return rules.lastSlot() + 1;
+  }
+
+  /** Returns the slot at which an epoch was sealed. */
+  long endOf(long epoch) {
+    return Objects.requireNonNull(root().endOf(epoch), "epoch " + epoch + " has no end").end();
+  }
+
+  /** Returns the object in a slot, or null if there is none. */
+  @Nullable LogObject at(long epoch, long slot) {
+    byte[] bytes = bucket().get(keys().slot(epoch, slot));
+    return bytes == null ? null : decode(keys().slot(epoch, slot), bytes);
+  }
+
+  boolean isData(long epoch, long slot) {
+    return at(epoch, slot) instanceof LogObject.Data;
+  }
+
+  boolean isSeal(long epoch, long slot) {
+    return at(epoch, slot) instanceof LogObject.Seal;
+  }
+
+  private LogObject decode(String key, byte[] bytes) {
+    if (!(keys().parse(key) instanceof ParsedKey.SlotKey slot)) {
+      throw new IllegalArgumentException(key);
+    }
+    UUID group = root().group();
+    try {
+      return LogObject.decode(key, group, slot.epoch(), slot.slot(), bytes);
+    } catch (CorruptObjectException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  // Request matchers.
+
+  static Predicate<SimRequest> by(SimNode node) {
+    return request -> request.node().equals(node.id());
+  }
+
+  Predicate<SimRequest> data() {
+    return request ->
+        request.request() instanceof ObjectRequest.Create create
+            && keys().parse(create.key()) instanceof ParsedKey.SlotKey
+            && decode(create.key(), create.bytes()) instanceof LogObject.Data;
+  }
+
+  Predicate<SimRequest> seal() {
+    return request ->
+        request.request() instanceof ObjectRequest.Create create
+            && keys().parse(create.key()) instanceof ParsedKey.SlotKey
+            && decode(create.key(), create.bytes()) instanceof LogObject.Seal;
+  }
+
+  Predicate<SimRequest> slot(long slot) {
+    return request ->
+        keys().parse(request.key()) instanceof ParsedKey.SlotKey named && named.slot() == slot;
+  }
+
+  Predicate<SimRequest> deletesSlot() {
+    return request ->
+        request.request() instanceof ObjectRequest.Delete
+            && keys().parse(request.key()) instanceof ParsedKey.SlotKey;
+  }
+
+  /** Matches root updates that start a new epoch. */
+  Predicate<SimRequest> claim() {
+    return request ->
+        request.request() instanceof ObjectRequest.Replace replace
+            && decodeRoot(replace).epoch() > root().epoch();
+  }
+
+  /** Matches root updates that publish a snapshot. */
+  Predicate<SimRequest> publication() {
+    return request ->
+        request.request() instanceof ObjectRequest.Replace replace
+            && !Objects.equals(decodeRoot(replace).snapshot(), root().snapshot());
+  }
+
+  private RootManifest decodeRoot(ObjectRequest.Replace replace) {
+    try {
+      return RootManifest.decode(replace.key(), GroupId.of("sim"), replace.bytes());
+    } catch (CorruptObjectException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  // Common scenario steps.
+
+  /** Waits until another replica leads a later epoch and can serve requests. */
+  SimNode untilAnotherLeads(SimNode old) {
+    return scenario.untilAnotherLeads(TIMEOUT, old);
+  }
+
+  /** Triggers a snapshot on the leader and waits until it is published. */
+  void publish() {
+    long version = snapshotSlot();
+    askForSnapshot();
+    scenario.until(() -> snapshotSlot() > version, TIMEOUT, "a snapshot is published");
+  }
+
+  /** Triggers a snapshot on the leader without waiting. */
+  void askForSnapshot() {
+    SimNode leader = scenario.leader();
+    leader.order(new AdminCommand.TakeSnapshot());
+  }
+
+  long snapshotSlot() {
+    var location = root().snapshot();
+    return location == null ? 0 : location.slot();
+  }
+
+  /** Writes entries and publishes snapshots until the given slot is truncated and deleted. */
+  void truncateAbove(long epoch, long slot, int client) {
+    for (int round = 0; root().truncateSlot() <= slot; round++) {
+      scenario.puts(client, 4, 10);
+      publish();
+      if (round > 50) {
+        throw new AssertionError("the watermark is stuck at " + root().truncateSlot());
+      }
+    }
+    scenario.until(() -> !isData(epoch, slot), TIMEOUT, "slot " + slot + " is deleted");
+  }
+
+  /**
+   * Requests a leadership transfer. If {@code target} is null, the leader chooses its successor.
+   */
+  void transfer(@Nullable SimNode target) {
+    SimNode leader = scenario.leader();
+    AdminCommand command = new AdminCommand.TransferLeadership(target == null ? null : target.id());
+    leader.order(command);
+  }
+}

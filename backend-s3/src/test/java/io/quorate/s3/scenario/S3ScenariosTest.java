@@ -1,0 +1,61 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import io.quorate.s3.S3Config;
+import io.quorate.s3.world.S3SimPlugin;
+import io.quorate.s3.world.S3Worlds;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.BackendContract;
+import io.quorate.sim.objectstore.StoreOptions;
+import io.quorate.sim.scenario.Scenario;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Runs the shared scenarios on S3, and related ones that only apply to it. */
+public final class S3ScenariosTest implements BackendContract {
+  @Override
+  public SimBackend backend() {
+    return new S3SimPlugin().backend();
+  }
+
+  @Override
+  public SimBackend withDefaults() {
+    return S3Worlds.with(S3ScenarioFixture.config());
+  }
+
+  @Override
+  public SimBackend withLeases() {
+    return S3Worlds.with(S3ScenarioFixture.leases(Duration.ofSeconds(1)));
+  }
+
+  @Override
+  public Scenario group() {
+    return S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM).scenario();
+  }
+
+  @Override
+  public Duration failoverMax() {
+    return Duration.ofSeconds(1);
+  }
+
+  /** Followers first read the updated root when they already suspect the leader that wrote it. */
+  @Test
+  public void aSnapshotDoesNotKeepADeadLeaderAlive() {
+    S3ScenarioFixture group = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
+    Scenario s = group.scenario();
+    s.await(s.client(1).put(1, 10));
+    s.run(Duration.ofSeconds(5));
+    group.publish();
+    SimNode old = s.leader();
+    List<SimNode> followers = List.of(s.follower(1), s.follower(2));
+
+    s.crash(old);
+    followers.forEach(node -> node.loseConnection(old.id()));
+
+    s.untilAnotherLeads(Duration.ofSeconds(1), old);
+    s.check();
+  }
+}

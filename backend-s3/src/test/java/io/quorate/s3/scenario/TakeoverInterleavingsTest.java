@@ -1,0 +1,401 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.scenario;
+
+import static io.quorate.s3.scenario.S3ScenarioFixture.TIMEOUT;
+import static io.quorate.s3.scenario.S3ScenarioFixture.by;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.objectstore.Hold;
+import io.quorate.sim.objectstore.SimRequest;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.Test;
+
+/** Tests races between writes, seals and takeovers. */
+public final class TakeoverInterleavingsTest {
+
+  /** The old leader's write arrives long after its slot was sealed, and must be rejected. */
+  @Test
+  public void latePutAfterTakeover() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data().and(by(old)), 1);
+    final Pending write = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "the write is in flight");
+    s.pause(old);
+    b.untilAnotherLeads(old);
+    Pending other = s.client(2).put(1, 12);
+    s.await(other);
+    assertThat(b.endOf(1)).isEqualTo(n);
+    assertThat(b.isData(2, n)).isTrue();
+
+    late.release();
+    assertThat(b.isSeal(1, n)).isTrue();
+    assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
+    s.resume(old);
+    s.until(
+        () -> s.count("s3.outcome not committed") > 0, TIMEOUT, "the old leader knows the outcome");
+    s.await(write);
+    s.check();
+  }
+
+  /**
+   * The old leader's write arrives after log truncation. Only the retained seal prevents its
+   * acknowledgement.
+   */
+  @Test
+  public void latePutAfterTruncation() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data().and(by(old)), 1);
+    final Pending write = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "the write is in flight");
+    s.pause(old);
+    b.untilAnotherLeads(old);
+    b.truncateAbove(2, n + 4, 2);
+    s.run(Duration.ofSeconds(2));
+    assertThat(b.isSeal(1, n)).as("the seal survives truncation").isTrue();
+
+    late.release();
+    assertThat(s.count("s3.412 on a seal")).isEqualTo(1);
+    s.resume(old);
+    s.await(write);
+    s.check();
+  }
+
+  /**
+   * A write succeeds but its response is lost. The leader must recognize its own data and commit
+   * it.
+   */
+  @Test
+  public void timedOutWriteWasExecuted() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode leader = s.leader();
+    final long n = b.next();
+    Hold lost = b.bucket().holdNext(b.data().and(by(leader)));
+    Pending write = s.client(1).put(1, 11);
+    s.until(lost::holds, TIMEOUT, "the write is in flight");
+    lost.releaseSilently();
+    s.await(write);
+    assertThat(b.isData(1, n)).isTrue();
+    assertThat(b.root().epoch()).isEqualTo(1);
+    assertThat(s.leader()).isSameAs(leader);
+    s.check();
+  }
+
+  /**
+   * The leader crashes with slot n lost and slot n + 1 durable. Slot n + 1 must not become part of
+   * the log.
+   */
+  @Test
+  public void gapEndsTheEpoch() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final long n = b.next();
+    Hold lost = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(lost::holds, TIMEOUT, "slot n is in flight");
+    final Pending second = s.client(2).put(2, 12);
+    s.until(() -> b.isData(1, n + 1), TIMEOUT, "slot n + 1 is durable");
+    s.crash(old);
+    lost.drop();
+    b.untilAnotherLeads(old);
+    assertThat(b.endOf(1)).isEqualTo(n);
+    assertThat(s.count("s3.orphan above a seal")).isEqualTo(1);
+    s.restart(old);
+    s.await(first);
+    s.await(second);
+    s.check();
+  }
+
+  /**
+   * The old leader's delayed write arrives just before the seal for its slot, so it is committed.
+   */
+  @Test
+  public void gapIsFilledDuringSealing() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    Hold seals = b.bucket().hold(b.seal(), 100);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "slot n is in flight");
+    s.pause(old);
+    s.until(() -> sealsHeld(seals, b, n) && sealsHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
+    seals.release(b.slot(n + 1));
+    late.release(request -> true);
+    seals.release();
+    b.untilAnotherLeads(old);
+    assertThat(b.endOf(1)).isEqualTo(n + 1);
+    assertThat(b.isData(1, n)).isTrue();
+    s.resume(old);
+    s.await(first);
+    assertThat(s.count("s3.outcome not committed")).isZero();
+    s.check();
+  }
+
+  private static boolean sealsHeld(Hold seals, S3ScenarioFixture b, long slot) {
+    return seals.caught().stream().anyMatch(b.slot(slot));
+  }
+
+  /**
+   * A delayed seal lands in a truncated slot. The old leader must not conclude that its write there
+   * failed.
+   */
+  @Test
+  public void lateSealOnDeletedData() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data().and(by(old)).and(b.slot(n)), 100);
+    Hold seals = b.bucket().hold(b.seal(), 100);
+    final Pending first = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "slot n is in flight");
+    s.pause(old);
+    s.until(() -> sealsHeld(seals, b, n) && sealsHeld(seals, b, n + 1), TIMEOUT, "seals are sent");
+    late.releaseSilently();
+    seals.release(b.slot(n).negate());
+    seals.close();
+    b.untilAnotherLeads(old);
+    assertThat(b.endOf(1)).isEqualTo(n + 1);
+    b.truncateAbove(1, n, 2);
+    seals.release();
+    assertThat(b.isSeal(1, n)).as("a stale seal exists below the watermark").isTrue();
+    s.resume(old);
+    s.await(first);
+    // Commands that reached the paused leader may be rejected. Its write to slot n is committed,
+    // and the check fails if that one was rejected.
+    s.check();
+  }
+
+  /**
+   * The leader truncates the log after a candidate has scanned it. The seals land in deleted slots,
+   * so the takeover must fail.
+   */
+  @Test
+  public void truncationDefeatsSlowCandidate() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode leader = s.leader();
+    SimNode slow = s.follower(1);
+    final long n = b.next();
+    Hold seals = b.bucket().hold(b.seal().and(by(slow)), 100);
+    s.isolate(slow);
+    s.until(seals::holds, TIMEOUT, "the slow follower starts a takeover");
+    b.truncateAbove(1, n + 8, 2);
+    assertThat(b.root().epoch()).isEqualTo(1);
+    Hold claims = b.bucket().hold(b.claim().and(by(slow)), 100);
+    seals.release();
+    assertThat(s.count("s3.junk seal below the watermark")).isPositive();
+    s.run(Duration.ofSeconds(1));
+    claims.release();
+    s.heal();
+    s.await(s.client(1).put(1, 11));
+    assertThat(leader.isUp()).isTrue();
+    s.check();
+  }
+
+  /** No slot is deleted until the new watermark is confirmed. */
+  @Test
+  public void watermarkBeforeDelete() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    s.puts(1, 6, 10);
+    b.publish();
+    s.puts(1, 6, 10);
+    Hold root = b.bucket().hold(b.publication(), 100);
+    Hold deletes = b.bucket().hold(b.deletesSlot(), 1_000);
+    b.askForSnapshot();
+    s.until(root::holds, TIMEOUT, "the watermark update is in flight");
+    s.run(Duration.ofSeconds(2));
+    assertThat(deletes.holds()).isFalse();
+    root.release(request -> request == root.first());
+    root.close();
+    s.until(deletes::holds, TIMEOUT, "slots below the watermark are being deleted");
+    deletes.release();
+    s.check();
+  }
+
+  /** Two candidates seal concurrently. Both find the same end of the log, and only one wins. */
+  @Test
+  public void twoCandidates() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final SimNode first = s.follower(1);
+    final SimNode second = s.follower(2);
+    final long n = b.next();
+    Hold seals = b.bucket().hold(b.seal(), 100);
+    Hold claims = b.bucket().hold(b.claim(), 100);
+    s.partition(first);
+    s.crash(old);
+    s.until(
+        () -> seals.caught().stream().anyMatch(by(first)) && held(seals, by(second)),
+        TIMEOUT,
+        "both candidates send seals");
+    seals.release(by(first).and(b.slot(n + 1)));
+    seals.release(by(second).and(b.slot(n)));
+    seals.release();
+    s.until(
+        () -> held(claims, by(first)) && held(claims, by(second)),
+        TIMEOUT,
+        "both candidates send root updates");
+    claims.release();
+    s.heal();
+    s.await(s.client(1).put(1, 11));
+    assertThat(b.endOf(1)).isEqualTo(n);
+    assertThat(s.count("s3.root replacement lost")).isPositive();
+    s.check();
+  }
+
+  private static boolean held(Hold hold, Predicate<SimRequest> which) {
+    return hold.caught().stream().anyMatch(which);
+  }
+
+  /**
+   * The response to a successful root update is lost. The candidate finds its own nonce in the root
+   * and becomes leader.
+   */
+  @Test
+  public void ambiguousTakeoverCas() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    Hold claim = b.bucket().holdNext(b.claim());
+    s.crash(old);
+    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
+    claim.releaseSilently();
+    b.untilAnotherLeads(old);
+    assertThat(b.root().epoch()).isEqualTo(2);
+    assertThat(b.root().leader().node()).isEqualTo(s.leader().id());
+    s.check();
+  }
+
+  /**
+   * A candidate crashes right after its root update succeeds. The next takeover drops its empty
+   * segment.
+   */
+  @Test
+  public void ambiguousTakeoverCasOfADeadCandidate() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    Hold claim = b.bucket().holdNext(b.claim());
+    s.crash(old);
+    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
+    SimRequest held = Objects.requireNonNull(claim.first());
+    SimNode candidate = s.cluster().node(held.node());
+    claim.releaseSilently();
+    s.crash(candidate);
+    SimNode third = b.untilAnotherLeads(candidate);
+    assertThat(third).isNotSameAs(old);
+    assertThat(b.root().epoch()).isEqualTo(3);
+    assertThat(b.root().segments()).noneMatch(segment -> segment.epoch() == 2);
+    assertThat(b.isSeal(2, b.endOf(2))).isTrue();
+    s.check();
+  }
+
+  /** A crashed candidate's delayed root update must fail once another replica has taken over. */
+  @Test
+  public void lateTakeoverCas() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    Hold claim = b.bucket().holdNext(b.claim());
+    s.crash(old);
+    s.until(claim::holds, TIMEOUT, "a candidate sends its root update");
+    SimRequest held = Objects.requireNonNull(claim.first());
+    SimNode candidate = s.cluster().node(held.node());
+    s.crash(candidate);
+    SimNode third = b.untilAnotherLeads(candidate);
+    assertThat(b.root().epoch()).isEqualTo(2);
+    claim.release();
+    assertThat(b.root().leader().node()).isEqualTo(third.id());
+    s.await(s.client(1).put(1, 11));
+    s.check();
+  }
+
+  /** A restarted leader starts a new epoch, which fences off its own earlier writes. */
+  @Test
+  public void sameNodeRestarts() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(1);
+    Scenario s = b.scenario();
+    SimNode only = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data(), 1);
+    final Pending write = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "the write is in flight");
+    s.crash(only);
+    s.restart(only);
+    s.until(() -> s.cluster().leader() != null, TIMEOUT, "the node is the leader again");
+    assertThat(b.root().epoch()).isEqualTo(2);
+    assertThat(b.endOf(1)).isEqualTo(n);
+    late.release();
+    assertThat(b.isSeal(1, n)).isTrue();
+    s.await(write);
+    s.check();
+  }
+
+  /** A write sent before a restart is committed if it arrives before the seal. */
+  @Test
+  public void sameNodeRestartsAfterItsOldWrite() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(1);
+    Scenario s = b.scenario();
+    SimNode only = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data(), 1);
+    Hold seals = b.bucket().hold(b.seal(), 100);
+    final Pending write = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "the write is in flight");
+    s.crash(only);
+    s.restart(only);
+    s.until(seals::holds, TIMEOUT, "the node sends seals");
+    late.release();
+    seals.release();
+    s.until(() -> s.cluster().leader() != null, TIMEOUT, "the node is the leader again");
+    assertThat(b.endOf(1)).isEqualTo(n + 1);
+    s.await(write);
+    s.check();
+  }
+
+  /**
+   * A leader that is paused for several epochs is still fenced by the seal from the first takeover.
+   */
+  @Test
+  public void zombieThroughSeveralEpochs() {
+    S3ScenarioFixture b = S3ScenarioFixture.start(3);
+    Scenario s = b.scenario();
+    SimNode old = s.leader();
+    final long n = b.next();
+    Hold late = b.bucket().hold(b.data().and(by(old)), 1);
+    final Pending write = s.client(1).put(1, 11);
+    s.until(late::holds, TIMEOUT, "the write is in flight");
+    s.pause(old);
+    for (int i = 0; i < 4; i++) {
+      SimNode leader = b.untilAnotherLeads(old);
+      s.puts(2, 2, 10);
+      s.crash(leader);
+      b.untilAnotherLeads(leader);
+      s.restart(leader);
+    }
+    assertThat(b.root().epoch()).isGreaterThanOrEqualTo(5);
+    late.release();
+    assertThat(b.isSeal(1, n)).isTrue();
+    s.resume(old);
+    s.await(write);
+    s.check();
+  }
+}

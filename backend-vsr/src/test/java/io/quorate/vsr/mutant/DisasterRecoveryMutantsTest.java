@@ -1,0 +1,40 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.mutant;
+
+import io.quorate.sim.contract.DisasterRecoverySimulation;
+import io.quorate.sim.mutant.DisasterRecoveryMutants;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import io.quorate.vsr.protocol.group.ReplicaGroup;
+import io.quorate.vsr.world.VsrWorlds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Checks that random disaster scenarios detect each injected recovery bug. */
+@Tag("full")
+final class DisasterRecoveryMutantsTest implements MutantSuite {
+
+  static final class DisasterSeeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return DisasterRecoverySimulation.run(VsrWorlds.swarm(), null, seed).failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    List<MutantCase> all = new ArrayList<>(DisasterRecoveryMutants.foundBy(DisasterSeeds.class));
+    all.add(
+        new MutantCase(
+            SourceMutant.named("keep a restored group in the first configuration term")
+                .replace(ReplicaGroup.class, "if (view < VIEWS ||", "if (true ||"),
+            new MutantCase.Worlds(DisasterSeeds.class, 1, 10),
+            "timed out after"));
+    return all;
+  }
+}

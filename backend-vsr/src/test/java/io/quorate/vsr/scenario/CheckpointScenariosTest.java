@@ -1,0 +1,157 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.scenario;
+
+import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.log.Bytes;
+import io.quorate.core.runtime.RuntimeLimits;
+import io.quorate.sim.cluster.ClusterOptions;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.trace.TraceLog;
+import io.quorate.sim.world.World;
+import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.world.VsrWorlds;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+
+/** Tests that all replicas take checkpoints at the same ops and with the same state (VRR §5.1). */
+public final class CheckpointScenariosTest {
+  /** Limits that trigger a checkpoint every few dozen ops. */
+  static final RuntimeLimits FREQUENT_CHECKPOINTS = DamagedLogStories.limits(3_000, 2, 1_000);
+
+  private static TreeSet<Long> checkpoints(SimNode node) {
+    return new TreeSet<>(node.disk().snapshotSlots());
+  }
+
+  @Test // This includes replicas that restarted, lagged or received a snapshot.
+  public void allReplicasCheckpointAtSameOps() {
+    Scenario s =
+        Scenario.of(VsrWorlds.with(VsrConfig.defaults()))
+            .limits(FREQUENT_CHECKPOINTS)
+            .seed(5)
+            .start();
+    List<TreeSet<Long>> seen = new ArrayList<>();
+    s.cluster().nodes().forEach(node -> seen.add(new TreeSet<>()));
+    for (int round = 0; round < 12; round++) {
+      SimNode other = s.node(1 + round % 3);
+      if (round % 2 == 1) {
+        s.crash(other);
+      } else {
+        s.isolate(other);
+      }
+      s.until(() -> s.cluster().leader() != null, TIMEOUT, "a primary is elected");
+      s.puts(1, 12, 0);
+      s.heal();
+      s.restart(other);
+      s.puts(2, 6, 0);
+      s.untilEqual();
+      s.run(Duration.ofMillis(100));
+      for (int i = 0; i < 3; i++) {
+        seen.get(i).addAll(checkpoints(s.node(i + 1)));
+      }
+    }
+    s.check();
+    assertThat(s.count("apply.checkpoint logged")).isGreaterThanOrEqualTo(6);
+    TreeSet<Long> all = new TreeSet<>();
+    seen.forEach(all::addAll);
+    // A lagging or busy replica may skip a checkpoint, but never takes an extra one.
+    assertThat(all).hasSizeLessThanOrEqualTo((int) s.count("apply.checkpoint logged"));
+    seen.forEach(each -> assertThat(each).hasSizeGreaterThanOrEqualTo(4));
+  }
+
+  /** A counter that can count one command twice without changing any command's result. */
+  private static final class FaultyCounter implements StateMachine {
+    private final long twice;
+    private long value;
+
+    FaultyCounter(long twice) {
+      this.twice = twice;
+    }
+
+    @Override
+    public byte[] apply(byte[] command, ApplyContext context) {
+      value += context.index() == twice ? 2 : 1;
+      return new byte[0];
+    }
+
+    @Override
+    public byte[] query(byte[] query) {
+      return digest();
+    }
+
+    @Override
+    public byte[] digest() {
+      byte[] state = new byte[Long.BYTES];
+      Bytes.putLong(state, 0, value);
+      return state;
+    }
+
+    /**
+     * Returns a constant snapshot, so that the replicas detect the divergence before the simulator
+     * does.
+     */
+    @Override
+    public SnapshotSource capture() {
+      return out -> out.write(new byte[Long.BYTES]);
+    }
+
+    @Override
+    public void restore(InputStream in, int writtenBy) throws IOException {
+      value = Bytes.getLong(in.readAllBytes(), 0);
+    }
+  }
+
+  private static World run(NodeId wrong) {
+    World world = new World(1, 20_000_000, new TraceLog(false));
+    SimCluster cluster =
+        new SimCluster(
+            world,
+            ClusterOptions.calm(3).withLimits(FREQUENT_CHECKPOINTS),
+            VsrWorlds.with(VsrConfig.defaults()),
+            node -> new FaultyCounter(node.equals(wrong) ? 20 : 0));
+    cluster.start();
+    try (ReplicatedLog client = cluster.client("c1", ClientOptions.DEFAULT)) {
+      for (int i = 0; i < 100 && world.failure() == null; i++) {
+        CompletableFuture<?> done = client.submitIdempotent(new byte[] {1});
+        world.runUntil(
+            () -> done.isDone() || world.failure() != null, world.now() + 60_000_000_000L);
+      }
+      world.runUntil(world.now() + 2_000_000_000L);
+    }
+    return world;
+  }
+
+  @Test
+  public void aReplicaWhoseStateDivergedIsCaughtAtTheNextCheckpoint() {
+    assertThat(run(NodeId.of("none")).failure()).isNull();
+    World world = run(NodeId.of("n1")); // primary of the first view is n2
+    assertThat(world.failure())
+        .startsWith("n1 halted")
+        .contains("the state digest after command 23 differs from that on n2 and n3");
+  }
+
+  @Test
+  public void aPrimaryWhoseStateDivergedIsNotFollowed() {
+    World world = run(NodeId.of("n2"));
+    assertThat(world.failure())
+        .startsWith("n2 halted")
+        .contains("the state digest after command 23 differs from that on n1 and n3");
+  }
+}

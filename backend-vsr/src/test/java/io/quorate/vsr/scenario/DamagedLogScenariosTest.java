@@ -1,0 +1,178 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.scenario;
+
+import static io.quorate.sim.contract.DamagedLogStories.checkRepaired;
+import static io.quorate.sim.contract.DamagedLogStories.corrupt;
+import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.Slab;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.DamagedLogStories;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.world.VsrWorlds;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** Tests that corrupt ops are repaired from intact copies on peers. */
+public final class DamagedLogScenariosTest {
+
+  @Test // A backup fetches corrupt ops from peers before it applies them.
+  public void repairsBackup() {
+    VsrTestCluster t = VsrTestCluster.start(3, 11);
+    Scenario s = t.scenario();
+    s.puts(1, 30, 100);
+    SimNode backup = t.primary(1);
+    s.crash(backup);
+    corrupt(backup, 5, 6, 7, 20, backup.disk().lastSlot());
+    s.puts(1, 5, 100);
+    s.restart(backup);
+    checkRepaired(s);
+  }
+
+  @Test
+  public void aLostTruncationIsRepairedFromPeers() {
+    DamagedLogStories.aLostTruncationIsRepairedFromPeers(
+        () -> VsrWorlds.with(VsrConfig.defaults()));
+  }
+
+  @Test // The next primary repairs its log before it starts the view.
+  public void repairsNextPrimary() {
+    VsrTestCluster t = VsrTestCluster.start(3, 11);
+    Scenario s = t.scenario();
+    s.puts(1, 30, 100);
+    SimNode next = t.primary(1);
+    s.crash(next);
+    corrupt(next, 3, 12, 13, 14, next.disk().lastSlot());
+    s.crash(t.primary(0));
+    s.restart(next);
+    t.untilAnotherLeads(t.primary(0));
+    s.puts(2, 5, 100);
+    checkRepaired(s);
+  }
+
+  private static boolean hasCheckpoint(@Nullable Entry entry) {
+    if (entry == null || entry.kind() != EntryKind.COMMANDS) {
+      return false;
+    }
+    Slab.Cursor cursor = new Slab.Cursor();
+    cursor.reset(entry);
+    while (cursor.advance()) {
+      if (cursor.kind() == CommandKind.CHECKPOINT) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Test // An unapplied op is corrupt on the new primary, and the peers have compacted it.
+  public void primaryWithUnrepairableOpStepsDownForSnapshot() {
+    VsrConfig eager = VsrConfig.defaults().with(new VsrConfig.Snapshots(1 << 20, 0));
+    Scenario s =
+        Scenario.of(VsrWorlds.with(eager))
+            .limits(CheckpointScenariosTest.FREQUENT_CHECKPOINTS)
+            .seed(11)
+            .start();
+    VsrTestCluster t = VsrTestCluster.of(s);
+    SimNode old = t.primary(0);
+    SimNode next = t.primary(1);
+    SimNode third = t.primary(2);
+    s.untilEqual();
+    Pending write;
+    do {
+      write = s.client(1).add(7, 1);
+      Pending last = write;
+      s.until(
+          () -> last.isDone() || hasCheckpoint(next.disk().entry(next.disk().lastSlot())),
+          TIMEOUT,
+          "the next op is written");
+    } while (!hasCheckpoint(next.disk().entry(next.disk().lastSlot())));
+    s.crash(next);
+    long op = next.disk().lastSlot();
+    s.await(write);
+    s.until(
+        () -> old.disk().base().slot() >= op && third.disk().base().slot() >= op,
+        TIMEOUT,
+        "the peers have compacted the ops");
+    corrupt(next, op - 1);
+    s.crash(old);
+    s.restart(next);
+    t.untilAnotherLeads(old, third);
+    assertThat(s.leader()).isEqualTo(next);
+    t.untilAnotherLeads(old, next);
+    assertThat(s.count("note.vsr §4.1 resigns")).isPositive();
+    s.until(() -> next.disk().damaged().isEmpty(), TIMEOUT, "a snapshot replaces the corrupt op");
+    s.restart(old);
+    checkRepaired(s);
+    assertThat(s.count("snapshot.installed")).isPositive();
+  }
+
+  @Test // Each replica has different corrupt entries, and all restart at once.
+  public void repairsDifferentSlotsOnAllReplicas() {
+    VsrTestCluster t = VsrTestCluster.start(3, 11);
+    Scenario s = t.scenario();
+    s.puts(1, 30, 100);
+    s.run(Duration.ofSeconds(1));
+    s.cluster().nodes().forEach(s::crash);
+    long op = 4;
+    for (SimNode node : s.cluster().nodes()) {
+      corrupt(node, op, op + 10, op + 11);
+      op += 3;
+    }
+    corrupt(s.node(3), s.node(3).disk().lastSlot());
+    s.cluster().nodes().forEach(s::restart);
+    s.puts(2, 5, 100);
+    checkRepaired(s);
+  }
+
+  @Test // With two corrupt copies there is no nack quorum, so the view change must wait.
+  public void twoCorruptCopiesBlockViewChange() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode late = t.primary(1);
+    s.crash(late);
+    s.puts(1, 1, 100);
+    s.run(Duration.ofSeconds(1));
+    final long op = t.committed();
+    for (int i = 0; i < 3; i += 2) {
+      SimNode node = t.primary(i);
+      assertThat(node.disk().lastSlot()).isEqualTo(op);
+      s.crash(node);
+      corrupt(node, op);
+    }
+    s.cluster().nodes().forEach(s::restart);
+    Pending read = s.client(2).get(1);
+    s.run(Duration.ofSeconds(10));
+    assertThat(s.count("note.vsr §4.2 wait")).isPositive();
+    assertThat(s.cluster().leader()).as("no view may start without the op").isNull();
+    assertThat(read.succeeded()).isFalse();
+    assertThat(t.primary(0).disk().lastSlot()).isEqualTo(op);
+    assertThat(t.primary(2).disk().lastSlot()).isEqualTo(op);
+  }
+
+  @Test // A nack quorum proves that the op was never committed.
+  public void discardsUncommittedCorruptOp() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    t.pinClient(1, old);
+    s.isolate(old);
+    final List<Pending> lost = t.prepareAlone(old, 1, 1);
+    final long op = old.disk().lastSlot();
+    s.cluster().nodes().forEach(s::crash);
+    corrupt(old, op);
+    t.healNetwork();
+    s.cluster().nodes().forEach(s::restart);
+    t.untilAnotherLeads();
+    s.until(lost.get(0)::isDone, Duration.ofSeconds(20), "the client learns the outcome");
+    checkRepaired(s);
+  }
+}

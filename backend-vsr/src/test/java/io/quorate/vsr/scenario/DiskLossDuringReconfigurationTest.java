@@ -1,0 +1,103 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.scenario;
+
+import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Tests disk loss while some replicas have not yet learned of a reconfiguration. */
+public final class DiskLossDuringReconfigurationTest {
+  private final VsrTestCluster cluster = VsrTestCluster.start(3, 7);
+  private final Scenario s = cluster.scenario();
+  private final SimNode first = cluster.primary(0);
+  private final SimNode stays = cluster.primary(1);
+  private final SimNode leaves = cluster.primary(2);
+
+  @Test // Rule: Do not recover in a configuration that may have ended
+  public void oldVotersThatMissedTheCommitDoNotRecoverALostDisk() {
+    SimNode joins = proposeReplacement();
+    for (SimNode aware : List.of(first, joins)) {
+      s.cutOneWay(aware, stays);
+      cluster.cut(aware, leaves);
+    }
+    s.until(
+        () -> VsrTestCluster.viewOf(first) > cluster.view(), TIMEOUT, "the new voters take over");
+    s.await(s.client(1).put(1, 11));
+    s.until(stays::isLeader, TIMEOUT, "the old voters begin another view");
+
+    s.pause(joins);
+    first.loseDisk();
+    cluster.healNetwork();
+    s.restart(first);
+    s.run(TIMEOUT);
+
+    assertWriteSurvives();
+  }
+
+  @Test // Rule: Count only responses from current voters
+  public void anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters() {
+    SimNode joins = proposeReplacement();
+    s.isolate(leaves);
+    s.until(
+        () -> VsrTestCluster.viewOf(first) > cluster.view(), TIMEOUT, "the new voters take over");
+    s.await(s.client(1).put(2, 21));
+    s.pause(first);
+    s.isolate(first);
+    s.untilAnotherLeads(TIMEOUT, first);
+    s.await(s.client(2).put(1, 11));
+
+    s.pause(joins);
+    stays.loseDisk();
+    cluster.link(stays, leaves).mend();
+    cluster.link(leaves, stays).mend();
+    s.restart(stays);
+    s.run(Duration.ofMillis(280));
+    cluster.healNetwork();
+    s.isolate(joins);
+    s.isolate(leaves);
+    s.resume(first);
+    s.run(TIMEOUT);
+
+    assertWriteSurvives();
+  }
+
+  @Test // Rule: Do not recover in a configuration that may have ended
+  void aReplicaRecoversIfTheChangeCannotBeCommittedWithoutIt() {
+    stays.loseDisk();
+    s.happens("remove " + leaves.id());
+    s.until(() -> s.count("members.other voters proposed") > 0, TIMEOUT, "two voters are proposed");
+
+    s.restart(stays);
+    s.await(s.client(1).put(1, 11));
+    assertThat(Objects.requireNonNull(stays.status()).role()).isEqualTo(Role.FOLLOWER);
+    s.check();
+  }
+
+  private void assertWriteSurvives() {
+    Pending read = s.client(3).get(1);
+    s.run(TIMEOUT);
+    s.heal();
+    s.await(read);
+    assertThat(read.value()).as("the value that was read").isEqualTo(11);
+    s.check();
+  }
+
+  /** Runs until the op that replaces a voter has reached all replicas. */
+  private SimNode proposeReplacement() {
+    s.happens("replace " + leaves.id() + " n4");
+    SimNode joins = s.cluster().node(NodeId.of("n4"));
+    s.until(
+        () -> s.count("members.other voters proposed") > 0, TIMEOUT, "n4 is proposed as a voter");
+    return joins;
+  }
+}

@@ -1,0 +1,69 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.scenario;
+
+import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.VsrConfig.Safeguards;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Tests a voter that becomes primary and commits its own removal. */
+public final class RemovedPrimaryTest {
+  private static final List<String> ACKNOWLEDGEMENTS = List.of("PrepareOk", "CommitOk");
+  private static final VsrConfig LEASES =
+      VsrConfig.defaults().with(new Safeguards(true, 0.1, Duration.ofMillis(500), 0, 0));
+
+  private final VsrTestCluster cluster = VsrTestCluster.start(LEASES, 3, 7);
+  private final Scenario s = cluster.scenario();
+  private final SimNode first = cluster.primary(0);
+  private final SimNode leaves = cluster.primary(1);
+  private final SimNode stays = cluster.primary(2);
+
+  @Test // Rule: Step down when removed
+  public void aRemovedPrimaryServesNoLeaseRead() {
+    cluster.pinClient(1, first);
+    s.await(s.client(3).get(1));
+    s.happens("replace " + leaves.id() + " n4");
+    SimNode joins = s.cluster().node(NodeId.of("n4"));
+    s.until(
+        () -> s.count("members.other voters proposed") > 0, TIMEOUT, "n4 is proposed as a voter");
+    List<SimNode> newVoters = List.of(first, stays, joins);
+
+    // Only one new voter acknowledges at first, so the next primary gets a lease before it commits.
+    for (String kind : ACKNOWLEDGEMENTS) {
+      List.of(leaves, stays, joins).forEach(node -> cluster.link(node, first).dropKind(kind));
+      List.of(first, joins).forEach(node -> cluster.link(node, leaves).dropKind(kind));
+    }
+    s.until(leaves::isLeader, TIMEOUT, "the leaving voter leads");
+    s.run(Duration.ofMillis(10));
+    s.client(3).get(2); // redirects this client to the new primary
+    s.run(Duration.ofMillis(100));
+    long commit = leaves.commitSlot();
+    for (String kind : ACKNOWLEDGEMENTS) {
+      List.of(leaves, stays, joins).forEach(node -> cluster.link(node, first).passKind(kind));
+      cluster.link(first, leaves).passKind(kind);
+    }
+    s.until(() -> leaves.commitSlot() > commit, TIMEOUT, "it commits its removal");
+    s.run(Duration.ofNanos(20_000));
+    newVoters.forEach(node -> cluster.cut(leaves, node));
+    s.until(first::isLeader, TIMEOUT, "the new voters take over");
+
+    s.await(s.client(1).put(1, 11));
+    Pending read = s.client(3).get(1, ReadConsistency.LEASE);
+    s.run(Duration.ofMillis(200));
+    s.heal();
+    s.await(read);
+
+    assertThat(read.value()).as("the value that was read").isEqualTo(11);
+    s.check();
+  }
+}

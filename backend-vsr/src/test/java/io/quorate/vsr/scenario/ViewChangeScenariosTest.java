@@ -1,0 +1,448 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.scenario;
+
+import static io.quorate.vsr.scenario.VsrTestCluster.TIMEOUT;
+import static io.quorate.vsr.scenario.VsrTestCluster.viewOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Entry;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import io.quorate.vsr.VsrConfig;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Scripted view change scenarios (VRR §4.2), each with a single kind of failure. */
+public final class ViewChangeScenariosTest {
+  private static final String TIMEOUTS = "note.vsr §4.2 view change";
+
+  private static ChainHash committedHash(VsrTestCluster t, long op) {
+    Entry entry = Objects.requireNonNull(t.scenario().cluster().oracle().entry(op));
+    return entry.hash();
+  }
+
+  @Test // §4.1 step 5, §4.2: an op on a quorum survives even if no backup knows it is committed.
+  public void aPrimaryDiesAfterItsQuorumOfAcknowledgementsAndBeforeItsCommit() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    s.happens("cut-one-way " + old.id() + " c1");
+    final long op = t.committed() + 1;
+    Pending write = s.client(1).put(1, 11);
+    s.until(() -> old.commitSlot() >= op, TIMEOUT, "the primary has a quorum");
+    assertThat(t.primary(1).commitSlot()).isLessThan(op);
+    assertThat(t.primary(2).commitSlot()).isLessThan(op);
+    s.crash(old);
+    SimNode successor = t.untilAnotherLeads(old);
+    assertThat(successor).isSameAs(t.primary(1));
+    assertThat(successor.disk().holds(op, committedHash(t, op))).isTrue();
+    s.await(write);
+    Pending read = s.client(2).get(1);
+    s.await(read);
+    assertThat(read.value()).isEqualTo(11);
+    s.check();
+  }
+
+  @Test // §4.2 step 3: the new primary fetches missing ops before it sends StartView.
+  public void aLaggingBackupIsNextInTurn() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    SimNode next = t.primary(1);
+    t.cut(old, next);
+    s.puts(1, 10, 0);
+    final long op = t.committed();
+    assertThat(next.disk().lastSlot()).isLessThan(op - 5);
+    s.crash(old);
+    SimNode successor = t.untilAnotherLeads(old);
+    assertThat(successor).isSameAs(next);
+    assertThat(next.disk().holds(op, committedHash(t, op))).isTrue();
+    s.await(s.client(2).put(2, 21));
+    s.check();
+  }
+
+  @Test // If the new primary cannot fetch its missing ops, the next replica takes over.
+  public void aLaggingBackupThatCannotGetWhatItLacksDoesNotLead() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    SimNode next = t.primary(1);
+    SimNode third = t.primary(2);
+    t.cut(old, next);
+    s.puts(1, 10, 0);
+    final long op = t.committed();
+    t.link(third, next).dropKind("NewState");
+    s.crash(old);
+    assertThat(t.untilAnotherLeads(old)).isSameAs(third);
+    s.run(Duration.ofSeconds(2));
+    assertThat(s.cluster().oracle().leaders()).doesNotContainValue(next.id());
+    assertThat(third.commitSlot()).as("later ops have no quorum yet").isLessThanOrEqualTo(op);
+    t.link(third, next).passKind("NewState");
+    s.await(s.client(2).put(2, 21));
+    s.check();
+  }
+
+  @Test // §4.2 step 5: the new view's log overwrites ops that only the old primary has.
+  public void anOldPrimaryReturnsWithALongerUncommittedSuffix() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    t.pinClient(1, old);
+    s.isolate(old);
+    final List<Pending> suffix = t.prepareAlone(old, 1, 12);
+    s.crash(old);
+    SimNode successor = t.untilAnotherLeads(old);
+    s.await(s.client(2).put(2, 42));
+    assertThat(old.disk().lastSlot()).isGreaterThan(successor.disk().lastSlot());
+    s.restart(old);
+    s.run(Duration.ofSeconds(1));
+    assertThat(s.leader()).as("the isolated replica causes no view change").isSameAs(successor);
+    t.healNetwork();
+    suffix.forEach(s::await);
+    assertThat(s.count("log.conflict truncated")).isEqualTo(1);
+    assertThat(s.count("note.vsr §4.2 conflict")).isEqualTo(1);
+    s.check();
+  }
+
+  @Test // §4.2 step 3: the log is selected by last normal view before length.
+  public void aShorterLogOfALaterViewWinsOverALongerOne() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    SimNode second = t.primary(1);
+    SimNode third = t.primary(2);
+    t.pinClient(1, old);
+    s.isolate(old);
+    final List<Pending> suffix = t.prepareAlone(old, 1, 12);
+    s.crash(old);
+    assertThat(t.untilAnotherLeads(old)).isSameAs(second);
+    s.await(s.client(2).put(2, 42));
+    final long op = t.committed();
+    assertThat(old.disk().lastSlot()).isGreaterThan(third.disk().lastSlot());
+    s.crash(second);
+    t.healNetwork();
+    s.restart(old);
+    SimNode successor = t.untilAnotherLeads(second);
+    assertThat(successor).isSameAs(third);
+    assertThat(successor.disk().holds(op, committedHash(t, op))).isTrue();
+    Pending read = s.client(2).get(2);
+    s.await(read);
+    suffix.forEach(s::await);
+    s.check();
+  }
+
+  @Test // §4.2 step 1: concurrent votes, 20 ms apart, lead to a single view change.
+  public void twoTimeoutsTwentyMillisecondsApartDoNotHang() {
+    int found = 0;
+    for (long seed = 1; seed <= 40; seed++) {
+      VsrTestCluster t = VsrTestCluster.start(3, seed);
+      Scenario s = t.scenario();
+      SimNode old = t.primary(0);
+      // Delay the votes so that each is sent before the other arrives.
+      s.happens("slow " + t.primary(2).id() + " by 40ms");
+      s.run(Duration.ofMillis(500));
+      final long before = s.count(TIMEOUTS);
+      s.crash(old);
+      s.until(() -> s.count(TIMEOUTS) > before, TIMEOUT, "the first backup times out");
+      final long first = s.world().now();
+      s.until(
+          () -> s.count(TIMEOUTS) > before + 1 || s.cluster().leader() != null,
+          TIMEOUT,
+          "the second backup times out or joins the view change");
+      long apartMillis = (s.world().now() - first) / 1_000_000;
+      boolean crossed = s.count(TIMEOUTS) > before + 1 && apartMillis >= 15 && apartMillis <= 25;
+      s.until(
+          () -> s.cluster().leader() != null, Duration.ofSeconds(1), "a new primary is elected");
+      assertThat(viewOf(s.leader())).isEqualTo(t.view() + 1);
+      s.await(s.client(2).put(2, seed));
+      if (crossed) {
+        found++;
+        s.check();
+      }
+    }
+    assertThat(found).as("seeds whose timeouts are 15 to 25 ms apart").isPositive();
+  }
+
+  @Test // The view does not change while votes are lost, and they are resent until they arrive.
+  public void startViewChangeIsLost() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    s.happens("drop-kind StartViewChange for 2s");
+    s.crash(old);
+    s.run(Duration.ofMillis(1_900));
+    assertThat(viewOf(t.primary(1))).isEqualTo(t.view());
+    assertThat(viewOf(t.primary(2))).isEqualTo(t.view());
+    SimNode successor = t.untilAnotherLeads(old);
+    assertThat(viewOf(successor)).isEqualTo(t.view() + 1);
+    s.await(s.client(2).put(2, 21));
+    s.check();
+  }
+
+  @Test // Only one backup receives the other's vote, so it enters the view alone.
+  public void startViewChangeIsLostInOneDirection() {
+    for (int direction = 1; direction <= 2; direction++) {
+      VsrTestCluster t = VsrTestCluster.start(3, 7);
+      Scenario s = t.scenario();
+      SimNode old = t.primary(0);
+      SimNode heard = t.primary(direction);
+      SimNode unheard = t.primary(3 - direction);
+      t.link(unheard, heard).dropKind("StartViewChange");
+      s.crash(old);
+      s.run(Duration.ofMillis(700));
+      t.link(unheard, heard).passKind("StartViewChange");
+      t.untilAnotherLeads(old);
+      s.await(s.client(2).put(2, 21));
+      s.check();
+    }
+  }
+
+  @Test // §4.2: each view whose primary is down ends with a timeout.
+  public void theNextTwoPrimariesAreDead() {
+    VsrTestCluster t = VsrTestCluster.start(5, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    s.crash(t.primary(1));
+    s.crash(t.primary(2));
+    s.await(s.client(1).put(1, 11));
+    // A primary that restarts does not lead its view again.
+    s.crash(old);
+    s.restart(old);
+    s.until(() -> s.cluster().leader() == t.primary(3), TIMEOUT, "the third successor is primary");
+    assertThat(viewOf(s.leader())).isEqualTo(t.view() + 3);
+    s.await(s.client(2).put(2, 21));
+    s.check();
+  }
+
+  @Test
+  public void thePrimaryAndTheNextOneAreDead() {
+    VsrTestCluster t = VsrTestCluster.start(5, 7);
+    Scenario s = t.scenario();
+    s.await(s.client(1).put(1, 11));
+    s.crash(t.primary(0));
+    s.crash(t.primary(1));
+    s.until(() -> s.cluster().leader() == t.primary(2), TIMEOUT, "the second successor is primary");
+    assertThat(viewOf(s.leader())).isEqualTo(t.view() + 2);
+    s.await(s.client(2).put(2, 21));
+    s.check();
+  }
+
+  @Test // Voting does not advance the view, so an isolated replica rejoins in the same view.
+  public void isolatedReplicaDoesNotDeposePrimary() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode isolated = t.primary(2);
+    s.isolate(isolated);
+    s.puts(1, 5, 0);
+    s.run(Duration.ofSeconds(10));
+    assertThat(viewOf(isolated)).isEqualTo(t.view());
+    t.healNetwork();
+    s.await(s.client(2).put(2, 21));
+    s.check();
+    assertThat(viewOf(s.leader())).isEqualTo(t.view());
+    assertThat(s.count("leader.elected")).isEqualTo(1);
+  }
+
+  @Test // A backup that is cut off only from the primary causes no view change.
+  public void toleratesOneBrokenLink() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    t.cut(t.primary(0), t.primary(1));
+    for (int i = 0; i < 20; i++) {
+      s.await(s.client(1).put(1, i));
+      s.run(Duration.ofMillis(100));
+    }
+    assertThat(viewOf(s.leader())).isEqualTo(t.view());
+    s.check();
+    assertThat(s.count("leader.elected")).isEqualTo(1);
+  }
+
+  @Test // An isolated backup keeps redirecting to the dead primary, so clients must try others.
+  public void clientsFindNewPrimaryDespiteIsolatedBackup() {
+    for (int later = 1; later <= 4; later++) {
+      VsrTestCluster t = VsrTestCluster.start(5, 7);
+      Scenario s = t.scenario();
+      SimNode old = t.primary(0);
+      s.isolate(t.primary(later));
+      s.crash(old);
+      s.await(s.client(1).put(1, 11));
+      s.check();
+    }
+  }
+
+  @Test // A primary with a stalled disk steps down, so the group stays available.
+  public void toleratesStalledPrimaryDisk() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    s.stallDisk(old, Duration.ofSeconds(20));
+    s.client(1).put(1, 11);
+    s.untilAnotherLeads(Duration.ofSeconds(10), old);
+    s.await(s.client(2).put(2, 12));
+    s.run(Duration.ofSeconds(12));
+    s.check();
+  }
+
+  @Test // A primary that resumes after a pause does not yet know that it was replaced.
+  public void resumedPrimaryServesNoStaleRead() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    s.pause(old);
+    t.untilAnotherLeads(old);
+    s.await(s.client(2).put(1, 12));
+    t.pinClient(1, old);
+    List<Pending> reads = new ArrayList<>();
+    for (int i = 0; i < 5; i++) {
+      reads.add(s.client(1).get(1));
+    }
+    s.resume(old);
+    s.run(Duration.ofMillis(200));
+    t.healNetwork();
+    reads.forEach(read -> s.until(read::isDone, TIMEOUT, "the read completes"));
+    s.check();
+  }
+
+  @Test
+  public void aPrimaryThatDoesNotKnowOfItsSuccessorServesNothingStale() {
+    int found = 0;
+    for (long seed = 1; seed <= 4; seed++) {
+      VsrTestCluster t = VsrTestCluster.start(longTimeout(), 3, seed);
+      Scenario s = t.scenario();
+      SimNode old = t.primary(0);
+      t.pinClient(1, old);
+      s.happens("cut " + old.id() + " c2");
+      s.isolate(old);
+      t.untilAnotherLeads(old);
+      s.await(s.client(2).put(1, 12));
+      found += old.isLeader() ? 1 : 0;
+      Pending read = s.client(1).get(1);
+      s.run(Duration.ofMillis(100));
+      t.healNetwork();
+      s.until(read::isDone, TIMEOUT, "the read completes");
+      s.check();
+    }
+    assertThat(found).as("seeds in which the old primary had not stepped down").isPositive();
+  }
+
+  @Test // A new primary does not know which inherited ops were acknowledged until it commits them.
+  public void aNewPrimaryServesReadsOnceItHasCommittedWhatItInherited() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    SimNode second = t.primary(1);
+    SimNode third = t.primary(2);
+    t.cut(old, third);
+    final long op = t.committed() + 1;
+    s.await(s.client(1).put(1, 11));
+    assertThat(second.commitSlot()).isLessThan(op);
+    s.crash(old);
+    t.link(second, third).dropKind("NewState");
+    assertThat(t.untilAnotherLeads(old)).isSameAs(second);
+    Pending read = s.client(2).get(1);
+    s.run(Duration.ofMillis(100));
+    assertThat(read.isDone()).isFalse();
+    t.link(second, third).passKind("NewState");
+    s.await(read);
+    assertThat(read.value()).isEqualTo(11);
+    s.check();
+  }
+
+  /**
+   * Returns a timeout long enough for a new primary to serve clients before the old one steps down.
+   */
+  private static VsrConfig longTimeout() {
+    return VsrConfig.defaults()
+        .with(
+            new VsrConfig.Timing(
+                Duration.ofSeconds(4), Duration.ofMillis(50), Duration.ofSeconds(2)));
+  }
+
+  @Test // §4.1 step 5: a delayed acknowledgement counts only in its own view.
+  public void anAcknowledgementOfAnEarlierViewCountsForNothing() {
+    VsrTestCluster t = VsrTestCluster.start(3, 7);
+    Scenario s = t.scenario();
+    SimNode old = t.primary(0);
+    SimNode second = t.primary(1);
+    SimNode third = t.primary(2);
+    final long before = t.committed();
+    // The third replica acknowledges ops that the primary has sent but not yet persisted.
+    t.cut(old, second);
+    t.link(third, old).clog();
+    s.stallDisk(old, Duration.ofSeconds(5));
+    t.pinClient(1, old);
+    final List<Pending> writes = new ArrayList<>();
+    for (int i = 1; i <= 30; i++) {
+      writes.add(s.client(1).put(1, 100 + i));
+      s.run(Duration.ofMillis(3));
+    }
+    s.until(() -> third.disk().lastSlot() >= before + 10, TIMEOUT, "the third replica has the ops");
+    s.run(Duration.ofMillis(20));
+    final long acknowledged = third.disk().lastSlot();
+    s.crash(old);
+    old.disk().heal();
+    // The next view starts without these ops: one replica never had them, the other lost them.
+    s.isolate(third);
+    t.link(old, second).mend();
+    t.link(second, old).mend();
+    s.restart(old);
+    assertThat(old.disk().lastSlot()).isLessThan(before + 5);
+    assertThat(t.untilAnotherLeads(old)).isSameAs(second);
+    s.await(s.client(2).put(2, 42));
+    // Two views later the old primary leads again, while the third replica is still isolated.
+    s.crash(second);
+    s.restart(second);
+    s.until(() -> old.isLeader(), Duration.ofSeconds(20), "the old primary leads again");
+    s.await(s.client(2).put(2, 43));
+    s.crash(second);
+    // Deliver the third replica's delayed acknowledgements from the first view.
+    final long own = old.disk().lastSlot();
+    writes.add(s.client(2).put(3, 30));
+    t.link(third, old).unclog();
+    s.until(
+        () -> old.disk().lastSlot() > own,
+        TIMEOUT,
+        "the primary prepares an op that no backup receives");
+    s.run(Duration.ofMillis(20));
+    assertThat(old.disk().lastSlot())
+        .as("the stale acknowledgement covers this op")
+        .isLessThan(acknowledged);
+    assertThat(old.commitSlot()).isEqualTo(own);
+    s.heal();
+    writes.forEach(write -> s.until(write::isDone, Duration.ofSeconds(20), "the write completes"));
+    s.check();
+  }
+
+  @Test // After sending DoViewChange, a replica must never participate in an earlier view.
+  public void staysInNewViewAfterDoViewChangeAndCrash() {
+    for (long seed = 1; seed <= 6; seed++) {
+      VsrTestCluster t = VsrTestCluster.start(3, seed);
+      Scenario s = t.scenario();
+      SimNode old = t.primary(0);
+      SimNode second = t.primary(1);
+      SimNode third = t.primary(2);
+      // Prevent the third replica from persisting the new view.
+      s.stallDisk(third, Duration.ofSeconds(5));
+      t.link(old, second).cut();
+      t.link(old, third).cut();
+      s.until(() -> viewOf(third) > t.view(), TIMEOUT, "the third replica enters the new view");
+      s.run(Duration.ofMillis(3));
+      s.isolate(second);
+      s.crash(third);
+      third.disk().heal();
+      t.link(old, third).mend();
+      s.restart(third);
+      Pending write = s.client(1).put(1, 11);
+      s.run(Duration.ofMillis(400));
+      s.heal();
+      s.until(write::isDone, Duration.ofSeconds(20), "the write completes");
+      s.check();
+    }
+  }
+}

@@ -1,0 +1,158 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.effect.EffectOptions;
+import io.quorate.sim.cluster.SimBackend;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.contract.QuorumContract;
+import io.quorate.sim.scenario.Scenario;
+import io.quorate.sim.workload.KvClient.Pending;
+import io.quorate.vsr.VsrConfig;
+import io.quorate.vsr.world.VsrSimPlugin;
+import io.quorate.vsr.world.VsrWorlds;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Runs the shared scenarios on VSR, and related ones that only apply to it. */
+public final class VsrScenariosTest implements QuorumContract {
+  @Override
+  public SimBackend backend() {
+    return new VsrSimPlugin().backend();
+  }
+
+  @Override
+  public SimBackend withDefaults() {
+    return VsrWorlds.with(VsrConfig.defaults());
+  }
+
+  @Override
+  public SimBackend withLeases() {
+    return VsrWorlds.with(
+        VsrConfig.defaults()
+            .with(new VsrConfig.Safeguards(true, 0.01, Duration.ofMillis(500), 0, 0)));
+  }
+
+  @Override
+  public SimBackend withSingleEntries() {
+    return VsrWorlds.with(
+        VsrConfig.defaults().with(new VsrConfig.Pipeline(1, 0, 32, 16 << 20, 64 << 20)));
+  }
+
+  @Override
+  public boolean redirectsDuringElection() {
+    return false;
+  }
+
+  @Test // VRR §7: ops that only the old voters store would be lost when the new voters take over.
+  public void nothingFollowsTheLastOpOfTheOldVoters() {
+    Scenario s = group();
+    s.await(s.client(1).put(1, 10));
+    SimNode old = s.leader();
+    SimNode gone = s.follower(1);
+    SimNode stays = s.follower(2);
+    SimNode joins = proposeInPlaceOf(gone, s);
+    // The new voters get no further ops, and their replies are delayed until after the next write.
+    for (SimNode node : List.of(stays, joins)) {
+      s.cutOneWay(old, node);
+      s.cluster().network().link(node.id().value(), old.id().value()).clog();
+    }
+    Pending write = s.client(1).put(1, 11);
+    s.run(Duration.ofMillis(20));
+    s.cluster().network().heal();
+    long view = VsrTestCluster.viewOf(old);
+    s.until(() -> VsrTestCluster.viewOf(old) > view, SOON, "the new voters take over");
+    s.crash(old);
+    s.await(write);
+    s.check();
+  }
+
+  @Test // VRR §7.1: a reconfiguration ends when the new voters start their first view.
+  void unannouncedReconfigurationNeedsOldQuorum() {
+    Scenario s = group();
+    s.await(s.client(1).put(1, 10));
+    SimNode old = s.leader();
+    SimNode gone = s.follower(1);
+    SimNode stays = s.follower(2);
+    SimNode joins = proposeInPlaceOf(gone, s);
+    List.of(gone, stays, joins).forEach(node -> s.cutOneWay(old, node));
+    long view = VsrTestCluster.viewOf(old);
+    s.until(() -> VsrTestCluster.viewOf(old) > view, SOON, "only the primary knows of the commit");
+    s.crash(old);
+    s.crash(gone);
+    s.run(SOON);
+    assertThat(s.cluster().leader()).isNull();
+
+    s.restart(gone);
+    s.until(gone::isGone, SOON, "the old voter completes the change and stops");
+    s.await(s.client(2).put(1, 11));
+    s.check();
+  }
+
+  /** Runs until the op that replaces the given voter with a new replica is prepared. */
+  private static SimNode proposeInPlaceOf(SimNode gone, Scenario s) {
+    s.happens("replace " + gone.id() + " n4");
+    SimNode joins = s.cluster().node(NodeId.of("n4"));
+    long before = s.count("members.other voters proposed");
+    s.until(
+        () -> s.count("members.other voters proposed") > before, SOON, "n4 is proposed as a voter");
+    return joins;
+  }
+
+  /**
+   * The primary's clock is ahead of consensus time, so it tries to fire a timer too early and has
+   * to wait. A second timer with an earlier deadline must still fire on time.
+   */
+  @Test
+  void prematureTimerDoesNotBlockOthers() {
+    Scenario s = Scenario.of(VsrWorlds.swarm().ordinarily()).effects(EffectOptions.DEFAULT).start();
+    SimNode ahead = s.follower(1);
+    s.crash(ahead);
+    ahead.clock().step(Duration.ofMinutes(1).toNanos());
+    s.restart(ahead);
+    while (s.leader() != ahead) {
+      SimNode old = s.leader();
+      s.crash(old);
+      s.untilAnotherLeads(SOON, old);
+      s.restart(old);
+    }
+    s.await(s.client(1).schedule(1, Duration.ofSeconds(62)));
+    s.run(Duration.ofSeconds(4));
+    s.await(s.client(1).schedule(2, Duration.ofSeconds(1)));
+    s.until(() -> s.count("timer.fired") == 1, SOON, "the second timer fires");
+    s.until(() -> s.count("timer.fired") == 2, Duration.ofSeconds(90), "the first timer fires");
+    s.check();
+  }
+
+  /**
+   * The primary's clock is a month ahead of the majority, so it wrongly considers a timer due. That
+   * timer must not block timers that are scheduled later.
+   */
+  @Test
+  void aLeaderWithAClockThatIsAheadFiresInTime() {
+    Scenario s = Scenario.of(VsrWorlds.swarm().ordinarily()).effects(EffectOptions.DEFAULT).start();
+    SimNode wrong = s.leader();
+    s.crash(wrong);
+    wrong.clock().step(Duration.ofDays(30).toNanos());
+    SimNode leader = s.untilAnotherLeads(SOON, wrong);
+    s.restart(wrong);
+    while (leader != wrong) {
+      s.run(Duration.ofSeconds(2));
+      s.crash(leader);
+      SimNode next = s.untilAnotherLeads(SOON, leader);
+      s.restart(leader);
+      leader = next;
+    }
+    s.run(Duration.ofSeconds(2));
+    s.await(s.client(1).schedule(1, Duration.ofDays(20)));
+    s.run(Duration.ofSeconds(2));
+    s.await(s.client(1).schedule(2, Duration.ofSeconds(5)));
+    s.run(Duration.ofSeconds(6));
+    assertThat(s.count("timer.fired")).isEqualTo(1);
+    s.check();
+  }
+}

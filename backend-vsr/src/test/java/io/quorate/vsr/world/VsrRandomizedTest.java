@@ -1,0 +1,103 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.vsr.world;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.Simulation;
+import io.quorate.sim.contract.FlexibleQuorumContract;
+import io.quorate.sim.contract.RegressionSeeds;
+import io.quorate.sim.contract.SwarmContract;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ */
+final class VsrRandomizedTest implements FlexibleQuorumContract {
+  private static final Simulation SWARM =
+      Simulation.of(VsrWorlds.swarm()).time(Duration.ofSeconds(10));
+
+  private static final List<String> RARE =
+      List.of(
+          "node.frozen inside a turn",
+          "snapshot.installed",
+          "log.conflict truncated",
+          "note.vsr §4.2 conflict",
+          "note.vsr §4.2 handover",
+          "note.vsr §4.1 resigns",
+          "note.vsr repair",
+          "session.command logged again",
+          "node.crash inside a turn",
+          "node.halted by storage",
+          "disk.restart with uncertain head",
+          "operation.UNKNOWN Indeterminate",
+          "read.linearizable",
+          "read.lease",
+          "read.bounded",
+          "read.local");
+
+  @Override
+  public Simulation swarm() {
+    return SWARM;
+  }
+
+  @Override
+  public List<String> rare() {
+    return RARE;
+  }
+
+  @Test
+  void electionStormsHoldMessagesAcrossLostDisks() {
+    assertThat(SwarmContract.electionStorms(SWARM))
+        .containsKeys(
+            "storm.held until the receiver gets another election message",
+            "storm.held until the sender has restarted and follows a leader",
+            "node.disk lost");
+  }
+
+  /** Combines membership changes with crashes, partitions and leader changes. */
+  @Test
+  void membershipChangesCoverRareEvents() {
+    Simulation changing = SWARM.faults("members,crash,partition,takeover");
+    assertThat(SwarmContract.staysRight(changing, 1, 20))
+        .containsKeys(
+            "members.other voters proposed",
+            "members.leader leaves",
+            "members.promotion cut short",
+            "members.restart in a change",
+            "members.removed stops");
+  }
+
+  // Regression seeds. 217: a primary started a superseded view, in which nothing can be committed.
+  // 195: the log matched a snapshot, but had a later conflict that was only on disk. 524: a vote
+  // was sent before its view was durable, and only a recovering replica knew of that view. 140091:
+  // an older superblock reappeared and described a log that had been replaced.
+  @ParameterizedTest
+  @ValueSource(longs = {195, 217, 524, 140091})
+  void seedsThatOnceFailed(long seed) {
+    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(seed));
+  }
+
+  // Permanent disk damage is excluded, because with these quorums it could block all view changes.
+  @ParameterizedTest
+  @CsvSource({"2, 2, 2", "4, 2, 3", "5, 2, 4", "6, 3, 4"})
+  void groupsOfOtherSizesAndQuorums(int nodes, int replication, int viewChange) {
+    Simulation simulation =
+        Simulation.of(VsrWorlds.swarm(replication, viewChange))
+            .faults("crash,pause,partition,flap,clog,slow,loss,kind,client,disk-stall,clock");
+    SwarmContract.staysRight(simulation.nodes(nodes).time(Duration.ofSeconds(8)), 1, 4);
+  }
+
+  /**
+   * Regression: a backup waited for an op that was corrupt on the primary and compacted elsewhere.
+   */
+  @Test
+  void primaryStepsDownIfBackupNeedsUnrepairableOp() {
+    RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(50410));
+  }
+}

@@ -1,0 +1,117 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Runs all contenders under the same load and fault. A discarded round warms up the JVM. Each
+ * measured round reverses the order of the previous one, so that drift affects all contenders
+ * equally.
+ */
+public final class ComparisonRunner {
+
+  /** Receives progress updates for display. */
+  public interface Progress {
+    /** Called before each point of a sweep. Both arguments are empty if there is no sweep. */
+    default void point(String option, String value) {}
+
+    /** Called before each run. Round 0 is the discarded warm-up round. */
+    default void run(String contender, int round, int rounds) {}
+
+    /** Called when a run enters a new phase. */
+    void phase(String contender, String what);
+
+    /** Called after each second of load. */
+    void second(String contender, String phase, long remainingSeconds, long callsPerSecond);
+  }
+
+  /** Starts a replica group for a named contender. */
+  interface GroupFactory {
+    ContenderGroup start(String contender, CompareOptions options);
+  }
+
+  private static final int WARM_UP_SECONDS_MAX = 30;
+
+  /**
+   * The warm-up time limit for other libraries and for new processes. Apache Ratis needs about a
+   * minute.
+   */
+  private static final int SLOW_WARM_UP_SECONDS_MAX = 90;
+
+  /**
+   * The duration of the discarded round. It is just long enough to load and compile the code that
+   * handles the fault.
+   */
+  private static final Duration DISCARDED_DURATION = Duration.ofSeconds(1);
+
+  private final CompareOptions options;
+  private final Progress progress;
+  private final GroupFactory groups;
+
+  /** The contenders whose latest automatic warm-up did not reach a steady state. */
+  private final Set<String> cold = new HashSet<>();
+
+  /** Creates a comparison of real replica groups. */
+  public ComparisonRunner(CompareOptions options, Progress progress) {
+    this(options, progress, ContenderRegistry::start);
+  }
+
+  ComparisonRunner(CompareOptions options, Progress progress, GroupFactory groups) {
+    this.options = options;
+    this.progress = progress;
+    this.groups = groups;
+  }
+
+  /** Runs all contenders; the results are in the order of the runs. */
+  public List<RunResult> run() throws InterruptedException {
+    List<RunResult> results = new ArrayList<>();
+    for (int round = options.hasWarmUpRound() ? 0 : 1; round <= options.repeat(); round++) {
+      for (String contender :
+          round > 0 && round % 2 == 0 ? options.backends().reversed() : options.backends()) {
+        progress.run(contender, round, options.repeat());
+        RunResult result = runOne(contender, round == 0);
+        // A safety violation counts even in the warm-up round.
+        if (round > 0 || !result.verdict().good()) {
+          results.add(result);
+        }
+      }
+    }
+    return results;
+  }
+
+  private RunResult runOne(String contender, boolean discarded) throws InterruptedException {
+    progress.phase(contender, "starting");
+    // The garbage of the previous history check would cause pauses longer than a failover.
+    JvmControl.collectGarbage();
+    CompareOptions effective = discarded ? options.forWarmUpRound() : options;
+    try (ShutdownGuard guard = new ShutdownGuard()) {
+      ContenderRun run =
+          new ContenderRun(contender, effective, groups.start(contender, effective), progress);
+      guard.setCleanup(run::stop);
+      run.start();
+      warmUp(run, contender, discarded);
+      return run.measure(
+          discarded ? DISCARDED_DURATION : options.duration(), !cold.contains(contender));
+    }
+  }
+
+  private void warmUp(ContenderRun run, String contender, boolean discarded)
+      throws InterruptedException {
+    boolean newProcesses = options.mode().layout() == RunMode.Layout.PROCESS;
+    boolean slow = newProcesses || ContenderRegistry.PEERS.contains(contender);
+    if (!options.autoWarmup()) {
+      run.warmUp(options.warmup());
+    } else if (!discarded && !newProcesses) {
+      run.settle(options.warmup());
+    } else if (run.warmUpUntilSteady(slow ? SLOW_WARM_UP_SECONDS_MAX : WARM_UP_SECONDS_MAX)) {
+      cold.remove(contender);
+    } else {
+      cold.add(contender);
+    }
+  }
+}

@@ -1,0 +1,76 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import io.quorate.node.GroupConfig;
+import io.quorate.node.plugin.BackendPlugin;
+import io.quorate.node.plugin.StartException;
+import java.util.List;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Looks up contenders by name: Quorate's backends and third-party libraries (peers). */
+public final class ContenderRegistry {
+  /** Names of the backends on the class path. */
+  public static final List<String> BACKENDS =
+      ServiceLoader.load(BackendPlugin.class, ContenderRegistry.class.getClassLoader()).stream()
+          .map(plugin -> plugin.get().name())
+          .toList();
+
+  /** Names of the third-party libraries. */
+  public static final List<String> PEERS = List.of("ratis", "jraft", "aeron");
+
+  /** One instance per contender, because a peer's threads and pools live as long as the process. */
+  private static final Map<String, Contender> LOADED = new ConcurrentHashMap<>();
+
+  private static final int START_ATTEMPTS = 3;
+
+  private ContenderRegistry() {}
+
+  /**
+   * Validates the settings of Quorate's backends, and access to the bucket, before anything starts.
+   *
+   * @throws io.quorate.node.config.ConfigurationException if any are invalid; it lists all problems
+   */
+  public static void check(CompareOptions options) {
+    for (String name : options.backends()) {
+      if (BACKENDS.contains(name) && options.deployment().runningGroup() == null) {
+        new QuorateContender(name).check(options);
+      }
+    }
+    if (options.store().url() != null && options.backends().contains("s3")) {
+      new ExternalBucket(options).checkAccess();
+    }
+  }
+
+  /**
+   * Returns the contender with the given name.
+   *
+   * @throws RunFailedException if a peer's jars are missing; the message names the expected
+   *     directory
+   */
+  static Contender named(String name) {
+    return LOADED.computeIfAbsent(
+        name,
+        each -> PEERS.contains(each) ? PeerClassLoader.load(each) : new QuorateContender(each));
+  }
+
+  /** Starts a group, or connects to the running one. */
+  static ContenderGroup start(String name, CompareOptions options) {
+    GroupConfig running = options.deployment().runningGroup();
+    if (running != null) {
+      return new ExternalGroup(running, options);
+    }
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return ReplicaGroup.start(name, options);
+      } catch (StartException e) {
+        // Another process may have taken a port after it was found to be free.
+        if (attempt == START_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+}

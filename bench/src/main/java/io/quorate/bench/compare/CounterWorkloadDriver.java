@@ -1,0 +1,36 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import io.quorate.core.log.Bytes;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Generates and checks the load for {@link CounterMachine}. */
+record CounterWorkloadDriver(CompareOptions options) implements WorkloadDriver {
+  @Override
+  public byte[] command(int client, int key, long number) {
+    return CounterMachine.command(client, key, number, options.payloadBytes());
+  }
+
+  @Override
+  public byte[] query(int client, int key) {
+    return CounterMachine.valueOf(key);
+  }
+
+  @Override
+  public long onResult(int key, boolean read, byte[] result) {
+    return Bytes.getLong(result, 0);
+  }
+
+  @Override
+  public HistoryVerdict verify(List<Workload.Client> clients, ContenderGroup group) {
+    byte[] clientStats =
+        group
+            .target()
+            .readLinearizable(CounterMachine.clientStats())
+            .orTimeout(60, TimeUnit.SECONDS)
+            .join();
+    return HistoryCheck.verdict(options, clients, clientStats, group.statesAgree());
+  }
+}

@@ -1,0 +1,72 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import io.quorate.api.statemachine.StateMachine;
+import java.util.Objects;
+import java.util.SplittableRandom;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/**
+ * A user's state machine and request generators. A generator implements {@code
+ * Function<RandomGenerator, byte[]>}, so it needs no dependency on this module.
+ *
+ * @param queriesClass the query generator, or an empty string if there are no reads
+ * @param jars the class path of these classes
+ */
+public record CustomWorkloadSpec(
+    String machineClass, String commandsClass, String queriesClass, String jars) {
+  private static final int SIZE_SAMPLES = 100;
+
+  /**
+   * Checks that all classes can be loaded.
+   *
+   * @throws IllegalArgumentException if a class is missing or has the wrong type
+   */
+  public CustomWorkloadSpec {
+    UserClassResolver.load("--machine", machineClass, StateMachine.class, jars);
+    UserClassResolver.load("--commands", commandsClass, Function.class, jars);
+    if (!queriesClass.isEmpty()) {
+      UserClassResolver.load("--queries", queriesClass, Function.class, jars);
+    }
+  }
+
+  /** Returns the mean size of a sample of commands, limited to the range of {@code --payload}. */
+  public int meanCommandBytes() {
+    long bytes =
+        Stream.generate(commands(new SplittableRandom(0)))
+            .limit(SIZE_SAMPLES)
+            .mapToLong(command -> command.length)
+            .sum();
+    return Math.clamp(
+        bytes / SIZE_SAMPLES, CounterMachine.COMMAND_BYTES, CompareOptions.PAYLOAD_BYTES_MAX);
+  }
+
+  StateMachine newMachine() {
+    return UserClassResolver.create("--machine", machineClass, StateMachine.class, jars);
+  }
+
+  Supplier<byte[]> commands(RandomGenerator random) {
+    return generator("--commands", commandsClass, random);
+  }
+
+  Supplier<byte[]> queries(RandomGenerator random) {
+    return generator("--queries", queriesClass, random);
+  }
+
+  private Supplier<byte[]> generator(String option, String name, RandomGenerator random) {
+    @SuppressWarnings("unchecked") // Wrong type arguments are reported on the first call.
+    Function<RandomGenerator, byte[]> generator =
+        UserClassResolver.create(option, name, Function.class, jars);
+    return () -> {
+      try {
+        return Objects.requireNonNull(generator.apply(random), "the generator returned null");
+      } catch (RuntimeException | LinkageError e) {
+        throw new RunFailedException(option + ": " + name + " failed: " + e, e);
+      }
+    };
+  }
+}

@@ -1,0 +1,119 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import io.quorate.samples.kv.KvCommand;
+import io.quorate.samples.kv.KvQuery;
+import io.quorate.samples.kv.KvResult;
+import io.quorate.sim.check.History;
+import io.quorate.sim.check.Linearizability;
+import io.quorate.sim.check.Models;
+import io.quorate.sim.check.Verdict;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.IntToLongFunction;
+import java.util.stream.IntStream;
+
+/** Increments counters under a unique prefix in the key-value store of {@code quorate serve}. */
+final class KvWorkloadDriver implements WorkloadDriver {
+  private final CompareOptions options;
+  private final String prefix = "quorate-compare/" + UUID.randomUUID() + "/";
+  private final List<String> keys;
+  private final AtomicLongArray sent;
+  private final AtomicLongArray acknowledged;
+
+  KvWorkloadDriver(CompareOptions options) {
+    this.options = options;
+    keys =
+        IntStream.range(0, options.keys())
+            .mapToObj(key -> padded(prefix + key, options.payloadBytes()))
+            .toList();
+    sent = new AtomicLongArray(keys.size());
+    acknowledged = new AtomicLongArray(keys.size());
+  }
+
+  /** Pads a key so that its command has the payload size, because an increment carries no value. */
+  private static String padded(String key, int payloadBytes) {
+    return key + ".".repeat(Math.max(0, payloadBytes - increment(key).length));
+  }
+
+  private static byte[] increment(String key) {
+    return KvCommand.encode(new KvCommand.Increment(key, 1));
+  }
+
+  String prefix() {
+    return prefix;
+  }
+
+  /** Returns the keys that may have been written. */
+  List<String> usedKeys() {
+    return IntStream.range(0, keys.size())
+        .filter(key -> sent.get(key) > 0)
+        .mapToObj(keys::get)
+        .toList();
+  }
+
+  @Override
+  public byte[] command(int client, int key, long number) {
+    sent.incrementAndGet(key);
+    return increment(keys.get(key));
+  }
+
+  @Override
+  public byte[] query(int client, int key) {
+    return KvQuery.encode(new KvQuery.Get(keys.get(key)));
+  }
+
+  @Override
+  public long onResult(int key, boolean read, byte[] result) {
+    if (!read) {
+      acknowledged.incrementAndGet(key);
+    }
+    return counter(result);
+  }
+
+  private static long counter(byte[] result) {
+    return switch (KvResult.decode(result)) {
+      case KvResult.Sum sum -> sum.value();
+      case KvResult.Found found ->
+          found.item().map(item -> Long.parseLong(item.value())).orElse(0L);
+      case KvResult other ->
+          throw new RunFailedException("unexpected result from the key-value store: " + other);
+    };
+  }
+
+  @Override
+  public HistoryVerdict verify(List<Workload.Client> clients, ContenderGroup group) {
+    List<CompletableFuture<byte[]>> reads =
+        IntStream.range(0, keys.size())
+            .mapToObj(key -> group.target().readLinearizable(query(0, key)))
+            .toList();
+    return verdict(clients, key -> counter(reads.get(key).join()));
+  }
+
+  /**
+   * Checks the history, and that each final value is between the acknowledged and the sent
+   * increments.
+   */
+  HistoryVerdict verdict(List<Workload.Client> clients, IntToLongFunction finalValue) {
+    long lost = 0;
+    long duplicates = 0;
+    for (int key = 0; key < keys.size(); key++) {
+      long value = finalValue.applyAsLong(key);
+      lost += Math.max(0, acknowledged.get(key) - value);
+      duplicates += Math.max(0, value - sent.get(key));
+    }
+    History history = HistoryCheck.history(options, clients);
+    Verdict verdict = Linearizability.check(history, Models.counter());
+    return new HistoryVerdict(
+        history.size(),
+        verdict.passed(),
+        lost,
+        duplicates,
+        true,
+        verdict.passed() ? List.of() : List.of(verdict.text()),
+        List.of("statesAgree"));
+  }
+}

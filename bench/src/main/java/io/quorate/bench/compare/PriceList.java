@@ -1,0 +1,170 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonMappingException.Reference;
+import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorate.node.config.TextFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prices in dollars for object store requests, data transfer, machines and disks.
+ *
+ * @param name name of the price list
+ * @param date date on which the prices were looked up
+ * @param source source of the prices
+ * @param perMillionWrites price of writes and lists, including failed conditional writes
+ * @param perMillionReads price of reads, including those of unchanged or missing objects
+ * @param perGigabyteUp price of uploaded data
+ * @param perGigabyteDown price of downloaded data
+ * @param hosting prices of machines, disks and traffic, or null to price only requests
+ */
+public record PriceList(
+    String name,
+    String date,
+    String source,
+    double perMillionWrites,
+    double perMillionReads,
+    double perGigabyteUp,
+    double perGigabyteDown,
+    @Nullable Hosting hosting) {
+
+  /**
+   * Prices in dollars for running replicas on rented machines.
+   *
+   * @param machine machine type; each replica has one machine
+   * @param machinePerHour price of one machine
+   * @param volume volume type; each replica with a local log has one volume
+   * @param volumeGigabytes size of one volume
+   * @param volumePerGigabyteMonth price of volume storage
+   * @param storedGigabytes size of a group's snapshots and log in an object store
+   * @param storedPerGigabyteMonth price of object storage
+   * @param perGigabyteBetweenZones price of traffic between replicas, each in its own zone, for
+   *     sender and receiver combined
+   */
+  public record Hosting(
+      String machine,
+      double machinePerHour,
+      String volume,
+      double volumeGigabytes,
+      double volumePerGigabyteMonth,
+      double storedGigabytes,
+      double storedPerGigabyteMonth,
+      double perGigabyteBetweenZones) {}
+
+  private static final int FILE_BYTES_MAX = 1 << 20;
+
+  private static final ObjectMapper JSON =
+      new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
+
+  /**
+   * Parses user files. Ignores the case of names, and rejects duplicate keys and trailing content.
+   */
+  private static final ObjectMapper USER_JSON =
+      JsonMapper.builder()
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
+          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          .build();
+
+  /**
+   * Returns a built-in price list.
+   *
+   * @param tariff {@code standard} or {@code express}
+   */
+  public static PriceList shipped(String tariff) {
+    String file = "prices-" + tariff + ".json";
+    try (InputStream in = PriceList.class.getResourceAsStream(file)) {
+      if (in == null) {
+        throw new IllegalArgumentException("price file " + file + " does not exist");
+      }
+      return JSON.readValue(in, PriceList.class);
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + file, e);
+    }
+  }
+
+  /**
+   * Reads a price list from a file.
+   *
+   * @throws IllegalArgumentException if the file cannot be read, or a field is missing or unknown
+   */
+  public static PriceList read(Path file) {
+    try {
+      if (Files.size(file) > FILE_BYTES_MAX) {
+        throw new IllegalArgumentException("price file " + file + " is larger than 1 MiB");
+      }
+      return USER_JSON.readValue(TextFiles.read(file), PriceList.class);
+    } catch (NoSuchFileException e) {
+      throw new IllegalArgumentException("price file " + file + " does not exist", e);
+    } catch (JsonProcessingException e) {
+      throw new IllegalArgumentException(
+          "invalid price file %s: error in %s. See docs/results.md for the format"
+              .formatted(file, place(e)),
+          e);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot read price file " + file, e);
+    }
+  }
+
+  private static String place(JsonProcessingException e) {
+    String line = "line " + (e.getLocation() == null ? 1 : e.getLocation().getLineNr());
+    String field =
+        e instanceof JsonMappingException known
+            ? known.getPath().stream()
+                .map(Reference::getFieldName)
+                .filter(Objects::nonNull)
+                .collect(Collectors.joining("."))
+            : "";
+    return field.isEmpty() ? line : line + ", at " + field;
+  }
+
+  /** Returns the cost of the requests and data transfer in these counters. */
+  public double dollars(SortedMap<String, Long> counts) {
+    return (writes(counts) * perMillionWrites + reads(counts) * perMillionReads) / 1e6
+        + (counts.getOrDefault("object_bytes_up", 0L) * perGigabyteUp
+                + counts.getOrDefault("object_bytes_down", 0L) * perGigabyteDown)
+            / 1e9;
+  }
+
+  /** Returns the number of requests billed as writes. */
+  public static long writes(SortedMap<String, Long> counts) {
+    return sum(counts, "object_create_")
+        + sum(counts, "object_replace_")
+        + sum(counts, "object_put_")
+        + sum(counts, "object_list_");
+  }
+
+  /** Returns the number of requests billed as reads. */
+  public static long reads(SortedMap<String, Long> counts) {
+    return sum(counts, "object_get_");
+  }
+
+  private static long sum(SortedMap<String, Long> counts, String prefix) {
+    long sum = 0;
+    for (Map.Entry<String, Long> each : counts.tailMap(prefix).entrySet()) {
+      if (!each.getKey().startsWith(prefix)) {
+        break;
+      }
+      sum += each.getValue();
+    }
+    return sum;
+  }
+}

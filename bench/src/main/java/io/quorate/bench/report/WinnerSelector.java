@@ -1,0 +1,206 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.report;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Determines the best contenders for each goal. A contender that failed the history check never
+ * wins.
+ */
+final class WinnerSelector {
+  /** The ratio of failover gap to latency above which a warning is added. */
+  private static final int HIDDEN_GAP_RATIO = 20;
+
+  /**
+   * The goal of a finding. {@code need} identifies it in {@code results.json} and must not change.
+   */
+  enum Goal {
+    CORRECTNESS("Wrong history", "Failed history check"),
+    THROUGHPUT("Most commands a second", "Highest throughput"),
+    SINGLE_CLIENT("Lowest latency for a lone caller", "Lowest latency with one client"),
+    P50("Lowest latency under this load, for most calls", "Lowest p50 latency"),
+    P99("Lowest latency under this load, for all but one call in a hundred", "Lowest p99 latency"),
+    FAILOVER("Shortest gap after the fault", "Fastest failover"),
+    COST(
+        "Cheapest at this load",
+        "Lowest cost per million commands, at the throughput each reached"),
+    IDLE_COST("Cheapest when idle", "Lowest monthly cost when idle"),
+    LOW_LOAD_COST("Cheapest at a small load", "Lowest cost at low load"),
+    SINGLE_MACHINE("No quorum, or a single machine", "Runs on a single machine");
+
+    final String need;
+    final String title;
+
+    Goal(String need, String title) {
+      this.need = need;
+      this.title = title;
+    }
+  }
+
+  private final JsonNode root;
+  private final ArrayNode findings;
+  private final String point;
+
+  private WinnerSelector(JsonNode root, ArrayNode findings) {
+    this.root = root;
+    this.findings = findings;
+    this.point = peakPoint(root.get("table"));
+  }
+
+  /** Returns the sweep point with the highest throughput. */
+  static String peakPoint(JsonNode table) {
+    return table
+        .valueStream()
+        .max(Comparator.comparingDouble(row -> row.at("/figures/perSecond/mean").asDouble()))
+        .map(row -> row.get("point").textValue())
+        .orElse("");
+  }
+
+  static void fill(ArrayNode findings, JsonNode root) {
+    WinnerSelector all = new WinnerSelector(root, findings);
+    all.addFailures();
+    all.addBest(Goal.THROUGHPUT, "perSecond", all.point);
+    all.addLatencies();
+    all.addBest(Goal.FAILOVER, "gapMillis", all.point);
+    all.addBest(Goal.COST, "dollarsPerMillion", all.point);
+    all.addBest(Goal.IDLE_COST, "dollarsPerIdleMonth", all.point);
+    all.addLowLoadCost();
+    all.addSingleMachine();
+  }
+
+  private void addFailures() {
+    for (JsonNode row : root.get("table")) {
+      if (!row.at("/history/good").booleanValue()) {
+        String name = row.get("contender").textValue();
+        add(
+            Goal.CORRECTNESS,
+            List.of(name),
+            "%s%s failed the history check: %s. Its results are invalid."
+                .formatted(
+                    name,
+                    ReportFormat.atPoint(root, row.get("point").textValue()),
+                    violations(row.get("history"))));
+      }
+    }
+  }
+
+  /** Describes the violations in a history. */
+  static String violations(JsonNode history) {
+    List<String> violations = new ArrayList<>();
+    if (!history.get("linearizable").booleanValue()) {
+      violations.add("responses that are not linearizable");
+    }
+    if (history.get("lost").longValue() > 0) {
+      violations.add(
+          ReportFormat.number(history.get("lost").longValue()) + " acknowledged writes lost");
+    }
+    if (history.get("duplicates").longValue() > 0) {
+      violations.add(
+          ReportFormat.number(history.get("duplicates").longValue()) + " writes applied twice");
+    }
+    if (!history.get("statesAgree").booleanValue()) {
+      violations.add("replicas with different states");
+    }
+    if (violations.isEmpty()) {
+      history.get("problems").forEach(problem -> violations.add(problem.textValue()));
+    }
+    return ReportFormat.list(violations);
+  }
+
+  private void addLatencies() {
+    if (root.at("/options/clients").asInt() == 1) {
+      addBest(Goal.SINGLE_CLIENT, "p50Millis", point);
+      return;
+    }
+    if (root.at("/sweep/option").asText().equals("clients")) {
+      addBest(Goal.SINGLE_CLIENT, "p50Millis", "1");
+    }
+    addBest(Goal.P50, "p50Millis", point);
+    addBest(Goal.P99, "p99Millis", point);
+  }
+
+  private void addBest(Goal goal, String key, String at) {
+    Metric metric = Metric.steady(root, key);
+    Ranking ranking = new Ranking(RunAggregator.rowsAt(root, at), metric);
+    if (ranking.rows().size() < 2) {
+      return;
+    }
+    List<String> leaders = RunAggregator.names(ranking.leaders());
+    String values =
+        ranking.rows().stream()
+            .map(row -> row.get("contender").textValue() + " " + ResultsTable.cell(row, metric))
+            .collect(Collectors.joining("; "));
+    ObjectNode finding =
+        add(goal, leaders, metric.title() + ReportFormat.atPoint(root, at) + ": " + values + ".");
+    finding.put("tie", leaders.size() > 1);
+    List<String> cautions = new ArrayList<>();
+    if (leaders.size() > 1 && !metric.exact()) {
+      cautions.add(
+          "These runs show no clear difference between " + ReportFormat.list(leaders) + ".");
+    }
+    JsonNode best = ranking.rows().getFirst().get("figures");
+    JsonNode gap = best.at("/gapMillis/mean");
+    if (metric.isLatency()
+        && metric.key().equals(key)
+        && root.at("/options/ratePerSecond").intValue() == 0
+        && gap.asDouble() > HIDDEN_GAP_RATIO * best.get(key).get("mean").asDouble()) {
+      cautions.add(
+          "This percentile does not reflect the outage of "
+              + ReportFormat.withUnit(gap, "ms")
+              + ", which delayed only one call per client.");
+    }
+    if (!cautions.isEmpty()) {
+      finding.put("caution", String.join(" ", cautions));
+    }
+  }
+
+  /** Adds the cost finding for low loads, based on the smallest possible group. */
+  private void addLowLoadCost() {
+    Set<String> contenders = new LinkedHashSet<>();
+    Map<JsonNode, String> byBreakEven = new LinkedHashMap<>();
+    for (JsonNode crossover : root.at("/costs/crossovers")) {
+      if (crossover.get("machines").intValue() == 1) {
+        contenders.add(crossover.get("cheaperWhenIdle").textValue());
+        byBreakEven.putIfAbsent(crossover.get("atPerSecond"), crossover.get("text").textValue());
+      }
+    }
+    if (!contenders.isEmpty()) {
+      add(Goal.LOW_LOAD_COST, List.copyOf(contenders), String.join(" ", byBreakEven.values()))
+          .put("caution", "Estimated from list prices; see Costs.");
+    }
+  }
+
+  private void addSingleMachine() {
+    List<String> names =
+        RunAggregator.names(
+            RunAggregator.rowsAt(root, point).stream()
+                .filter(row ->
+                    row.get("figures").has("requestsPerThousand")
+                        && row.at("/history/good").booleanValue())
+                .toList());
+    if (!names.isEmpty()) {
+      add(
+          Goal.SINGLE_MACHINE,
+          names,
+          "The log is in the object store, so one replica is enough, and the data survives the loss"
+              + " of all replicas. The other protocols need a majority.");
+    }
+  }
+
+  private ObjectNode add(Goal goal, List<String> contenders, String text) {
+    ObjectNode finding = findings.addObject().put("need", goal.need).put("title", goal.title);
+    contenders.forEach(finding.putArray("contenders")::add);
+    return finding.put("tie", false).put("text", text);
+  }
+}

@@ -1,0 +1,341 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.core.log.Bytes;
+import java.lang.ref.WeakReference;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Runs whole comparisons against a fake group with injected bugs. */
+@Tag("full")
+final class ComparisonRunnerTest {
+  private static final int CLIENTS = 4;
+  private static final int FAULTY_COMMAND = 1000;
+  private static final CompareOptions OPTIONS = builder(0).options();
+
+  private static OptionsBuilder builder(int perSecond) {
+    return OptionsBuilder.of("fake")
+        .timing(Duration.ZERO, Duration.ofMillis(400))
+        .clients(CLIENTS)
+        .ratePerSecond(perSecond)
+        .payloadBytes(16)
+        .readPercent(30)
+        .keys(16)
+        .fault(CompareOptions.Fault.KILL_LEADER);
+  }
+
+  private enum InjectedBug {
+    NONE,
+    LOSE,
+    REPEAT,
+    ANSWER_STALE,
+    DISAGREE
+  }
+
+  private static HistoryVerdict run(InjectedBug bug) throws InterruptedException {
+    return measured(bug).verdict();
+  }
+
+  private static RunResult measured(InjectedBug bug) throws InterruptedException {
+    FakeGroup group = new FakeGroup(bug);
+    // Extend the measurement until there are enough commands, however slow the machine is.
+    ComparisonRunner.Progress progress =
+        new SilentProgress() {
+          @Override
+          public void second(String contender, String phase, long remainingSeconds, long calls) {
+            group.awaitCommands(2 * FAULTY_COMMAND);
+          }
+        };
+    List<RunResult> results =
+        new ComparisonRunner(OPTIONS, progress, (name, options) -> group).run();
+    assertThat(results).hasSize(1);
+    assertThat(results.get(0).calls().answered()).isGreaterThan(FAULTY_COMMAND);
+    return results.get(0);
+  }
+
+  @Test
+  void discardsWarmUpRoundAndAlternatesOrder() throws InterruptedException {
+    List<String> started = new ArrayList<>();
+    CompareOptions options =
+        OptionsBuilder.of("a", "b")
+            .timing(Duration.ofMillis(1), Duration.ofMillis(10))
+            .clients(CLIENTS)
+            .keys(16)
+            .ratePerSecond(100)
+            .repeat(4)
+            .options();
+    List<RunResult> results =
+        new ComparisonRunner(
+                options,
+                new SilentProgress(),
+                (name, unused) -> {
+                  started.add(name);
+                  return new FakeGroup(InjectedBug.NONE);
+                })
+            .run();
+
+    assertThat(String.join("", started)).isEqualTo("ab" + "abbaabba");
+    assertThat(results).extracting(RunResult::contender).isEqualTo(started.subList(2, 10));
+  }
+
+  @Test
+  void reportsViolationInWarmUpRound() throws InterruptedException {
+    Iterator<InjectedBug> bugs = List.of(InjectedBug.DISAGREE, InjectedBug.NONE).iterator();
+    CompareOptions options =
+        builder(100).timing(Duration.ofMillis(1), Duration.ofMillis(10)).options();
+
+    assertThat(
+            new ComparisonRunner(
+                    options, new SilentProgress(), (name, unused) -> new FakeGroup(bugs.next()))
+                .run())
+        .extracting(result -> result.verdict().good())
+        .containsExactly(false, true);
+  }
+
+  @Test
+  void blockingCallersRunOnVirtualThreads() throws InterruptedException {
+    FakeGroup group = new FakeGroup(InjectedBug.NONE);
+    CompareOptions options =
+        builder(500)
+            .mode(
+                new RunMode(
+                    RunMode.Layout.LOCAL,
+                    RunMode.Durability.FSYNC,
+                    "linearizable",
+                    RunMode.Callers.BLOCKING))
+            .options();
+    Workload workload = new Workload(options, group, new CounterWorkloadDriver(options));
+    try (group) {
+      workload.start();
+      group.awaitCommands(20);
+      assertThat(workload.stopAndVerify(group).good()).isTrue();
+    }
+    assertThat(group.callers).hasSizeBetween(1, CLIENTS).allMatch(Thread::isVirtual);
+  }
+
+  @Test
+  void correctGroupPasses() throws InterruptedException {
+    RunResult measured = measured(InjectedBug.NONE);
+    HistoryVerdict verdict = measured.verdict();
+
+    assertThat(measured.leaderChanges()).hasValue(1);
+    assertThat(verdict.problems()).isEmpty();
+    assertThat(verdict.good()).isTrue();
+    assertThat(verdict.checked()).isGreaterThan(FAULTY_COMMAND);
+  }
+
+  @Test
+  void fixedRateLimitsCalls() throws InterruptedException {
+    int perSecond = 2_000;
+    long start = System.nanoTime();
+    RunResult measured =
+        new ComparisonRunner(
+                builder(perSecond).options(),
+                new SilentProgress(),
+                (name, options) -> new FakeGroup(InjectedBug.NONE))
+            .run()
+            .get(0);
+
+    assertThat(measured.verdict().good()).isTrue();
+    assertThat(measured.calls().total())
+        .isBetween(1L, 1 + perSecond * (System.nanoTime() - start) / 1_000_000_000);
+  }
+
+  @Test
+  void remainingTimeCoversWholeMeasurement() throws InterruptedException {
+    CompareOptions options =
+        builder(500)
+            .timing(Duration.ZERO, Duration.ofSeconds(2))
+            .fault(CompareOptions.Fault.NONE)
+            .options();
+    List<Long> left = new ArrayList<>();
+    ComparisonRunner.Progress progress =
+        new ComparisonRunner.Progress() {
+          @Override
+          public void phase(String contender, String what) {}
+
+          @Override
+          public void second(String contender, String phase, long remainingSeconds, long calls) {
+            left.add(remainingSeconds);
+          }
+        };
+
+    RunResult measured =
+        new ComparisonRunner(options, progress, (name, same) -> new FakeGroup(InjectedBug.NONE))
+            .run()
+            .get(0);
+
+    assertThat(measured.verdict().good()).isTrue();
+    assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1L).endsWith(0L);
+  }
+
+  /** Otherwise a GC pause during the run would be reported as the failover gap. */
+  @Test
+  void collectsGarbageBeforeEachRun() throws InterruptedException {
+    WeakReference<Object> garbage = new WeakReference<>(new Object());
+    List<Boolean> gone = new ArrayList<>();
+    ComparisonRunner.GroupFactory groups =
+        (name, options) -> {
+          gone.add(garbage.refersTo(null));
+          return new FakeGroup(InjectedBug.NONE);
+        };
+
+    new ComparisonRunner(OPTIONS, new SilentProgress(), groups).run();
+
+    assertThat(gone).containsExactly(true);
+  }
+
+  @Test
+  void detectsLostWrite() throws InterruptedException {
+    HistoryVerdict verdict = run(InjectedBug.LOSE);
+
+    assertThat(verdict.lost()).isEqualTo(1);
+    assertThat(verdict.good()).isFalse();
+  }
+
+  @Test
+  void detectsDuplicateWrite() throws InterruptedException {
+    HistoryVerdict verdict = run(InjectedBug.REPEAT);
+
+    assertThat(verdict.duplicates()).isEqualTo(1);
+    assertThat(verdict.good()).isFalse();
+  }
+
+  @Test
+  void detectsStaleResult() throws InterruptedException {
+    HistoryVerdict verdict = run(InjectedBug.ANSWER_STALE);
+
+    assertThat(verdict.linearizable()).isFalse();
+    assertThat(verdict.lost()).isZero();
+    assertThat(verdict.good()).isFalse();
+  }
+
+  @Test
+  void detectsDivergedReplicas() throws InterruptedException {
+    HistoryVerdict verdict = run(InjectedBug.DISAGREE);
+
+    assertThat(verdict.statesAgree()).isFalse();
+    assertThat(verdict.good()).isFalse();
+  }
+
+  /** A single-threaded state machine without replicas, which triggers its bug once. */
+  private static final class FakeGroup implements ContenderGroup, LoadClient {
+    private final InjectedBug bug;
+    private final ExecutorService thread = Executors.newSingleThreadExecutor();
+    private final CounterMachine machine = new CounterMachine(OPTIONS.keys(), CLIENTS);
+    private long commands;
+    private final Semaphore applied = new Semaphore(0);
+    private boolean stale;
+    private final Set<Thread> callers = ConcurrentHashMap.newKeySet();
+    private long epoch = 7;
+
+    FakeGroup(InjectedBug bug) {
+      this.bug = bug;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> write(int client, byte[] command) {
+      callers.add(Thread.currentThread());
+      return CompletableFuture.supplyAsync(() -> answer(command), thread);
+    }
+
+    void awaitCommands(int count) {
+      applied.drainPermits();
+      applied.acquireUninterruptibly(count);
+    }
+
+    private byte[] answer(byte[] command) {
+      commands++;
+      applied.release();
+      if (commands == FAULTY_COMMAND && bug == InjectedBug.LOSE) {
+        byte[] answer = machine.query(CounterMachine.valueOf(Bytes.getInt(command, 4)));
+        Bytes.putLong(answer, 0, Bytes.getLong(answer, 0) + 1);
+        return answer;
+      }
+      byte[] answer = machine.apply(command, null);
+      if (commands == FAULTY_COMMAND && bug == InjectedBug.REPEAT) {
+        return machine.apply(command, null);
+      }
+      // Key 0 is always in the checked sample, regardless of the number of calls.
+      if (commands >= FAULTY_COMMAND
+          && bug == InjectedBug.ANSWER_STALE
+          && !stale
+          && Bytes.getInt(command, 4) == 0) {
+        stale = true;
+        Bytes.putLong(answer, 0, Bytes.getLong(answer, 0) - 1);
+      }
+      return answer;
+    }
+
+    @Override
+    public CompletableFuture<byte[]> readLinearizable(byte[] query) {
+      return CompletableFuture.supplyAsync(() -> machine.query(query), thread);
+    }
+
+    @Override
+    public LoadClient target() {
+      return this;
+    }
+
+    @Override
+    public ContenderDescription describe() {
+      return new ContenderDescription("none", "");
+    }
+
+    @Override
+    public String awaitLeader() {
+      return "n1";
+    }
+
+    @Override
+    public String injectFault(CompareOptions.Fault fault) {
+      epoch++;
+      return "killed the leader n1";
+    }
+
+    @Override
+    public long epoch() {
+      return epoch;
+    }
+
+    @Override
+    public SortedMap<String, Long> counters() {
+      return new TreeMap<>();
+    }
+
+    @Override
+    public boolean statesAgree() {
+      return bug != InjectedBug.DISAGREE;
+    }
+
+    @Override
+    public void close() {
+      thread.shutdown();
+    }
+  }
+
+  static class SilentProgress implements ComparisonRunner.Progress {
+    @Override
+    public void phase(String contender, String what) {}
+
+    @Override
+    public void second(
+        String contender, String phase, long remainingSeconds, long callsInTheLastSecond) {}
+  }
+}

@@ -1,0 +1,262 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.bench.compare.CompareOptions.Fault;
+import io.quorate.bench.compare.RunMode.Durability;
+import io.quorate.bench.compare.RunMode.Layout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs short comparisons with real replicas. */
+final class ContenderRegistryTest {
+  private static final RunMode PROCESSES =
+      new RunMode(Layout.PROCESS, Durability.FSYNC, "linearizable");
+
+  @TempDir private Path directory;
+
+  private GroupSetup setup(String contender, TreeMap<String, String> settings) {
+    List<Integer> ports = List.of(1, 2, 3);
+    return new GroupSetup(
+        contender,
+        "compare",
+        directory.toString(),
+        ports,
+        Collections.nCopies(3, List.of(4, 5, 6, 7)),
+        Collections.nCopies(3, ports),
+        8,
+        4,
+        null,
+        PROCESSES,
+        settings,
+        null);
+  }
+
+  private static RunResult run(String contender, Fault fault, RunMode mode)
+      throws InterruptedException {
+    return run(
+        OptionsBuilder.of(contender)
+            .readPercent(25)
+            .fault(fault)
+            .report(Path.of("target", "compare-report"))
+            .mode(mode)
+            .options());
+  }
+
+  private static RunResult run(CompareOptions options) throws InterruptedException {
+    RunResult measured =
+        new ComparisonRunner(options, new ComparisonRunnerTest.SilentProgress()).run().get(0);
+    assertThat(measured.verdict().problems()).isEmpty();
+    assertThat(measured.verdict().good()).isTrue();
+    assertThat(measured.calls().answered()).isPositive();
+    return measured;
+  }
+
+  @Test
+  void loadsLibraryInIsolationAndReportsVersion() {
+    Contender jraft = ContenderRegistry.named("jraft");
+
+    assertThat(jraft.describe(setup("jraft", new TreeMap<>())).settings())
+        .contains("SOFAJRaft 1.4.", "election timeout 1000 ms");
+    assertThat(Thread.currentThread().getContextClassLoader())
+        .isEqualTo(ContenderRegistryTest.class.getClassLoader());
+  }
+
+  @Test
+  void effectiveSettingsOmitPerRunValues() {
+    TreeMap<String, String> settings = new TreeMap<>();
+    settings.put("quorate.raft.heartbeat-interval", "40 ms");
+
+    assertThat(
+            ContenderRegistry.named("raft").describe(setup("raft", settings)).effectiveSettings())
+        .containsEntry("quorate.raft.heartbeat-interval", "40 ms")
+        .containsEntry("quorate.raft.election-timeout", "150 ms .. 300 ms")
+        .containsEntry("quorate.disk.durability", "fsync")
+        .doesNotContainKeys("quorate.data-dir", "quorate.group", "quorate.members.n1");
+    assertThat(
+            ContenderRegistry.named("jraft").describe(setup("jraft", settings)).effectiveSettings())
+        .isEmpty();
+  }
+
+  @Test
+  void aeronReportsItsSyncLevel() {
+    Contender aeron = ContenderRegistry.named("aeron");
+
+    assertThat(aeron.describe(setup("aeron", new TreeMap<>())).durability())
+        .isEqualTo("fsync on a majority (file sync level 1)");
+    assertThat(aeron.describe(setup("aeron", new TreeMap<>())).settings())
+        .contains("Aeron Cluster 1.", "leader heartbeat timeout 10 s (its default)");
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"ratis", "jraft", "aeron"})
+  void otherLibrarySurvivesLeaderKill(String peer) throws InterruptedException {
+    RunResult measured = run(peer, Fault.KILL_LEADER, RunMode.DEFAULT);
+
+    assertThat(measured.calls().gapNanos()).isPositive();
+    assertThat(measured.description().settings()).contains("(its default)");
+  }
+
+  @Tag("slow")
+  @Test
+  void processLayoutSurvivesLeaderKill() throws InterruptedException {
+    RunResult measured = run("raft", Fault.KILL_LEADER, PROCESSES);
+
+    assertThat(measured.fault()).startsWith("SIGKILL to the leader n");
+    assertThat(measured.costs().cpuNanos()).isPositive();
+    assertThat(measured.costs().allocatedBytes()).isEmpty();
+    assertThat(measured.counts()).containsKey("log_syncs");
+    assertThat(measured.leaderChanges().orElse(0)).isPositive();
+  }
+
+  @Tag("slow")
+  @Test
+  void survivesPausedLeader() throws InterruptedException {
+    RunResult measured = run("vsr", Fault.PAUSE_LEADER, PROCESSES);
+
+    assertThat(measured.fault()).startsWith("paused the leader n");
+  }
+
+  /** The stall outlasts the disk stall timeout, so the leader transfers leadership. */
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"raft, LOCAL", "vsr, LOCAL", "raft, PROCESS"})
+  void stalledLeaderTransfersLeadership(String backend, Layout layout) throws InterruptedException {
+    Duration stall = Duration.ofSeconds(2);
+    Duration stallTimeout = stall.dividedBy(4);
+    RunResult measured =
+        run(
+            OptionsBuilder.of(backend)
+                .timing(Duration.ofMillis(500), stall.multipliedBy(2))
+                .readPercent(25)
+                .fault(Fault.STALL_DISK)
+                .set("quorate." + backend + ".disk-stall-timeout", stallTimeout.toMillis() + " ms")
+                .report(Path.of("target", "compare-report"))
+                .mode(new RunMode(layout, Durability.FSYNC, "linearizable"))
+                .options());
+
+    assertThat(measured.fault()).startsWith("stalled the disk of the leader n");
+    assertThat(measured.calls().gapNanos()).isPositive().isLessThan(stall.toNanos());
+    assertThat(measured.counts().get("role_changes")).isGreaterThanOrEqualTo(2);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @CsvSource({"LOCAL", "PROCESS"})
+  void survivesPartitionedLeader(Layout layout) throws InterruptedException {
+    RunMode mode = new RunMode(layout, Durability.FSYNC, "linearizable");
+    RunResult measured = run("raft", Fault.PARTITION_LEADER, mode);
+
+    assertThat(measured.fault()).startsWith("cut off the leader n");
+  }
+
+  /** S3 replicas discover addresses in the bucket, which must not let them bypass the partition. */
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void replacesPartitionedLeader(String backend) throws InterruptedException {
+    RunResult measured =
+        run(
+            OptionsBuilder.of(backend)
+                .timing(Duration.ofMillis(500), Duration.ofSeconds(backend.equals("s3") ? 10 : 6))
+                .ratePerSecond(100)
+                .fault(Fault.PARTITION_LEADER)
+                .report(Path.of("target", "compare-report"))
+                .options());
+
+    assertThat(measured.leaderChanges().orElseThrow()).isPositive();
+  }
+
+  @Tag("slow")
+  @Test
+  void survivesStoreThrottling() throws InterruptedException {
+    RunResult measured = run("s3", Fault.S3_503, RunMode.DEFAULT);
+
+    assertThat(measured.calls().gapNanos()).isPositive();
+  }
+
+  @Tag("slow")
+  @Test
+  void unexpectedExitReportsLastOutput() throws IOException {
+    TreeMap<String, String> settings = new TreeMap<>();
+    settings.put("quorate.no-such-key", "1");
+    Path logs = Files.createDirectory(directory.resolve("logs"));
+    ProcessReplica replica = ProcessReplica.start(setup("raft", settings), 1, logs);
+
+    assertThatThrownBy(
+            () -> {
+              while (true) {
+                replica.status();
+              }
+            })
+        .isInstanceOf(RunFailedException.class)
+        .hasMessageContainingAll("raft n1 exited unexpectedly", "quorate.no-such-key");
+  }
+
+  /** The first flag logs to standard output, and the second to standard error. */
+  @Test
+  void redirectsJvmOutputToLog() throws IOException {
+    List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
+    List<Integer> ports = FreePorts.of(1);
+    GroupSetup setup =
+        new GroupSetup(
+            "raft",
+            "compare",
+            directory.toString(),
+            ports,
+            List.of(List.of()),
+            List.of(ports),
+            8,
+            4,
+            null,
+            PROCESSES,
+            new TreeMap<>(),
+            null);
+    ProcessReplica replica = ProcessReplica.start(setup, 1, directory, flags);
+    try {
+      replica.awaitStart();
+      assertThat(replica.clientStats()).isNotEmpty();
+      assertThat(replica.compileMillis()).isPositive();
+    } finally {
+      replica.abort().join();
+    }
+
+    assertThat(directory.resolve("raft-n1.log"))
+        .content()
+        .contains("java.lang.Object", "[gc] Using");
+  }
+
+  /** A slow machine only adds latency, so the lower bound always holds. */
+  @Tag("full")
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void everyWriteTakesAtLeastOneRoundTrip(String backend) throws InterruptedException {
+    Duration roundTrip = Duration.ofMillis(20);
+    try (ContenderGroup group =
+        ContenderRegistry.start(
+            backend, OptionsBuilder.of(backend).roundTrip(roundTrip).options())) {
+      group.awaitLeader();
+      group.target().open(1);
+      for (int number = 1; number <= 20; number++) {
+        long start = System.nanoTime();
+        group.target().writeAndWait(0, CounterMachine.command(0, 0, number, 16));
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(roundTrip);
+      }
+    }
+  }
+}

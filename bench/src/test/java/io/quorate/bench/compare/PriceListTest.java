@@ -1,0 +1,67 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.bench.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class PriceListTest {
+  private static final String FILE =
+      """
+      {
+        "name": "Kölner Tarif", "date": "2026-06", "source": "looked up",
+        "perMillionWrites": 5.0, "perMillionReads": 0.4,
+        "perGigabyteUp": 0, "perGigabyteDown": 0
+      }
+      """;
+
+  @TempDir private Path directory;
+
+  @Test
+  void acceptsByteOrderMarksAndAnyKeyCase() throws IOException {
+    PriceList expected = read(FILE.getBytes(StandardCharsets.UTF_8));
+
+    assertThat(expected.name()).isEqualTo("Kölner Tarif");
+    assertThat(expected.perMillionWrites()).isEqualTo(5);
+    assertThat(read(("\uFEFF" + FILE).getBytes(StandardCharsets.UTF_8))).isEqualTo(expected);
+    assertThat(read(("\uFEFF" + FILE).getBytes(StandardCharsets.UTF_16LE))).isEqualTo(expected);
+    assertThat(read(FILE.replace("\"per", "\"PER").getBytes(StandardCharsets.UTF_8)))
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void rejectsOtherEncodingsWithLineNumber() {
+    assertThatThrownBy(() -> read(FILE.getBytes(Charset.forName("windows-1252"))))
+        .hasMessageEndingWith(
+            "line 2 is not UTF-8 (in windows-1252 it reads \"Kölner\"): save the file as UTF-8");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "5.0 | 5,0 | line 3",
+        "5.0 | \"5,0\" | line 3, at perMillionWrites",
+        "\"perMillionWrites\" | \"perMillionWriting\" | line 5, at perMillionWrites",
+        "\"perMillionReads\" | \"perMillionWrites\" | line 3",
+      })
+  void reportsLocationOfError(String right, String wrong, String place) {
+    assertThatThrownBy(() -> read(FILE.replace(right, wrong).getBytes(StandardCharsets.UTF_8)))
+        .hasMessageContaining("invalid price file")
+        .hasMessageEndingWith("error in " + place + ". See docs/results.md for the format");
+  }
+
+  private PriceList read(byte[] content) throws IOException {
+    return PriceList.read(Files.write(directory.resolve("prices.json"), content));
+  }
+}

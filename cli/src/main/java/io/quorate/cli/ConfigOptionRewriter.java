@@ -1,0 +1,64 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Stack;
+import picocli.CommandLine;
+import picocli.CommandLine.IParameterPreprocessor;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParameterException;
+
+/** Rewrites {@code quorate --config F kv get} to {@code quorate kv get --config F}. */
+final class ConfigOptionRewriter implements IParameterPreprocessor {
+  private static final String OPTION = "--config";
+
+  /** Returns the first argument after a leading {@code --config}, or "" if there is none. */
+  static String commandName(String... args) {
+    int index = args.length == 0 ? 0 : optionLength(args[0]);
+    return index < args.length ? args[index] : "";
+  }
+
+  /** Returns how many arguments the option occupies, or 0 if {@code arg} is not the option. */
+  private static int optionLength(String arg) {
+    if (arg.equals(OPTION)) {
+      return 2;
+    }
+    return arg.startsWith(OPTION + "=") ? 1 : 0;
+  }
+
+  @Override
+  @SuppressWarnings("JdkObsolete") // picocli passes a Stack
+  public boolean preprocess(
+      Stack<String> args, CommandSpec root, ArgSpec unused, Map<String, Object> info) {
+    List<String> names = new ArrayList<>();
+    List<String> option = new ArrayList<>();
+    CommandSpec command = root;
+    while (!args.isEmpty() && !command.subcommands().isEmpty()) {
+      CommandLine subcommand = command.subcommands().get(args.peek());
+      int length = optionLength(args.peek());
+      if (subcommand != null) {
+        names.add(args.pop());
+        command = subcommand.getCommandSpec();
+      } else if (length == 0) {
+        break;
+      } else if (args.size() <= length) {
+        throw new ParameterException(
+            command.commandLine(), "--config must be followed by a file and a command");
+      } else {
+        for (int i = 0; i < length; i++) {
+          option.add(args.pop());
+        }
+      }
+    }
+    // Help ignores the option, so that it works through a shell alias that sets --config.
+    if (command.subcommands().isEmpty() && !command.helpCommand()) {
+      args.addAll(option.reversed());
+    }
+    args.addAll(names.reversed());
+    return false;
+  }
+}

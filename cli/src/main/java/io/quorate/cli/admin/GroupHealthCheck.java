@@ -1,0 +1,266 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import io.quorate.api.NodeId;
+import io.quorate.cli.support.Formats;
+import io.quorate.core.metrics.RoleHistory;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Evaluates status reports to determine whether the replicas are fast enough for their settings.
+ */
+final class GroupHealthCheck {
+  private static final Duration LEADER_LOSS_WINDOW = Duration.ofMinutes(10);
+  private static final int LEADERS_LOST_MAX = 2;
+  private static final long CLOCK_MILLIS_MAX = 500;
+  private static final long CONSENSUS_TIME_MILLIS_MAX = 1_000;
+
+  /** The warm-up period. Heartbeats are often late just after a process starts. */
+  private static final Duration WARMUP_TIME = Duration.ofMinutes(1);
+
+  /** An election timeout must cover the candidate's sync, a round trip and the voters' syncs. */
+  private static final int SYNCS_PER_TIMEOUT = 3;
+
+  /** Matches the status text of {@code core.quorum.AdaptiveTimeout}, in any release's wording. */
+  private static final Pattern TIMEOUT_DETAIL =
+      Pattern.compile("\\D*(\\d+) to (\\d+) ms(\\D* up to (\\d+) ms late)?\\D*");
+
+  enum CheckResult {
+    OK,
+    UNKNOWN,
+    BAD
+  }
+
+  /** The result of one check on one replica, with an explanation. */
+  record Finding(NodeId node, String part, CheckResult result, String why) {}
+
+  /**
+   * A timestamped status report.
+   *
+   * @param wallMillis the estimated local wall-clock time at which the report was created
+   * @param uncertaintyMillis the maximum error of that estimate
+   */
+  record StatusSample(ReplicaReport report, long wallMillis, long uncertaintyMillis) {
+
+    private @Nullable Long counter(String name) {
+      return report.counters().get(name);
+    }
+
+    private @Nullable Long aheadMillis() {
+      Long clock = counter("clock_ms");
+      return clock == null ? null : clock - wallMillis;
+    }
+  }
+
+  /** A replica's current election timeout range and its observed heartbeat delay. */
+  private record ElectionTimeout(long minMillis, long maxMillis, long lateMillis) {
+
+    static @Nullable ElectionTimeout of(ReplicaReport report) {
+      String detail = report.protocol().details().get("patience");
+      Matcher matcher = TIMEOUT_DETAIL.matcher(detail == null ? "" : detail);
+      if (!matcher.matches()) {
+        return null;
+      }
+      String late = matcher.group(4);
+      return new ElectionTimeout(
+          Long.parseLong(matcher.group(1)),
+          Long.parseLong(matcher.group(2)),
+          late == null ? 0 : Long.parseLong(late));
+    }
+  }
+
+  private final @Nullable StatusSample leader;
+  private final @Nullable Duration timeout;
+  private final List<Finding> findings = new ArrayList<>();
+
+  private GroupHealthCheck(@Nullable StatusSample leader, @Nullable Duration timeout) {
+    this.leader = leader;
+    this.timeout = timeout;
+  }
+
+  /**
+   * Checks all replicas that responded.
+   *
+   * @param timeout the configured minimum election timeout, or null to use each replica's reported
+   *     timeout, which grows when heartbeats are late
+   */
+  static List<Finding> of(
+      SortedMap<NodeId, StatusSample> samples,
+      @Nullable NodeId leader,
+      @Nullable Duration timeout) {
+    GroupHealthCheck check =
+        new GroupHealthCheck(leader == null ? null : samples.get(leader), timeout);
+    samples.forEach((node, sample) -> {
+      check.checkHealth(node, sample.report());
+      if (sample.report().backend().equals("s3")) {
+        check.checkStore(node, sample.report());
+      } else {
+        ElectionTimeout electionTimeout = ElectionTimeout.of(sample.report());
+        check.checkDisk(node, sample, electionTimeout);
+        check.checkNetwork(node, sample, electionTimeout);
+      }
+      check.checkClock(node, sample);
+      check.checkLeaderStability(node, sample);
+    });
+    return check.findings;
+  }
+
+  private void add(NodeId node, String part, boolean good, String why) {
+    findings.add(new Finding(node, part, good ? CheckResult.OK : CheckResult.BAD, why));
+  }
+
+  private void unknown(NodeId node, String part, String why) {
+    findings.add(new Finding(node, part, CheckResult.UNKNOWN, why));
+  }
+
+  private void checkHealth(NodeId node, ReplicaReport report) {
+    if (!report.healthy()) {
+      add(node, "health", false, report.health());
+    }
+  }
+
+  private void checkStore(NodeId node, ReplicaReport report) {
+    String trouble = report.protocol().details().get("trouble");
+    add(
+        node,
+        "store",
+        trouble == null,
+        trouble == null ? "the object store responds normally" : trouble);
+  }
+
+  private void checkDisk(
+      NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
+    Long micros = sample.counter("log_sync_p99_us");
+    if (micros == null || electionTimeout == null) {
+      unknown(
+          node, "disk", "no fsync has been measured yet, or the replica runs an earlier release");
+      return;
+    }
+    long timeoutMillis = timeout == null ? electionTimeout.minMillis() : timeout.toMillis();
+    long limitMicros = timeoutMillis * 1_000 / SYNCS_PER_TIMEOUT;
+    boolean good = micros <= limitMicros;
+    add(
+        node,
+        "disk",
+        good,
+        "p99 fsync latency is %s ms (limit: %s ms)%s"
+            .formatted(
+                BigDecimal.valueOf(micros, 3).stripTrailingZeros().toPlainString(),
+                limitMicros / 1_000,
+                good ? "" : ". Use a faster or dedicated disk, or increase " + timeoutKey(sample)));
+  }
+
+  private void checkNetwork(
+      NodeId node, StatusSample sample, @Nullable ElectionTimeout electionTimeout) {
+    Long uptimeMillis = sample.counter("uptime_ms");
+    if (electionTimeout == null) {
+      unknown(node, "network", "the replica does not report its election timeout");
+      return;
+    }
+    for (ReplicaStatus.Peer peer : sample.report().protocol().peers()) {
+      long silentMillis = peer.silentNanos() / 1_000_000;
+      if (silentMillis > electionTimeout.maxMillis()) {
+        Duration silent = Duration.ofMillis(silentMillis);
+        add(
+            node,
+            "network",
+            false,
+            "has not heard from " + peer.node() + " for " + Formats.time(silent));
+        return;
+      }
+    }
+    if (electionTimeout.lateMillis() == 0) {
+      add(node, "network", true, "heartbeats arrive on time");
+    } else if (uptimeMillis == null || uptimeMillis < WARMUP_TIME.toMillis()) {
+      unknown(node, "network", "the replica has just started. Check again in a minute");
+    } else {
+      add(
+          node,
+          "network",
+          false,
+          "heartbeats arrived up to %s ms late, so the election timeout grew to %s ms."
+                  .formatted(electionTimeout.lateMillis(), electionTimeout.minMillis())
+              + " The network is slow or a machine is overloaded. Increase "
+              + timeoutKey(sample)
+              + " if this is expected");
+    }
+  }
+
+  private static String timeoutKey(StatusSample sample) {
+    String backend = sample.report().backend();
+    return backend + (backend.equals("vsr") ? ".view-change-timeout" : ".election-timeout");
+  }
+
+  private void checkClock(NodeId node, StatusSample sample) {
+    Long ahead = sample.aheadMillis();
+    Long leaderAhead = leader == null ? null : leader.aheadMillis();
+    if (leader == null || ahead == null || leaderAhead == null) {
+      unknown(
+          node,
+          "clock",
+          "there is no leader to compare with, or a replica runs an earlier release");
+      return;
+    }
+    long skewMillis = ahead - leaderAhead;
+    long within = sample.uncertaintyMillis() + leader.uncertaintyMillis();
+    if (Math.abs(skewMillis) - within > CLOCK_MILLIS_MAX) {
+      String amount = Formats.time(Duration.ofMillis(Math.abs(skewMillis)));
+      String side = skewMillis > 0 ? " ahead of" : " behind";
+      add(
+          node,
+          "clock",
+          false,
+          amount + side + " the leader's clock. Synchronize both with chrony or ntpd");
+      return;
+    }
+    Long consensus = sample.counter("consensus_time_ahead_ms");
+    if (consensus != null && Math.abs(consensus) > CONSENSUS_TIME_MILLIS_MAX) {
+      String amount = Formats.time(Duration.ofMillis(Math.abs(consensus)));
+      String side = consensus > 0 ? " behind" : " ahead of";
+      add(node, "clock", false, amount + side + " consensus time");
+      return;
+    }
+    boolean leads = node.equals(leader.report().protocol().self());
+    add(
+        node,
+        "clock",
+        true,
+        leads
+            ? "reference clock (leader)"
+            : "within %s ms of the leader's clock".formatted(Math.abs(skewMillis) + within));
+  }
+
+  private void checkLeaderStability(NodeId node, StatusSample sample) {
+    Long clock = sample.counter("clock_ms");
+    long since = clock == null ? Long.MAX_VALUE : clock - LEADER_LOSS_WINDOW.toMillis();
+    int lost = 0;
+    String why = "";
+    NodeId before = null;
+    for (RoleHistory.Moment moment : sample.report().roles()) {
+      NodeId now = moment.change().leader();
+      if (before != null && !before.equals(now) && moment.wallMillis() >= since) {
+        lost++;
+        why = moment.change().reason();
+      }
+      before = now;
+    }
+    if (lost > LEADERS_LOST_MAX) {
+      add(
+          node,
+          "leaders",
+          false,
+          "lost the leader %s times in %s; last reason: %s"
+              .formatted(lost, Formats.time(LEADER_LOSS_WINDOW), why));
+    }
+  }
+}

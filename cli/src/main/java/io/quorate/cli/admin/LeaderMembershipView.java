@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import io.quorate.api.NodeId;
+import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.ErrorHandler;
+import io.quorate.cli.support.GroupOptions;
+import io.quorate.cli.support.ReplicaResponse;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Member;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.config.Endpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
+
+/** The members of a group as its leader sees them. */
+record LeaderMembershipView(
+    GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoint> addresses) {
+  /** A replica that has not responded to the leader for this long is presumed dead. */
+  private static final long SILENT_NANOS = 2_000_000_000;
+
+  /** Fetches the leader's view, and fails the command if there is no leader. */
+  static LeaderMembershipView of(QuorateClient client, Duration timeout) {
+    LeaderMembershipView leaderView = tryFetch(client, timeout);
+    if (leaderView == null) {
+      throw CommandFailure.failed(
+          ReplicaResponse.noLeaderMessage(
+              ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout))));
+    }
+    return leaderView;
+  }
+
+  /** Fetches the leader's view, or returns null if there is no leader. */
+  static @Nullable LeaderMembershipView tryFetch(QuorateClient client, Duration timeout) {
+    ReplicaReport leader =
+        ReplicaResponse.leader(
+            ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout)));
+    if (leader == null) {
+      return null;
+    }
+    try {
+      GroupView view = client.group(leader.protocol().self()).join();
+      return new LeaderMembershipView(view, leader, client.members());
+    } catch (CompletionException e) {
+      throw CommandFailure.failed(ErrorHandler.describe(ErrorHandler.unwrap(e)));
+    }
+  }
+
+  NodeId leader() {
+    return report.protocol().self();
+  }
+
+  Configuration configuration() {
+    return view.configuration();
+  }
+
+  List<Member> members() {
+    return configuration().members();
+  }
+
+  String address(Member member) {
+    return member.address().isEmpty()
+        ? String.valueOf(addresses.get(member.node()))
+        : member.address();
+  }
+
+  private ReplicaStatus.@Nullable Peer peer(NodeId node) {
+    for (ReplicaStatus.Peer peer : report.protocol().peers()) {
+      if (peer.node().equals(node)) {
+        return peer;
+      }
+    }
+    return null;
+  }
+
+  boolean isAlive(NodeId node) {
+    ReplicaStatus.Peer peer = peer(node);
+    return node.equals(leader()) || (peer != null && peer.silentNanos() < SILENT_NANOS);
+  }
+
+  /** Returns the number of log entries by which a member lags, or "?" if unknown. */
+  String behind(NodeId node) {
+    ReplicaStatus.Peer peer = peer(node);
+    if (node.equals(leader())) {
+      return "0";
+    }
+    return peer == null
+        ? "?"
+        : Long.toString(Math.max(0, report.protocol().lastSlot() - peer.matchSlot()));
+  }
+
+  /** Returns true if replicas join and leave simply by starting and stopping, as with S3. */
+  boolean hasDynamicMembership() {
+    return report.backend().equals("s3");
+  }
+
+  String describeLastChange() {
+    if (hasDynamicMembership()) {
+      return "members join when they start and leave when they stop";
+    }
+    return view.slot() == 0
+        ? "membership unchanged since the group was created"
+        : "membership last changed at log entry " + view.slot();
+  }
+
+  /** Returns the live voters whose individual failure the group would currently survive. */
+  List<NodeId> tolerableFailures() {
+    List<NodeId> tolerable = new ArrayList<>();
+    for (NodeId node : configuration().voters()) {
+      if (!isAlive(node)) {
+        continue; // already down
+      }
+      boolean others =
+          hasDynamicMembership()
+              ? members().stream().anyMatch(m -> !m.node().equals(node) && isAlive(m.node()))
+              : configuration().quorumHolds(voter -> !voter.equals(node) && isAlive(voter));
+      if (others) {
+        tolerable.add(node);
+      }
+    }
+    return tolerable;
+  }
+
+  String describeFaultTolerance() {
+    List<String> names = tolerableFailures().stream().map(NodeId::value).toList();
+    return names.isEmpty()
+        ? "the group cannot tolerate a voter failure now"
+        : "the group tolerates the failure of any one of: " + String.join(", ", names);
+  }
+}

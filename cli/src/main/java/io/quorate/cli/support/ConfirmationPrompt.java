@@ -1,0 +1,25 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.support;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+
+/** Asks the operator for confirmation before a step that cannot be undone. */
+public final class ConfirmationPrompt {
+  private ConfirmationPrompt() {}
+
+  /** Prints the prompt, and fails the command unless the next line of input is "yes". */
+  public static void require(String prompt, PrintWriter out) throws IOException {
+    out.print(prompt);
+    out.flush();
+    String answer =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
+    if (!"yes".equalsIgnoreCase(String.valueOf(answer).strip())) {
+      throw CommandFailure.failed("nothing was changed");
+    }
+  }
+}

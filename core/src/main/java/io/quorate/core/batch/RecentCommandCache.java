@@ -1,0 +1,88 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.batch;
+
+/**
+ * Remembers recently admitted session commands, to detect retries before they are logged. This is
+ * only an optimization: it may forget any session, and the applier performs the authoritative
+ * deduplication.
+ *
+ * <p>A direct-mapped table holds one contiguous range of sequence numbers per session, so a lookup
+ * takes a few nanoseconds. The table starts small, for groups with few clients, and doubles on a
+ * collision up to {@link #ROWS_MAX}. Not thread-safe.
+ *
+ * <p>Invariant: every number in a valid row's range was admitted since the last {@link #forget}.
+ */
+final class RecentCommandCache {
+  static final int ROWS_MAX = 4096;
+  private static final int INITIAL_ROWS = 16;
+  private static final int STRIDE = 4;
+  private static final int SESSION = 0;
+  private static final int FROM = 1;
+  private static final int THROUGH = 2;
+  private static final int GENERATION = 3;
+
+  private long[] rows = new long[INITIAL_ROWS * STRIDE];
+  private long generation = 1;
+
+  /** Records an admission. Returns false if the command is a known duplicate. */
+  boolean admit(long session, long sequence) {
+    int row = rowOf(session);
+    while (rows[row + SESSION] != session
+        && rows[row + GENERATION] == generation
+        && rows.length < ROWS_MAX * STRIDE) {
+      grow();
+      row = rowOf(session);
+    }
+    if (rows[row + SESSION] == session && rows[row + GENERATION] == generation) {
+      long through = rows[row + THROUGH];
+      if (sequence == through + 1) {
+        rows[row + THROUGH] = sequence;
+        return true;
+      }
+      if (sequence <= through) {
+        // A lower sequence number is not a known duplicate. Another leader may have admitted it.
+        return sequence < rows[row + FROM];
+      }
+    }
+    rows[row + SESSION] = session;
+    rows[row + FROM] = sequence;
+    rows[row + THROUGH] = sequence;
+    rows[row + GENERATION] = generation;
+    return true;
+  }
+
+  /** Invalidates all rows, because admitted commands may no longer be in flight. */
+  void forget() {
+    generation++;
+  }
+
+  /** Returns a counter that every {@link #forget} increments. */
+  long generation() {
+    return generation;
+  }
+
+  /** Returns the number of rows. */
+  int rows() {
+    return rows.length / STRIDE;
+  }
+
+  /**
+   * Doubles the table. Each old row maps to its own pair of new rows, so there are no collisions.
+   */
+  private void grow() {
+    long[] old = rows;
+    rows = new long[old.length * 2];
+    for (int row = 0; row < old.length; row += STRIDE) {
+      if (old[row + GENERATION] == generation) {
+        System.arraycopy(old, row, rows, rowOf(old[row + SESSION]), STRIDE);
+      }
+    }
+  }
+
+  private int rowOf(long session) {
+    long mixed = session * 0x9E3779B97F4A7C15L;
+    int bits = Integer.numberOfTrailingZeros(rows.length / STRIDE);
+    return (int) (mixed >>> (Long.SIZE - bits)) * STRIDE;
+  }
+}

@@ -1,0 +1,269 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.ConfigurationHistory;
+import io.quorate.core.group.Member;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ReplicaStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks a leader's followers: their liveness, their free disk space and the entries that they
+ * still need.
+ *
+ * @param <F> the protocol's record of a follower
+ */
+public final class FollowerTracker<F extends Follower> implements MembershipChange.LeaderContext {
+  /** A snapshot transfer is abandoned after this many timeouts without a message. */
+  private static final int SNAPSHOT_TIMEOUTS = 8;
+
+  private final LeaderProtocol protocol;
+  private final ReplicaLog log;
+  private final NodeId self;
+  private final long timeoutNanos;
+  private final QuiescenceTracker quiescence;
+  private final FullDiskTracker fullDisks;
+  private final List<F> followers = new ArrayList<>();
+
+  FollowerTracker(
+      LeaderProtocol protocol,
+      ReplicaLog log,
+      NodeId self,
+      long timeoutNanos,
+      QuiescenceTracker quiescence) {
+    this.protocol = protocol;
+    this.log = log;
+    this.self = self;
+    this.timeoutNanos = timeoutNanos;
+    this.quiescence = quiescence;
+    this.fullDisks = new FullDiskTracker(self);
+  }
+
+  /**
+   * Adds and removes followers to match the configuration. Returns the followers that were added.
+   */
+  public List<NodeId> update(Configuration members, Function<NodeId, F> create) {
+    followers.removeIf(follower -> !members.has(follower.node()));
+    List<NodeId> added = new ArrayList<>();
+    for (Member member : members.members()) {
+      if (!member.node().equals(self) && find(member.node()) == null) {
+        followers.add(create.apply(member.node()));
+        added.add(member.node());
+      }
+    }
+    return added;
+  }
+
+  /** Returns the internal list of followers, with new followers last. Callers may reorder it. */
+  public List<F> all() {
+    return followers;
+  }
+
+  /** Returns a follower, or null for the leader itself and for an unknown replica. */
+  public @Nullable F find(NodeId node) {
+    for (int i = 0; i < followers.size(); i++) {
+      if (followers.get(i).node().equals(node)) {
+        return followers.get(i);
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public ConfigurationHistory configurations() {
+    return log.configurations();
+  }
+
+  @Override
+  public long commit() {
+    return log.commit();
+  }
+
+  @Override
+  public long lastSlot() {
+    return log.last();
+  }
+
+  @Override
+  public long match(NodeId node) {
+    F follower = find(node);
+    return follower != null ? follower.match() : node.equals(self) ? log.durable() : 0;
+  }
+
+  @Override
+  public boolean isAlive(NodeId node, Now now) {
+    F follower = find(node);
+    return follower == null ? node.equals(self) : isAlive(follower, now);
+  }
+
+  private boolean isAlive(F follower, Now now) {
+    return now.monotonicNanos() - quiescence.silentSinceNanos(follower.contactNanos())
+        < timeoutNanos;
+  }
+
+  /**
+   * Returns the last heartbeat round that a voter has acknowledged, or {@code ownRound} for the
+   * leader.
+   */
+  public long roundOf(NodeId voter, long ownRound) {
+    F follower = find(voter);
+    return follower != null ? follower.round() : voter.equals(self) ? ownRound : 0;
+  }
+
+  /**
+   * Returns true if every live follower has the whole log and has acknowledged the heartbeat round.
+   */
+  boolean areCurrent(long round, Now now) {
+    for (F follower : followers) {
+      boolean current = follower.match() == log.last() && follower.round() == round;
+      if (!current && isAlive(follower, now)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * Records whether a member's disk is full. A recovering member counts as not full, because it
+   * must receive the log before it reports on its disk.
+   */
+  public void reportDisk(NodeId member, boolean full, Now now) {
+    if (fullDisks.update(member, full)) {
+      countDisks(now);
+    }
+  }
+
+  /** Records the state of the leader's own disk. Returns true if another replica should lead. */
+  boolean checkDisks(boolean ownDiskFull, Now now) {
+    fullDisks.update(self, ownDiskFull);
+    countDisks(now);
+    return fullDisks.shouldTransferLeadership();
+  }
+
+  private void countDisks(Now now) {
+    fullDisks.count(
+        voter -> {
+          F follower = find(voter);
+          return follower != null && follower.counts() && isAlive(follower, now);
+        },
+        holds -> protocol.quorumReached(voter -> holds.test(voter) ? 1 : 0) == 1);
+  }
+
+  /**
+   * Returns true if replication to a follower is paused, because its disk is full and the other
+   * voters can commit without it.
+   */
+  public boolean isPaused(F follower) {
+    return fullDisks.shouldPause(follower.node());
+  }
+
+  /** Returns true for a live voter that receives entries and has free space for them. */
+  boolean isReplicatingVoter(NodeId node, Now now) {
+    F follower = find(node);
+    return follower != null
+        && isAlive(follower, now)
+        && follower.snapshot() == null
+        && !fullDisks.has(node)
+        && configurations().current().isVoter(node);
+  }
+
+  String diskFullReason() {
+    return fullDisks.diskFullReason();
+  }
+
+  /** Returns the followers that still vote after the membership change in progress, if any. */
+  public List<NodeId> remainingVoters() {
+    return followers.stream()
+        .map(Follower::node)
+        .filter(configurations().current()::staysVoter)
+        .toList();
+  }
+
+  /**
+   * Returns the live candidate for leadership transfer with the longest log. Followers with a full
+   * disk are chosen last.
+   */
+  @Nullable NodeId bestSuccessor(Now now) {
+    NodeId best = null;
+    for (NodeId node : protocol.successors()) {
+      if (isAlive(node, now) && (best == null || isBetter(node, best))) {
+        best = node;
+      }
+    }
+    return best;
+  }
+
+  private boolean isBetter(NodeId node, NodeId than) {
+    boolean full = fullDisks.has(node);
+    return full == fullDisks.has(than) ? match(node) > match(than) : !full;
+  }
+
+  /** Returns the last committed slot that every live follower has. */
+  public long commonSlot(Now now) {
+    return commonSlot(follower -> isAlive(follower, now));
+  }
+
+  /** Returns the last committed slot that every included follower has. */
+  public long commonSlot(Predicate<F> included) {
+    long common = log.commit();
+    for (F follower : followers) {
+      if (included.test(follower)) {
+        common = Math.min(common, follower.match());
+      }
+    }
+    return common;
+  }
+
+  /**
+   * Returns the last slot that may be compacted while the included followers receive snapshots or
+   * catch up after them.
+   *
+   * @param newest the slot of the leader's newest snapshot
+   */
+  public long pinnedSlot(long newest, boolean diskFull, Predicate<F> included) {
+    long pinned = Long.MAX_VALUE;
+    for (F follower : followers) {
+      if (included.test(follower)) {
+        pinned = Math.min(pinned, follower.pinned(newest, diskFull));
+      }
+    }
+    return pinned;
+  }
+
+  /** Resends the snapshot chunks that were not acknowledged in time. */
+  public void retrySnapshots(Now now, Effects out) {
+    for (F follower : followers) {
+      follower.retrySnapshot(timeoutNanos, now, out);
+    }
+  }
+
+  /**
+   * Aborts snapshot transfers to unresponsive followers, because the transfers would block
+   * compaction. A follower that comes back must request a snapshot again.
+   */
+  public void abandonSnapshots(Now now) {
+    for (F follower : followers) {
+      if (now.monotonicNanos() - follower.contactNanos() > SNAPSHOT_TIMEOUTS * timeoutNanos) {
+        follower.endSnapshot();
+      }
+    }
+  }
+
+  List<ReplicaStatus.Peer> status(Now now) {
+    List<ReplicaStatus.Peer> peers = new ArrayList<>();
+    for (F each : followers) {
+      long silentNanos = now.monotonicNanos() - each.contactNanos();
+      peers.add(
+          new ReplicaStatus.Peer(each.node(), each.status(log.last()), each.match(), silentNanos));
+    }
+    return peers;
+  }
+}

@@ -1,0 +1,262 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.ChangeRequest;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.MembershipChangeRules;
+import io.quorate.core.log.Entry;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.Proposal;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The work of a leader that is the same in every protocol: back-pressure, membership changes and
+ * leadership transfer, with {@link HeartbeatScheduler} and {@link FollowerTracker}. A protocol
+ * creates one instance for each epoch that it leads, and is called back through {@link
+ * LeaderProtocol}.
+ *
+ * <p>Invariant: no batch or configuration is proposed during a leadership transfer.
+ *
+ * @param <F> the protocol's record of a follower
+ */
+public final class LeaderCoordinator<F extends Follower> {
+  private final LeaderProtocol protocol;
+  private final ReplicaLog log;
+  private final NodeId self;
+  private final LeaderSettings settings;
+  private final FollowerTracker<F> followers;
+  private final HeartbeatScheduler heartbeats;
+  private final ReadIndexTracker rounds;
+  private final LeadershipTransfer transfer;
+  private final MembershipChange members;
+  private final FollowerPacer pacer;
+  private long uncommittedBytes;
+  private @Nullable String resignation;
+
+  /**
+   * Creates an instance without followers. The constructor does not call the protocol.
+   *
+   * @param transferRule the protocol's name for leadership transfer in traces
+   */
+  public LeaderCoordinator(
+      LeaderProtocol protocol,
+      String transferRule,
+      ReplicaLog log,
+      NodeId self,
+      AdaptiveTimeout timeout,
+      LeaderSettings settings,
+      Now now) {
+    this.protocol = protocol;
+    this.log = log;
+    this.self = self;
+    this.settings = settings;
+    QuiescenceTracker quiescence =
+        new QuiescenceTracker(settings.idlePauseNanos(), settings.heartbeatNanos(), now);
+    this.followers =
+        new FollowerTracker<>(protocol, log, self, settings.timeoutNanos(), quiescence);
+    this.heartbeats =
+        new HeartbeatScheduler(protocol, followers, quiescence, timeout, settings, now);
+    this.rounds = heartbeats.rounds();
+    this.transfer = new LeadershipTransfer(transferRule, settings.timeoutNanos());
+    this.members = new MembershipChange(followers, 2L * settings.batchesInFlightMax());
+    this.pacer = new FollowerPacer(followers, settings.timeoutNanos());
+    this.uncommittedBytes = uncommittedBytesThrough(log.last());
+  }
+
+  /** Returns the leader's follower tracker. */
+  public FollowerTracker<F> followers() {
+    return followers;
+  }
+
+  /** Returns the leader's heartbeat scheduler. */
+  public HeartbeatScheduler heartbeats() {
+    return heartbeats;
+  }
+
+  /** Returns true if the runtime should hold proposals back. */
+  boolean saturated(Now now) {
+    // The pacer comes first, because it must also see the time during which the pipeline is full.
+    return pacer.shouldWait(uncommittedBytes, now)
+        || transfer.isRunning()
+        || !protocol.mayAppend()
+        || log.last() - log.commit() >= settings.batchesInFlightMax()
+        || uncommittedBytes >= settings.uncommittedBytesMax();
+  }
+
+  void onSubmitted(Proposal proposal, Now now, Effects out) {
+    Refusal refused = transfer.refusal();
+    if (refused != null) {
+      out.reject(proposal, refused);
+    } else if (!protocol.mayAppend()
+        || log.last() - log.commit() >= 2L * settings.batchesInFlightMax()) {
+      out.reject(
+          proposal,
+          Refusal.of(RefusalCode.OVERLOADED, "too many batches are waiting to be committed"));
+    } else {
+      protocol.propose(proposal, now, out);
+    }
+  }
+
+  /**
+   * Adds an entry to the uncommitted bytes that trigger back-pressure. Call this for every entry
+   * that the leader appends.
+   */
+  public void onAppended(Entry entry) {
+    uncommittedBytes += entry.sizeBytes();
+  }
+
+  /** Commits the log up to a slot that the protocol has found to be safe. */
+  public void commitTo(long slot, Effects out) {
+    long bytes = uncommittedBytesThrough(slot);
+    uncommittedBytes -= bytes;
+    pacer.onCommitted(slot, bytes);
+    log.commitTo(slot);
+    out.commit(slot);
+  }
+
+  private long uncommittedBytesThrough(long last) {
+    long bytes = 0;
+    for (long slot = log.commit() + 1; slot <= last; slot++) {
+      Entry entry = log.window().get(slot);
+      bytes += entry == null ? 0 : entry.sizeBytes();
+    }
+    return bytes;
+  }
+
+  void onChangeMembers(long requestId, ChangeRequest wanted, Now now, Effects out) {
+    Refusal refused = members.refusal(wanted, isReady(), now);
+    if (refused == null) {
+      refused = protocol.checkChange(wanted);
+    }
+    if (refused != null) {
+      out.adminDone(requestId, refused);
+    } else {
+      protocol.configure(members.begin(requestId, wanted), now, out);
+    }
+  }
+
+  private boolean isReady() {
+    return !transfer.isRunning() && rounds.isServable() && protocol.mayAppend();
+  }
+
+  /** Answers the operator if the requested membership change is committed. */
+  public void answerMemberChange(Effects out) {
+    members.answer(out);
+  }
+
+  /** Takes the next step of a membership change, if one is due (Raft dissertation §4.3). */
+  public void advanceMembers(Now now, Effects out) {
+    Configuration next = isReady() ? members.next(now) : null;
+    if (next == null) {
+      return;
+    }
+    if (MembershipChangeRules.leaveJoint(next).isVoter(self)) {
+      protocol.configure(next, now, out);
+    } else {
+      // A leader that is being removed lets its successor finish the change.
+      transferToBest(LeadershipTransfer.LEAVING, now, out);
+    }
+  }
+
+  /** Transfers leadership to {@code wanted}, or to the best successor if that is null. */
+  void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
+    if (!transfer.isGranted(requestId, self, wanted, out)) {
+      return;
+    }
+    NodeId target = wanted == null ? followers.bestSuccessor(now) : wanted;
+    if (target == null || !protocol.successors().contains(target)) {
+      LeadershipTransfer.refuse(requestId, wanted, out);
+    } else {
+      startTransfer(target, requestId, now, out);
+    }
+  }
+
+  /** Transfers leadership because this replica needs a snapshot, which only a leader sends. */
+  public void yieldTo(NodeId successor, Now now, Effects out) {
+    if (!transfer.isRunning() && followers.find(successor) != null) {
+      startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);
+    }
+  }
+
+  private void transferToBest(long requestId, Now now, Effects out) {
+    NodeId successor = followers.bestSuccessor(now);
+    if (successor != null) {
+      startTransfer(successor, requestId, now, out);
+    }
+  }
+
+  private void startTransfer(NodeId target, long requestId, Now now, Effects out) {
+    transfer.begin(target, requestId, now, out);
+    advanceTransfer(out);
+  }
+
+  /**
+   * Asks the successor to take over once it has the whole log. Call this after each
+   * acknowledgement. Rule: Drop the lease on a leadership transfer.
+   */
+  public void advanceTransfer(Effects out) {
+    NodeId awaited = transfer.awaited();
+    F target = awaited == null ? null : followers.find(awaited);
+    if (target != null && target.match() == log.last()) {
+      transfer.markNotified();
+      rounds.forfeitLease();
+      protocol.transferTo(target.node(), out);
+    }
+  }
+
+  /** Returns the replica that was asked to take over, or null. */
+  public @Nullable NodeId successor() {
+    return transfer.successor();
+  }
+
+  /**
+   * Abandons a transfer that has timed out, and starts one if the leader's disk is stalled or full.
+   * Call this first in each tick.
+   *
+   * @return true if the abandoned transfer had been started because of the leader's disk
+   */
+  public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
+    boolean failed = transfer.abortIfTimedOut(now, out);
+    boolean othersHaveSpace = followers.checkDisks(diskFull, now);
+    if ((diskStalled || othersHaveSpace) && !transfer.isRunning()) {
+      transferToBest(LeadershipTransfer.AUTOMATIC, now, out);
+    }
+    return failed;
+  }
+
+  /** Returns true if a regular heartbeat is due. A leader that has resigned sends none. */
+  public boolean isHeartbeatDue(Now now) {
+    return resignation == null && now.monotonicNanos() >= heartbeats.deadlineNanos();
+  }
+
+  /** Schedules the next heartbeat, and returns the extra delay to announce if the group is idle. */
+  public long scheduleHeartbeat(Now now) {
+    boolean idle = log.commit() == log.last() && isReady() && members.next(now) == null;
+    return heartbeats.schedule(idle, now);
+  }
+
+  /** Asks the replica to step down at the end of this step. */
+  public void resign(String reason) {
+    resignation = reason;
+  }
+
+  /** Returns why the replica should step down, or null if it should not. */
+  public @Nullable String resignation() {
+    return resignation;
+  }
+
+  /**
+   * Answers all waiting requests when the leader steps down. Proposed entries may or may not be
+   * committed later.
+   */
+  void end(Effects out) {
+    rounds.refuseAll(Refusal.notLeader(null), out);
+    members.end(out);
+    transfer.end(out);
+  }
+}

@@ -1,0 +1,88 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.quorum;
+
+import io.quorate.core.protocol.Now;
+import java.time.Duration;
+
+/**
+ * Reduces the heartbeat rate of an idle group, so that one process can host a thousand mostly idle
+ * groups. After a period without activity, each heartbeat announces a pause before the next one.
+ * Timeouts do not run during a pause, and any activity ends it.
+ *
+ * <p>A pause delays the detection of a leader whose machine has failed. A crashed process is still
+ * detected through its closed connections. Each leadership has its own instance.
+ */
+public final class QuiescenceTracker {
+  /** The default, which disables pauses. */
+  public static final Duration NONE = Duration.ZERO;
+
+  /** The longest pause that consensus time and client timeouts tolerate. */
+  public static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+
+  private static final int QUIET_INTERVALS = 20;
+
+  private final long pauseNanos;
+  private final long quietNanos;
+  private long lastActivityNanos;
+  private long pausedSinceNanos;
+  private long pausedUntilNanos;
+
+  /**
+   * Creates an instance for a new leadership, which counts as activity.
+   *
+   * @param pauseNanos the pause to announce, or 0 to disable pauses
+   * @param intervalNanos the heartbeat interval of an active group
+   */
+  public QuiescenceTracker(long pauseNanos, long intervalNanos, Now now) {
+    this.pauseNanos = pauseNanos;
+    this.quietNanos = QUIET_INTERVALS * intervalNanos;
+    this.lastActivityNanos = now.monotonicNanos();
+    this.pausedSinceNanos = now.monotonicNanos();
+    this.pausedUntilNanos = now.monotonicNanos();
+  }
+
+  /** Records activity and ends the current pause. */
+  public void end(Now now) {
+    lastActivityNanos = now.monotonicNanos();
+    pausedUntilNanos = Math.min(pausedUntilNanos, now.monotonicNanos());
+  }
+
+  /**
+   * Starts a pause if the group has been idle long enough. Call this when sending heartbeats.
+   *
+   * @param settled whether all live followers have the whole log and know that it is committed
+   * @return the pause to announce, or 0 for none
+   */
+  public long begin(boolean settled, Now now) {
+    if (!settled) {
+      end(now);
+    }
+    long nowNanos = now.monotonicNanos();
+    if (pauseNanos == 0 || nowNanos - lastActivityNanos < quietNanos) {
+      return 0;
+    }
+    pausedSinceNanos = nowNanos;
+    pausedUntilNanos = nowNanos + pauseNanos;
+    return pauseNanos;
+  }
+
+  /**
+   * Returns the end of the last pause. Silence before that time does not count towards a timeout.
+   */
+  public long pausedUntilNanos() {
+    return pausedUntilNanos;
+  }
+
+  /**
+   * Returns the time from which a follower's silence counts towards its timeout.
+   *
+   * @param contactNanos the last contact; the pause is excluded only if the follower has responded
+   *     since it was announced
+   */
+  public long silentSinceNanos(long contactNanos) {
+    return contactNanos < pausedSinceNanos
+        ? contactNanos
+        : Math.max(contactNanos, pausedUntilNanos);
+  }
+}

@@ -1,0 +1,114 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import io.quorate.api.Role;
+import io.quorate.core.batch.Batcher;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.LogView;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.apply.ApplyGuard;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.ApplyQueue;
+import io.quorate.core.runtime.shared.DiskMonitor;
+import io.quorate.core.runtime.shared.IdentityTracker;
+import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
+import io.quorate.core.runtime.shared.ReplyUtils;
+
+/**
+ * Runs a replica's background tasks: monitors the state machine and, on the leader, proposes
+ * internal commands. A method that returns a time must be called again by that time. Confined to
+ * the replica loop.
+ */
+public final class MaintenanceTasks {
+  /**
+   * The minimum interval between leadership transfers, which limits leader changes if all replicas
+   * are suspended.
+   */
+  private static final long RESIGN_EVERY_NANOS = 10_000_000_000L;
+
+  private final ApplyProgress progress;
+  private final Batcher batcher;
+  private final PendingRequests calls;
+  private final DiskMonitor disk;
+  private final IdentityTracker identity;
+  private final VersionManager versions;
+  private final ApplyGuard guard;
+  private final SessionExpirer sessions;
+  private long resignNanos = Long.MIN_VALUE;
+  private long checkpointAtBytes;
+
+  public MaintenanceTasks(
+      ApplyProgress progress,
+      ApplyQueue tasks,
+      Batcher batcher,
+      PendingRequests calls,
+      DiskMonitor disk,
+      IdentityTracker identity,
+      VersionManager versions,
+      ApplyGuard guard) {
+    this.progress = progress;
+    this.batcher = batcher;
+    this.calls = calls;
+    this.disk = disk;
+    this.identity = identity;
+    this.versions = versions;
+    this.guard = guard;
+    this.sessions = new SessionExpirer(progress, tasks, batcher);
+  }
+
+  /**
+   * Checks whether the state machine is stuck, and transfers leadership if this replica cannot
+   * serve clients.
+   */
+  long supervise(ReplicaCore core, Now now, OutputDispatcher out) {
+    long sampleNanos = guard.watchdog().turn(now.monotonicNanos());
+    if (out.role().role() != Role.LEADER || guard.suspension() == null) {
+      return sampleNanos;
+    }
+    if (now.monotonicNanos() >= resignNanos) {
+      resignNanos = now.monotonicNanos() + RESIGN_EVERY_NANOS;
+      AdminCommand transfer = new AdminCommand.TransferLeadership(null);
+      core.step(calls.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
+    }
+    return Math.min(sampleNanos, resignNanos);
+  }
+
+  long beforeProposals(Now now, RoleChange role, LogView log) {
+    return versions.turn(now.monotonicNanos(), role, log);
+  }
+
+  /** Returns true if this replica is the leader and no group id has been applied yet. */
+  boolean needsIdentity(RoleChange role) {
+    return role.role() == Role.LEADER && identity.isMissing();
+  }
+
+  long afterProposals(Now now, long lateNanos, RoleChange role) {
+    if (disk.isExhausted()) {
+      sessions.pause();
+      return Long.MAX_VALUE;
+    }
+    sessions.turn(now, lateNanos, role);
+    proposeCheckpoint(role.role() == Role.LEADER);
+    boolean identityDue = needsIdentity(role) && progress.appliedEpoch() == role.epoch();
+    return identityDue ? identity.turn(now.monotonicNanos()) : Long.MAX_VALUE;
+  }
+
+  /**
+   * Proposes a checkpoint, so that all replicas take their next snapshot at the same slot, even if
+   * they restarted or lagged. A lost proposal is retried once the log has doubled in size.
+   */
+  private void proposeCheckpoint(boolean leader) {
+    long dueBytes = progress.checkpointDueBytes();
+    if (!leader || dueBytes < checkpointAtBytes) {
+      checkpointAtBytes = 0;
+    }
+    boolean due = leader && dueBytes > 0 && dueBytes >= 2 * checkpointAtBytes;
+    if (due && batcher.tryAppend(CommandKind.CHECKPOINT, new byte[0], null)) {
+      checkpointAtBytes = dueBytes;
+    }
+  }
+}

@@ -1,0 +1,87 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.api.Role;
+import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.ReplicaObserver;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Permanently stops all components of one replica, and keeps the first reason. Thread-safe. */
+public final class HaltController {
+  /**
+   * The reason for stopping.
+   *
+   * @param excluded whether the process keeps running to answer status requests
+   */
+  private record StopReason(String reason, boolean excluded) {}
+
+  private final AtomicReference<@Nullable StopReason> stop = new AtomicReference<>();
+  private final ReplicaObserver observer;
+  private final BiConsumer<Role, String> ended;
+
+  /**
+   * Creates the switch of a running replica.
+   *
+   * @param ended called once with the final role and the reason
+   */
+  public HaltController(ReplicaObserver observer, BiConsumer<Role, String> ended) {
+    this.observer = observer;
+    this.ended = ended;
+  }
+
+  /** Returns the reason for stopping, or null while the replica runs. */
+  public @Nullable String reason() {
+    StopReason stopped = stop.get();
+    return stopped == null ? null : stopped.reason;
+  }
+
+  public boolean halted() {
+    return stop.get() != null;
+  }
+
+  /** Returns true if the replica was excluded from its group, rather than halted by a fault. */
+  public boolean excluded() {
+    StopReason stopped = stop.get();
+    return stopped != null && stopped.excluded;
+  }
+
+  /** Returns the error message for callers. Valid only once halted. */
+  public String message() {
+    return (excluded() ? "the replica is excluded from its group: " : "the replica halted: ")
+        + reason();
+  }
+
+  /** Returns the refusal for calls that were not started. Valid only once halted. */
+  public Refusal refusal() {
+    return Refusal.of(RefusalCode.HALTED, message());
+  }
+
+  public void halt(String why) {
+    if (stop.compareAndSet(null, new StopReason(why, false))) {
+      ended.accept(Role.HALTED, why);
+      observer.onHalt(why);
+    }
+  }
+
+  /** Excludes the replica from its group. It stops everything except status reports. */
+  public void exclude(String why) {
+    if (stop.compareAndSet(null, new StopReason(why, true))) {
+      ended.accept(Role.RECOVERING, why);
+      observer.onExcluded(why);
+    }
+  }
+
+  /** Stops the replica for a normal shutdown, without notifying the observer. */
+  public void close() {
+    stop.compareAndSet(null, new StopReason("closed", false));
+  }
+
+  public void halt(String part, Throwable failure) {
+    String text = failure.getMessage();
+    halt(part + ": " + (text == null ? failure.toString() : text));
+  }
+}

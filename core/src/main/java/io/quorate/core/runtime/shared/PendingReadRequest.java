@@ -1,0 +1,35 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.shared;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.outbox.OutboxQuery;
+import io.quorate.core.port.Gateway.ReplySink;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A pending read.
+ *
+ * @param query the query for the state machine
+ * @param outboxQuery replaces the query if the read is about timers and side effects
+ */
+public record PendingReadRequest(
+    ReadConsistency consistency,
+    byte[] query,
+    @Nullable OutboxQuery outboxQuery,
+    ReplySink sink,
+    long tag,
+    long deadlineNanos) {
+  /** The freshness deadline of reads whose confirmation never expires. */
+  public static final long NO_EXPIRY = Long.MAX_VALUE;
+
+  /**
+   * The conditions for serving a read.
+   *
+   * @param minSlot the slot that must be applied first
+   * @param minIndex the command index that must be applied first
+   * @param freshUntilNanos the monotonic time after which the confirmation exceeds the staleness
+   *     bound
+   */
+  public record Preconditions(long minSlot, long minIndex, long freshUntilNanos) {}
+}

@@ -1,0 +1,41 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.session;
+
+import io.quorate.api.SessionOptions;
+import io.quorate.core.log.Bytes;
+
+/**
+ * The reserved rows of the session table that record the active version of the state machine: one
+ * row per activation, with the version in its nonce. Earlier releases replicate these rows and keep
+ * them in snapshots without understanding them. See {@code docs/adr/0016-active-version.md}.
+ */
+public final class VersionRecords {
+  /** The active version of a group that has never been upgraded. */
+  public static final int INITIAL = 1;
+
+  /** The high half of the nonces: "version:" in ASCII. */
+  private static final long RESERVED = 0x76657273696f6e3aL;
+
+  /** The timeout of a version row: about 146 years, so that the row never expires. */
+  private static final long TTL_NANOS = 1L << 62;
+
+  private VersionRecords() {}
+
+  /** Returns the payload of the command that activates a version. Repeating it changes nothing. */
+  public static byte[] proposal(int version) {
+    Nonce nonce = new Nonce(RESERVED, version);
+    return new OpenSession(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();
+  }
+
+  /** Returns true if a request to open a session uses a reserved nonce. */
+  public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
+    return payloadBytes == OpenSession.BYTES
+        && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;
+  }
+
+  /** Returns the version that a row activates, or 0 for the row of a client's session. */
+  public static int versionOf(Nonce nonce) {
+    return nonce.high() == RESERVED ? (int) nonce.low() : 0;
+  }
+}

@@ -1,0 +1,124 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.events;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.InstanceOfAssertFactories.ARRAY;
+
+import io.quorate.api.watch.Event;
+import io.quorate.core.outbox.Origin;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class EventRingBufferTest {
+  private final EventRingBuffer ring = new EventRingBuffer();
+
+  private static Origin at(long index, int ordinal) {
+    return new Origin(index, ordinal);
+  }
+
+  private List<String> from(long index, int ordinal) {
+    return ring.from(at(index, ordinal)).stream()
+        .map(event -> event.index() + "." + event.ordinal())
+        .toList();
+  }
+
+  @Test
+  void droppedEventsAreNoLongerReferenced() {
+    EventRingBuffer small = new EventRingBuffer();
+    for (int index = 1; index <= 4; index++) {
+      small.publish(index, new byte[(int) EventRingBuffer.BYTES_MAX / 2]);
+    }
+
+    assertThat(small).extracting("events", ARRAY).filteredOn(event -> event != null).hasSize(2);
+  }
+
+  @Test
+  void readsFromAnyPosition() {
+    ring.publish(3, new byte[1]);
+    ring.publish(3, new byte[1]);
+    ring.publish(7, new byte[1]);
+    assertThat(from(1, 0)).containsExactly("3.0", "3.1", "7.0");
+    assertThat(from(3, 1)).containsExactly("3.1", "7.0");
+    assertThat(from(3, 2)).containsExactly("7.0");
+    assertThat(from(7, 1)).isEmpty();
+  }
+
+  @Test
+  void snapshotDropsCoveredEvents() {
+    ring.publish(3, new byte[1]);
+    ring.restart(9);
+    assertThat(ring.isGone(at(9, 5))).isTrue();
+    assertThat(ring.isGone(at(10, 0))).isFalse();
+    assertThat(ring.firstIndex()).isEqualTo(10);
+    assertThat(from(1, 0)).isEmpty();
+    ring.publish(10, new byte[1]);
+    assertThat(from(10, 0)).containsExactly("10.0");
+  }
+
+  @Test
+  void canResumeWithinPartlyEvictedCommand() {
+    ring.publish(1, new byte[1]);
+    for (int i = 0; i < EventRingBuffer.EVENTS_MAX; i++) {
+      ring.publish(2, new byte[1]);
+    }
+    assertThat(ring.isGone(at(1, 0))).isTrue();
+    assertThat(ring.isGone(at(1, 1))).isFalse();
+    ring.publish(3, new byte[1]);
+    assertThat(ring.isGone(at(2, 0))).isTrue();
+    assertThat(ring.isGone(at(2, 1))).isFalse();
+    assertThat(ring.firstIndex()).isEqualTo(3);
+  }
+
+  @Test
+  void itsSizeIsBounded() {
+    for (int index = 1; index <= 100; index++) {
+      ring.publish(index, new byte[1 << 20]);
+    }
+    assertThat(ring.firstIndex()).isEqualTo(100 - 16 + 1);
+    assertThat(from(85, 0)).as("a page has at least one event").containsExactly("85.0");
+    ring.publish(101, new byte[EventRingBuffer.EVENT_BYTES_MAX]);
+    assertThat(from(1, 0))
+        .as("the newest event is retained regardless of size")
+        .containsExactly("101.0");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> ring.publish(102, new byte[EventRingBuffer.EVENT_BYTES_MAX + 1]))
+        .withMessage("an event may have 33554432 bytes, not 33554433");
+  }
+
+  @Test
+  void publishCopiesPayload() {
+    byte[] reused = {1};
+    ring.publish(1, reused);
+    reused[0] = 2;
+    assertThat(ring.from(at(1, 0)).get(0).payload()).containsExactly(1);
+  }
+
+  /** A consumer that keeps up gets each event once, and one that falls behind can detect it. */
+  @Test
+  void paginationSkipsNoEvents() {
+    Random random = new Random(1);
+    List<String> published = new ArrayList<>();
+    List<String> got = new ArrayList<>();
+    Origin next = at(1, 0);
+    for (int index = 1; index <= 20_000; index++) {
+      for (int ordinal = 0; ordinal < random.nextInt(4); ordinal++) {
+        ring.publish(index, new byte[random.nextInt(2_000)]);
+        published.add(index + "." + ordinal);
+      }
+      if (random.nextInt(50) == 0) {
+        assertThat(ring.isGone(next)).isFalse();
+        EventPage page = EventPage.decode(new EventPage(false, next, ring.from(next)).encode());
+        for (Event event : page.events()) {
+          got.add(event.index() + "." + event.ordinal());
+          next = at(event.index(), event.ordinal() + 1);
+        }
+      }
+    }
+    assertThat(published).startsWith(got.toArray(String[]::new)).hasSizeLessThan(got.size() + 999);
+    assertThat(ring.isGone(at(1, 0))).isTrue();
+  }
+}

@@ -1,0 +1,49 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.verify;
+
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.Slab;
+
+/** One run of a log, in which the test chooses the hash of each result. */
+public final class ResultHistoryFixture {
+  public final ResultHistory history = new ResultHistory();
+
+  /** Returns the next entry without applying it. */
+  public Entry next(long epoch, int commands) {
+    return entry(epoch, history.last().index() + 1, commands);
+  }
+
+  Entry entry(long epoch, long firstIndex, int commands) {
+    Slab.Writer slab = new Slab.Writer(64);
+    for (int i = 0; i < commands; i++) {
+      slab.append(CommandKind.PLAIN, 0, 0, 0, new byte[0], 0, 0);
+    }
+    AppliedPosition last = history.last();
+    ChainHash parent = last.hash();
+    return Entry.seal(
+        slab.frame(), EntryKind.COMMANDS, last.slot() + 1, epoch, firstIndex, commands, 0, parent);
+  }
+
+  /** Applies an entry of epoch 1 whose commands have these result hashes. */
+  public Entry apply(int... hashes) {
+    Entry entry = next(1, hashes.length);
+    history.append(entry, hashes, Digest.NONE);
+    return entry;
+  }
+
+  /** Applies an entry after which the state has a digest. */
+  Entry applyWithDigest(int digest, int... hashes) {
+    Entry entry = next(1, hashes.length);
+    history.append(entry, hashes, new Digest(entry.slot(), entry.lastIndex(), digest));
+    return entry;
+  }
+
+  /** Returns the record of everything applied so far, by version 1 of the code. */
+  public ResultRecord record() {
+    return ResultRecord.of(history, history.last(), 1);
+  }
+}

@@ -1,0 +1,87 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.error.Closed;
+import io.quorate.api.error.ConsensusException;
+import io.quorate.api.error.Halted;
+import io.quorate.api.error.Indeterminate;
+import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.Overloaded;
+import io.quorate.api.error.ReadRefused;
+import io.quorate.core.client.ClientOptions;
+import io.quorate.core.client.ResponseFuture;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Refusal;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** Sends administrative requests to one replica and returns the responses as futures. */
+final class AdminRequestSender {
+  private final Gateway gateway;
+
+  AdminRequestSender(Gateway gateway) {
+    this.gateway = gateway;
+  }
+
+  /** Returns the committed members that this replica knows. */
+  CompletableFuture<GroupView> members() {
+    return ask(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
+  }
+
+  /** Sends a request directly to this replica, even if it is not the leader. */
+  CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
+    return send(sink -> gateway.ask(subject, question, sink, 0), result -> result);
+  }
+
+  @SuppressWarnings("NullAway") // A Void future completes with null.
+  CompletableFuture<Void> call(AdminCommand command) {
+    return send(sink -> gateway.admin(command, sink, 0), result -> null);
+  }
+
+  private <T> CompletableFuture<T> send(
+      Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
+    ResponseFuture<T> response = new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
+    request.accept(
+        new Gateway.ReplySink() {
+          @Override
+          public void done(long tag, long index, long epoch, byte[] result) {
+            response.done(decode.apply(result));
+          }
+
+          @Override
+          public void refused(long tag, Refusal refusal) {
+            response.failed(failure(refusal));
+          }
+
+          @Override
+          public void flush() {}
+        });
+    gateway.flush();
+    return response;
+  }
+
+  private static ConsensusException failure(Refusal refusal) {
+    String text = refusal.text();
+    return switch (refusal.code()) {
+      case NOT_LEADER, NOT_COMMITTED, EPOCH_OVER -> new NotLeader(text, refusal.leader());
+      case OVERLOADED, OUT_OF_ORDER, WINDOW_FULL, SESSION_LIMIT ->
+          new Overloaded(text, Duration.ofMillis(100));
+      case HALTED -> new Halted(text);
+      case CLOSED -> new Closed(text);
+      case INDETERMINATE -> new Indeterminate(text);
+      case COMMAND_FAILED,
+          RESULT_DROPPED,
+          STALE_SEQUENCE,
+          TOO_LARGE,
+          SESSION_EXPIRED,
+          NOT_READY,
+          UNSUPPORTED ->
+          new ReadRefused(text);
+    };
+  }
+}

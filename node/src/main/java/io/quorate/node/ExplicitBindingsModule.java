@@ -1,0 +1,16 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.AbstractModule;
+
+/** Disables Guice's implicit bindings, so that wiring errors are reported before startup. */
+final class ExplicitBindingsModule extends AbstractModule {
+  @Override
+  protected void configure() {
+    binder().requireExplicitBindings();
+    binder().requireExactBindingAnnotations();
+    binder().requireAtInjectOnConstructors();
+    binder().disableCircularProxies();
+  }
+}

@@ -1,0 +1,50 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import com.google.inject.Key;
+import com.google.inject.PrivateBinder;
+import com.google.inject.TypeLiteral;
+import com.google.inject.binder.LinkedBindingBuilder;
+import java.lang.annotation.Annotation;
+
+/**
+ * Creates the Guice keys of one group, which all have the same binding annotation, or none.
+ *
+ * @param template a key with the binding annotation; its type is ignored
+ */
+record GroupBindingKeys(Key<?> template) {
+  static final GroupBindingKeys UNANNOTATED = new GroupBindingKeys(Key.get(Object.class));
+
+  static GroupBindingKeys annotatedWith(Class<? extends Annotation> annotation) {
+    return new GroupBindingKeys(Key.get(Object.class, annotation));
+  }
+
+  static GroupBindingKeys annotatedWith(Annotation annotation) {
+    return new GroupBindingKeys(Key.get(Object.class, annotation));
+  }
+
+  <T> Key<T> of(Class<T> type) {
+    return template.ofType(type);
+  }
+
+  <T> Key<T> of(TypeLiteral<T> type) {
+    return template.ofType(type);
+  }
+
+  /** Begins a binding that the application can inject and override. */
+  <T> LinkedBindingBuilder<T> expose(PrivateBinder binder, Class<T> type) {
+    binder.expose(of(type));
+    return binder.bind(of(type));
+  }
+
+  /** Describes the annotation for error messages. */
+  String describe() {
+    Class<? extends Annotation> type = template.getAnnotationType();
+    if (type == null) {
+      return "without a binding annotation";
+    }
+    return "annotated with "
+        + (template.hasAttributes() ? template.getAnnotation() : "@" + type.getName());
+  }
+}

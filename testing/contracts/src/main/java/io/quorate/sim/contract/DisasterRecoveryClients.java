@@ -1,0 +1,201 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Receipt;
+import io.quorate.api.ReplicatedLog;
+import io.quorate.api.Session;
+import io.quorate.api.error.EventsGone;
+import io.quorate.api.watch.Event;
+import io.quorate.api.watch.Watch;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.workload.KvClient;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Clients that keep running across all recoveries, and the checks of their results. Each writes
+ * unique words through a session; one more client watches the events.
+ */
+final class DisasterRecoveryClients {
+  static final List<String> WRITERS = List.of("c1", "c2", "c3");
+
+  private static final long PAUSE_MEAN_NANOS = 60_000_000;
+
+  private final World world;
+  private final SimRandom random;
+  private final List<Writer> writers = new ArrayList<>();
+  private final ReplicatedLog reader;
+
+  /** The command acknowledged at each index, by any group. */
+  private final Map<Long, String> acknowledged = new HashMap<>();
+
+  /** Acknowledged words that the current group must have, by index. */
+  private NavigableMap<Long, String> expected = new TreeMap<>();
+
+  private final TreeSet<Long> recoveryFloors = new TreeSet<>();
+  private long lostIndex;
+  private long lostEpoch;
+  private Watch watch;
+  private long watchPosition = 1;
+
+  DisasterRecoveryClients(World world, Supplier<SimCluster> group) {
+    this.world = world;
+    random = world.random("disaster clients");
+    for (String name : WRITERS) {
+      Writer writer = new Writer(name, SimCluster.clientOf(group, name, KvClient.PATIENT));
+      writers.add(writer);
+      writer.scheduleNextCall();
+    }
+    reader = SimCluster.clientOf(group, "watcher", KvClient.PATIENT);
+    watch = reader.watch(watchPosition);
+    world.after(0, this::poll);
+  }
+
+  /** Returns the acknowledged words that a copy of the state up to an index contains. */
+  NavigableMap<Long, String> wordsUpTo(long index) {
+    return new TreeMap<>(expected.headMap(index, true));
+  }
+
+  /**
+   * Records that a new group has replaced a lost one.
+   *
+   * @param kept the words that the recovery must have preserved
+   * @param floor the index above which the new group continues
+   */
+  void recovered(SimCluster lost, NavigableMap<Long, String> kept, long floor) {
+    lostIndex = Math.max(lostIndex, lost.oracle().lastIndex());
+    if (!lost.oracle().leaders().isEmpty()) {
+      lostEpoch = Math.max(lostEpoch, lost.oracle().leaders().lastKey());
+    }
+    expected = new TreeMap<>(kept);
+    recoveryFloors.add(floor);
+  }
+
+  /** Makes each writer open a new session before its next write. */
+  void renewSessions() {
+    writers.forEach(writer -> writer.renew = true);
+  }
+
+  /** Returns true once the current group has served all writers and the watcher. */
+  boolean allServed() {
+    return writers.stream()
+            .allMatch(writer -> writer.servedAfterRecoveries == recoveryFloors.size())
+        && (recoveryFloors.isEmpty() || watchPosition > recoveryFloors.last());
+  }
+
+  /** Reads the state, and fails the run unless it has each acknowledged word exactly once. */
+  CompletableFuture<?> checkState() {
+    List<String> words = List.copyOf(expected.values());
+    return reader
+        .read(ContractTestStateMachine.bytes("diary"), ReadConsistency.LINEARIZABLE)
+        .thenAccept(answer -> {
+          List<String> found = List.of(ContractTestStateMachine.text(answer).strip().split(" "));
+          for (String word : words) {
+            int times = Collections.frequency(found, word);
+            if (times != 1) {
+              world.fail("the acknowledged write " + word + " occurs " + times + " times");
+            }
+          }
+        });
+  }
+
+  private void poll() {
+    try {
+      for (Event event = watch.next(Duration.ZERO);
+          event != null;
+          event = watch.next(Duration.ZERO)) {
+        Long cut = recoveryFloors.ceiling(watchPosition);
+        if (cut != null && event.index() > cut) {
+          world.fail("a watch continues across the recovery at index " + cut + " without an error");
+        }
+        watchPosition = event.index() + 1;
+      }
+    } catch (EventsGone gone) {
+      watch.close();
+      watchPosition = gone.firstIndex();
+      watch = reader.watch(watchPosition);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("the simulation was interrupted", e);
+    }
+    world.after(PAUSE_MEAN_NANOS, this::poll);
+  }
+
+  /**
+   * Checks a fencing token. A call that began before the last recovery may get its original index
+   * again, but no index may ever be acknowledged for two different operations.
+   */
+  private void checkIndex(long index, String what, boolean begunInThisGroup) {
+    String other = acknowledged.putIfAbsent(index, what);
+    if (other != null) {
+      world.fail("index " + index + " is reused: for " + other + " and for " + what);
+    } else if (begunInThisGroup && index <= lostIndex) {
+      world.fail("the index goes back from " + lostIndex + " to " + index + " for " + what);
+    }
+  }
+
+  private final class Writer {
+    private final String name;
+    private final ReplicatedLog log;
+    private @Nullable Session session;
+    private boolean renew;
+    private int serial;
+    private int servedAfterRecoveries = -1;
+
+    Writer(String name, ReplicatedLog log) {
+      this.name = name;
+      this.log = log;
+    }
+
+    void scheduleNextCall() {
+      world.after(random.exponential(PAUSE_MEAN_NANOS), this::call);
+    }
+
+    private void call() {
+      int recoveriesBefore = recoveryFloors.size();
+      String word = name + "-" + ++serial;
+      Session open = renew ? null : session;
+      renew = false;
+      CompletableFuture<?> call =
+          open == null
+              ? log.openSession().thenAccept(opened -> opened(opened, word, recoveriesBefore))
+              : open.submit(ContractTestStateMachine.bytes("tell " + word))
+                  .thenAccept(receipt -> written(receipt, word, recoveriesBefore));
+      var unused =
+          call.whenComplete((result, failure) -> {
+            renew |= failure != null;
+            scheduleNextCall();
+          });
+    }
+
+    private void opened(Session opened, String word, int recoveriesBefore) {
+      session = opened;
+      checkIndex(opened.id(), "the session " + word, recoveriesBefore == recoveryFloors.size());
+    }
+
+    private void written(Receipt receipt, String word, int recoveriesBefore) {
+      boolean begunInThisGroup = recoveriesBefore == recoveryFloors.size();
+      checkIndex(receipt.index(), word, begunInThisGroup);
+      expected.put(receipt.index(), word);
+      if (begunInThisGroup) {
+        servedAfterRecoveries = recoveriesBefore;
+        if (!recoveryFloors.isEmpty() && receipt.epoch() <= lostEpoch) {
+          world.fail("the epoch goes back from " + lostEpoch + " to " + receipt.epoch());
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,29 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.contract;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.sim.SimResult;
+import io.quorate.sim.Simulation;
+import java.util.Set;
+
+/** Replays regression seeds that predate some of the fault families. */
+public final class RegressionSeeds {
+  private static final Set<String> LATER_FAMILIES = Set.of("election", "drift", "other-group");
+
+  private RegressionSeeds() {}
+
+  /**
+   * Asserts that a seed passes. Omits the newer fault families, which would prevent it from
+   * reproducing its bug.
+   */
+  public static void assertPasses(Simulation simulation) {
+    SimResult result =
+        simulation.run(
+            simulation.plan().faults().stream()
+                .filter(fault -> !LATER_FAMILIES.contains(fault.kind().family()))
+                .toList());
+    assertThat(result.failure()).as(result.report()).isNull();
+  }
+}

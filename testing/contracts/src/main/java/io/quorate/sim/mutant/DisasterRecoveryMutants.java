@@ -1,0 +1,57 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.mutant;
+
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Mutants of restore and forced recovery, shared by all disk-based protocols. */
+public final class DisasterRecoveryMutants {
+  private static final String NUMBERING = "io.quorate.core.log.RecoveryNumbering";
+  private static final String FORCED = "io.quorate.core.recovery.ForcedRecovery";
+
+  private DisasterRecoveryMutants() {}
+
+  /** Returns the mutants. The given simulation must detect each of them within 40 seeds. */
+  public static List<MutantCase> foundBy(Class<? extends LongFunction<@Nullable String>> seeds) {
+    MutantCase.Worlds worlds = new MutantCase.Worlds(seeds, 1, 40);
+    return List.of(
+        new MutantCase(
+            SourceMutant.named("continue the survivor's indexes")
+                .replace(FORCED, "head.hash(), floor + 1,", "head.hash(), head.nextIndex(),"),
+            worlds,
+            "index"),
+        new MutantCase(
+            SourceMutant.named("continue the survivor's epochs")
+                .replace(FORCED, "endingAt(found, end), floor)", "endingAt(found, end), 0)"),
+            worlds,
+            "goes back"),
+        new MutantCase(
+            SourceMutant.named("keep the sessions of entries that may have been replaced")
+                .replace(FORCED, "if (!sessions.isEmpty())", "if (false)"),
+            worlds,
+            "is reused"),
+        new MutantCase(
+            SourceMutant.named("derive the index floor from the data instead of the clock")
+                .replace(
+                    NUMBERING,
+                    "long clock = nowSecond + lead;",
+                    "long clock = nowSecond; if (clock > writtenSecond) { return"
+                        + " (Math.max(epoch, index) / PER_SECOND + clock - writtenSecond + 3600)"
+                        + " * PER_SECOND; }"),
+            worlds,
+            "goes back"),
+        new MutantCase(
+            SourceMutant.named("trust a clock that is behind")
+                .replace(NUMBERING, "if (clock > reached)", "if (true)"),
+            worlds,
+            ""),
+        new MutantCase(
+            SourceMutant.named("let a watch continue across a forced recovery")
+                .replace(
+                    "io.quorate.core.apply.Applier", "events.restart(entry.firstIndex() - 1);", ""),
+            worlds,
+            "a watch continues across the recovery"));
+  }
+}

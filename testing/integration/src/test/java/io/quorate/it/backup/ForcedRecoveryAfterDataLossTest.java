@@ -1,0 +1,29 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.backup;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.node.LastSurvivor;
+import io.quorate.node.QuorateStorage;
+import io.quorate.node.config.ConfigurationException;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A replica that knows that it has lost data must not become a group of one. */
+class ForcedRecoveryAfterDataLossTest {
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos"})
+  void forceMembersRefusesAReplicaThatIsStillRecovering(String backend, @TempDir Path tempDir)
+      throws IOException {
+    TestGroup group = TestGroup.of(tempDir, backend, 3, "");
+    Path unused = QuorateStorage.recover(group.node("n1"));
+
+    assertThatThrownBy(() -> LastSurvivor.open(group.node("n1")).close())
+        .isInstanceOf(ConfigurationException.class)
+        .hasMessageContaining("n1 has lost data and has not finished recovering it");
+  }
+}

@@ -1,0 +1,60 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import java.util.regex.Pattern;
+
+/** Adds the options that make a documented command quick and keep it on this machine. */
+final class CommandOverrides {
+  private static final String ONE_COMBINATION =
+      " -p batch=1 -p sessions=1 -p keys=1000 -p clients=16 -p outstanding=1";
+
+  private CommandOverrides() {}
+
+  static String apply(String command) {
+    if (command.startsWith("./quorate compare")) {
+      // A sweep keeps its first value, and runs one backend unless it names several.
+      String line = command.replaceAll("(--sweep \\w+=[^, ]+)\\S*", "$1");
+      if (line.contains("--sweep") && !line.contains("--backends")) {
+        line += " --backends raft";
+      }
+      return set(set(set(line, "--warmup", "0s"), "--duration", "1s"), "--repeat", "1");
+    }
+    if (command.startsWith("./quorate bench") && !command.matches(".* (-l|-h|--help)\\b.*")) {
+      String line = set(set(set(command, "-wi", "0"), "-i", "1"), "-r", "10ms");
+      // JMH starts a JVM for each combination of parameters. Other commands cover those forks.
+      if (line.contains("--all") || line.contains("|")) {
+        return line + " -f 0" + ONE_COMBINATION;
+      }
+      return line.contains("CoreRound") && !line.contains("batch=") ? line + " -p batch=1" : line;
+    }
+    if (command.startsWith("./quorate sim") && !command.contains("--without list")) {
+      String line = command.replaceAll("--seed (\\d+)\\.\\.\\d+", "--seed $1..$1");
+      return set(line.contains("--seed") ? set(line, "--time", "5s") : line, "--minimise", "none");
+    }
+    if (command.startsWith("./quorate lab")) {
+      return command + " --no-open";
+    }
+    if (command.startsWith("./quorate s3 serve")) {
+      return command.contains("--port") ? command : command + " --port 9001";
+    }
+    if (command.startsWith("./quorate s3 probe")) {
+      return set(command, "--endpoint", "http://127.0.0.1:9000") + " --quick";
+    }
+    if (command.contains("--force-members")) {
+      return command + " --yes";
+    }
+    if (command.startsWith("samples/")) {
+      return set(command, "--seconds", "1");
+    }
+    return command;
+  }
+
+  private static String set(String command, String option, String value) {
+    return command.replaceAll(" " + Pattern.quote(option) + " \\S+", "")
+        + " "
+        + option
+        + " "
+        + value;
+  }
+}

@@ -1,0 +1,152 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Prepares what the text around a command assumes: a running group, a file that the reader has
+ * written, a lost disk. Files come from the code blocks of the pages wherever these show them.
+ */
+final class CommandPrerequisites implements AutoCloseable {
+  private static final String OPERATING = "docs/operating.md";
+  private static final String SECURITY = "docs/operating/security.md";
+  private static final String TESTING = "docs/testing-your-state-machine.md";
+  private static final Pattern NEEDS_GROUP =
+      Pattern.compile(
+          "\\./quorate (kv|status|compare --config|admin (?!restore|verify|effects)).*");
+
+  private final Shell shell;
+  private final ReplicaProcesses replicas;
+  private final SourceCheckout checkout;
+  private @Nullable DeadLetterFixture deadLetters;
+  private boolean bucketStarted;
+
+  CommandPrerequisites(Shell shell, ReplicaProcesses replicas, SourceCheckout checkout) {
+    this.shell = shell;
+    this.replicas = replicas;
+    this.checkout = checkout;
+  }
+
+  /** Prepares for a command, and returns it with example values replaced by real ones. */
+  String establish(String command) throws IOException {
+    if (command.contains("admin effects")) {
+      if (deadLetters == null) {
+        deadLetters = new DeadLetterFixture(shell);
+      }
+      return command.replace("4711.0", deadLetters.create());
+    }
+    writeFiles(command);
+    prepareGroup(command);
+    if (command.contains("--commands Puts")) {
+      shell.write("Puts.java", DocumentationFiles.codeBlock("docs/results.md", "class Puts"));
+      shell.run(
+          "\"$JAVA_HOME/bin/javac\" -proc:none -d classes -cp '"
+              + DocumentationFiles.ROOT
+              + "/cli/target/quorate/lib/*' Puts.java");
+    }
+    if (command.contains("s3 probe") && !bucketStarted) {
+      shell.start("./quorate s3 serve --port 9000").awaitOutput("ready");
+      bucketStarted = true;
+    }
+    return command;
+  }
+
+  private void writeFiles(String command) throws IOException {
+    if (command.contains("--config F")) {
+      shell.write("F", DocumentationFiles.read("samples/conf/raft-3.conf"));
+    } else if (command.contains("--config s3.conf")) {
+      shell.write(
+          "s3.conf", "quorate { group = orders, backend = s3, s3 { store = folder, folder = b } }");
+    } else if (command.contains("--config accounts.conf")) {
+      shell.write("accounts.conf", DocumentationFiles.codeBlock(OPERATING, "group = accounts"));
+    } else if (command.contains("--config shop.conf") && !exists("shop.conf")) {
+      writeAccessFiles();
+    } else if (command.contains("--scenario lesson.txt")) {
+      shell.write("lesson.txt", DocumentationFiles.codeBlock("docs/lab.md", "# title:"));
+    } else if (command.contains("--scenario quorate-sim-")) {
+      String written =
+          ReplicaProcesses.option(command, "--scenario"); // A failed seed would write it.
+      shell.write(written, DocumentationFiles.read("samples/scenarios/normal.txt"));
+    } else if (command.matches("mvn (.*exec:java.*|package|test)")) {
+      writeAccountsProject(command.equals("mvn test"));
+    }
+  }
+
+  private void prepareGroup(String command) throws IOException {
+    if (command.contains("admin restore")) {
+      replicas.ensureRunning("samples/conf/raft-3.conf");
+      shell.run(DocumentationFiles.codeBlock("docs/operating/backup.md", "admin backup"));
+      replicas.stop();
+    } else if (command.contains("--machine")) {
+      replicas.stop();
+    } else if (command.contains("recover --")) {
+      replicas.ensureRunning(ReplicaProcesses.option(command, "--config"));
+      replicas.stop();
+      shell.run("rm -r data/orders/n3");
+    } else if (command.contains("admin remove n4")) {
+      replicas.ensureRunning("F");
+      replicas.serve("./quorate serve --config F --node n4 --join 10.0.0.4:7101");
+      shell.run("./quorate admin add n4=10.0.0.4:7101 --config F");
+    } else if (command.contains("admin move n3")) {
+      replicas.ensureRunning("F");
+      replicas.stop("n3");
+      replicas.serve("./quorate serve --config F --node n3 --join 10.0.0.9:7101");
+    } else if (NEEDS_GROUP.matcher(command).matches() || command.contains("--join")) {
+      if (!command.contains("s3.conf")) {
+        replicas.ensureRunning(ReplicaProcesses.option(command, "--config"));
+      }
+    }
+  }
+
+  private void writeAccessFiles() throws IOException {
+    String hash = shell.run(DocumentationFiles.codeBlock(SECURITY, "openssl req"));
+    String orders = DocumentationFiles.codeBlock(SECURITY, "tokens {");
+    shell.write(
+        "orders.conf",
+        orders.replaceAll("\\p{XDigit}{64}", hash.replaceAll("(?s).*(\\p{XDigit}{64}).*", "$1")));
+    String client = orders.substring(0, orders.indexOf("  tls {"));
+    shell.write("shop.conf", client + "tls.authority = tls/authority.pem }");
+    shell.write(
+        "ann.conf",
+        client
+            + "tls { certificate = tls/ann.pem, key = tls/ann.key, authority = tls/authority.pem }"
+            + " }");
+    replicas.ensureRunning("orders.conf");
+  }
+
+  private void writeAccountsProject(boolean withTest) throws IOException {
+    checkout.build(SourceCheckout.INSTALL);
+    String pom = DocumentationFiles.codeBlock(DocumentationFiles.GETTING_STARTED, "<project");
+    if (withTest) {
+      int end = pom.lastIndexOf("</dependencies>");
+      pom =
+          pom.substring(0, end)
+              + DocumentationFiles.codeBlock(TESTING, "quorate-testkit")
+              + "</dependencies>"
+              + DocumentationFiles.codeBlock(TESTING, "<build>")
+              + "</project>";
+      shell.write(
+          "src/test/java/AccountsTest.java",
+          DocumentationFiles.codeBlock(TESTING, "class AccountsTest"));
+    }
+    shell.write("pom.xml", pom);
+    shell.write(
+        "src/main/java/Accounts.java",
+        DocumentationFiles.codeBlock(DocumentationFiles.GETTING_STARTED, "class Accounts"));
+  }
+
+  private boolean exists(String file) {
+    return Files.exists(shell.directory().resolve(file));
+  }
+
+  @Override
+  public void close() {
+    if (deadLetters != null) {
+      deadLetters.close();
+    }
+  }
+}

@@ -1,0 +1,108 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.it.docs.Shell.Job;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Follows one section of a document as a reader would: in order, in one directory. */
+final class DocumentSectionRunner implements AutoCloseable {
+  private static final int SIGTERM_STATUS = 143;
+
+  /** Commands that may exit with status 1, by prefix, and the text that they must then print. */
+  private static final Map<String, String> MAY_FAIL =
+      Map.of(
+          "./quorate admin check", "NODE", // A busy machine is reported as too slow.
+          "./quorate admin transfer --config shop.conf", "shop may not operate",
+          "./quorate sim --without last-term", "Without the rule");
+
+  private final Shell shell;
+  private final SourceCheckout checkout;
+  private final ReplicaProcesses replicas;
+  private final CommandPrerequisites preconditions;
+  private final Set<String> alreadyRun;
+  private final List<Job> servers = new ArrayList<>();
+
+  /**
+   * Creates a walkthrough.
+   *
+   * @param alreadyRun is shared by all sections, so that a repeated long command runs once
+   */
+  DocumentSectionRunner(Shell shell, SourceCheckout checkout, Set<String> alreadyRun) {
+    this.shell = shell;
+    this.checkout = checkout;
+    this.alreadyRun = alreadyRun;
+    replicas = new ReplicaProcesses(shell);
+    preconditions = new CommandPrerequisites(shell, replicas, checkout);
+  }
+
+  /** Runs the commands, then stops the servers that they started. */
+  void follow(List<String> commands) throws IOException {
+    for (String command : commands) {
+      run(CommandOverrides.apply(preconditions.establish(command)));
+    }
+    replicas.stop();
+    servers.forEach(job -> assertThat(job.terminate()).as("%s", job).isIn(0, SIGTERM_STATUS));
+  }
+
+  private void run(String line) throws IOException {
+    if (line.equals(SourceCheckout.INSTALL)) {
+      checkout.build(line);
+    } else if (line.startsWith("mvn ")) {
+      runMaven(line);
+    } else if (line.startsWith("./quorate serve ") && !line.contains("--print-config")) {
+      replicas.serve(line);
+    } else if (line.matches("\\./quorate (s3 serve|lab)\\b.*")) {
+      Job server = shell.start(line);
+      server.awaitOutput("ready");
+      servers.add(server);
+    } else if (!line.matches("\\./quorate (compare|bench)\\b.*") || alreadyRun.add(line)) {
+      runToEnd(line);
+    }
+    if (line.matches("\\./quorate admin (remove|replace) .*")) {
+      replicas.awaitRemoved(line.split(" ")[3]);
+    }
+  }
+
+  private void runMaven(String line) throws IOException {
+    if (!Files.exists(shell.directory().resolve("pom.xml"))) {
+      checkout.build(line);
+    } else if (line.contains("exec:java")) {
+      assertThat(checkout.maven(shell, line)).contains("ann has -200, ben 200");
+      assertThat(checkout.maven(shell, line)).contains("ann has -400, ben 400");
+    } else if (line.equals("mvn test")) {
+      assertThat(checkout.maven(shell, line)).containsPattern("Tests run: [1-9]");
+    } else {
+      checkout.maven(shell, line);
+    }
+  }
+
+  private void runToEnd(String line) throws IOException {
+    Job job = shell.start(line);
+    int status = job.awaitExit();
+    String output = job.output();
+    boolean failedAsDocumented =
+        status == 1
+            && MAY_FAIL.entrySet().stream()
+                .anyMatch(
+                    each -> line.startsWith(each.getKey()) && output.contains(each.getValue()));
+    assertThat(status == 0 || failedAsDocumented).as("exit status %s of %s", status, job).isTrue();
+    assertThat(output)
+        .as("output of %s", line)
+        .isNotBlank()
+        .doesNotContain("NoClassDefFoundError", "ClassNotFoundException");
+  }
+
+  @Override
+  public void close() {
+    preconditions.close();
+    shell.close();
+  }
+}

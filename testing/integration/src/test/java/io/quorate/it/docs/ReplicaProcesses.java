@@ -1,0 +1,90 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.docs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.it.docs.Shell.Job;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The {@code quorate serve} processes of one group. */
+final class ReplicaProcesses {
+  private static final Pattern MEMBER = Pattern.compile("(n\\d+) = \"");
+
+  private final Shell shell;
+  private final Map<String, Job> running = new TreeMap<>();
+
+  ReplicaProcesses(Shell shell) {
+    this.shell = shell;
+  }
+
+  /** Starts a replica without waiting for it, since it may need a majority to become ready. */
+  void serve(String line) throws IOException {
+    String node = option(line, "--node");
+    assertThat(running).as("replicas before %s", line).doesNotContainKey(node);
+    running.put(node, shell.start(line));
+  }
+
+  /** Starts the members of a configuration that are not running, and waits until all are ready. */
+  void ensureRunning(String config) throws IOException {
+    startMissing(
+        running.isEmpty() ? "./quorate serve --config " + config + " --node n1" : firstLine());
+  }
+
+  /** Waits until every replica is ready, then stops it and requires exit status 0. */
+  void stop() throws IOException {
+    if (running.isEmpty()) {
+      return;
+    }
+    startMissing(firstLine());
+    running.values().forEach(job -> job.awaitOutput("is ready"));
+    running.values().forEach(job -> job.process().destroy());
+    running.values().forEach(job -> assertThat(job.awaitExit()).as("%s", job).isZero());
+    running.clear();
+  }
+
+  /** Stops one replica. */
+  void stop(String node) {
+    Job job = running.remove(node);
+    assertThat(job.terminate()).as("%s", job).isZero();
+  }
+
+  /** Waits until a replica that was removed from the group has exited with status 0. */
+  void awaitRemoved(String node) {
+    Job job = running.get(node);
+    assertThat(job.awaitExit()).as("%s", job).isZero();
+  }
+
+  private String firstLine() {
+    return running.values().iterator().next().line();
+  }
+
+  /** Documents often show one replica. The others get the same options, except for its ports. */
+  private void startMissing(String example) throws IOException {
+    List<String> members = members(option(example, "--config"));
+    for (String node : members) {
+      if (!running.containsKey(node)) {
+        serve(example.replaceAll(" --(node |join |set http=)\\S+", "") + " --node " + node);
+      }
+    }
+    members.forEach(node -> running.get(node).awaitOutput("is ready"));
+  }
+
+  private List<String> members(String config) throws IOException {
+    String text = Files.readString(shell.directory().resolve(config)).replaceAll("#.*", "");
+    return MEMBER.matcher(text).results().map(member -> member.group(1)).toList();
+  }
+
+  /** Returns the value of an option that the command line must have. */
+  static String option(String line, String name) {
+    Matcher value = Pattern.compile(name + " (\\S+)").matcher(line);
+    assertThat(value.find()).as("%s has %s", line, name).isTrue();
+    return value.group(1);
+  }
+}

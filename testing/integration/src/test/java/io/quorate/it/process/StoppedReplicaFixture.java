@@ -1,0 +1,169 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvResult.Item;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * A stopped replica of a running three-process group. Tests can repeatedly corrupt and restore its
+ * files.
+ */
+final class StoppedReplicaFixture implements AutoCloseable {
+  static final String NODE = "n3";
+
+  private final Path directory;
+  private final ReplicaGroup group;
+  private final QuorateClient client;
+  private final List<Item> written;
+
+  private StoppedReplicaFixture(
+      Path directory, ReplicaGroup group, QuorateClient client, List<Item> written) {
+    this.directory = directory;
+    this.group = group;
+    this.client = client;
+    this.written = written;
+  }
+
+  /**
+   * Starts a group, writes some keys, and kills one replica.
+   *
+   * @param backend the backend's configuration, in HOCON
+   */
+  static StoppedReplicaFixture of(Path directory, String backend) throws IOException {
+    ReplicaGroup group = ReplicaGroup.start(directory, List.of("n1", "n2", NODE), backend);
+    QuorateClient client = group.connect();
+    try (KvClient store = KvClient.open(client.log()).join()) {
+      for (int i = 0; i < 500; i++) {
+        store.put("key-" + i, "x".repeat(200)).join();
+      }
+    }
+    List<Item> written = KvTestUtils.scanAll(client, "", ReadConsistency.LINEARIZABLE);
+    StoppedReplicaFixture victim = new StoppedReplicaFixture(directory, group, client, written);
+    group.awaitCaughtUp(client);
+    victim.kill();
+    copy(victim.files(), victim.backup());
+    return victim;
+  }
+
+  ReplicaGroup group() {
+    return group;
+  }
+
+  /** Returns the data directory of the replica. */
+  Path files() {
+    return group.data(NODE);
+  }
+
+  /** Returns the directory with an intact copy of the replica's files. */
+  Path backup() {
+    return directory.resolve("backup");
+  }
+
+  /** Kills the replica if it is running, and restores its files from the intact copy. */
+  void restore() throws IOException {
+    group.process(NODE).close();
+    delete(files());
+    copy(backup(), files());
+  }
+
+  /** Starts the replica, waits until it has caught up, and kills it. */
+  void restart() {
+    group.startMissing();
+    group.awaitCaughtUp(client);
+    kill();
+  }
+
+  private void kill() {
+    group.process(NODE).kill();
+    int unused = group.process(NODE).awaitExit();
+  }
+
+  /** Runs {@code quorate serve} in this process. The start is expected to fail. */
+  static CliResult serve(Path config, String node) {
+    return CliResult.run("serve", "--config", config.toString(), "--node", node);
+  }
+
+  /** Asserts exit status 2 and a one-line error that contains the given texts. */
+  static void assertRefused(CliResult command, String... words) {
+    assertThat(command.code()).as("%s", command).isEqualTo(2);
+    assertThat(command.out()).isEmpty();
+    List<String> errors =
+        command.err().lines().filter(line -> line.startsWith("quorate: ")).toList();
+    assertThat(errors).as("%s", command).hasSize(1);
+    assertThat(errors.get(0)).contains(words);
+    assertThat(command.err()).doesNotContain("\tat ").doesNotContain("Exception");
+  }
+
+  /** Asserts that the replica's log is intact and unchanged. */
+  void assertUntouched() {
+    assertThat(FileCorruptor.inspectionVerdict(files())).startsWith("sound");
+    assertThat(FileCorruptor.inspectionOutput(files()))
+        .isEqualTo(FileCorruptor.inspectionOutput(backup()));
+  }
+
+  /** Asserts that the group still has all written keys. */
+  void assertNothingLost() {
+    assertThat(KvTestUtils.scanAll(client, "", ReadConsistency.LINEARIZABLE)).isEqualTo(written);
+  }
+
+  /**
+   * Asserts that the replica restarts with all data. Then kills it and saves a new copy of its
+   * files.
+   */
+  void assertRecovers() throws IOException {
+    group.startMissing();
+    group.awaitCaughtUp(client);
+    try (QuorateClient alone = group.connectOnly(NODE)) {
+      assertThat(KvTestUtils.scanAll(alone, "", ReadConsistency.local(0))).isEqualTo(written);
+    }
+    assertNothingLost();
+    kill();
+    delete(backup());
+    copy(files(), backup());
+  }
+
+  @Override
+  public void close() {
+    client.close();
+    group.close();
+  }
+
+  static void copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to);
+    try (Stream<Path> paths = Files.walk(from)) {
+      for (Path path : paths.toList()) {
+        Path target = to.resolve(from.relativize(path).toString());
+        if (Files.isDirectory(path)) {
+          Files.createDirectories(target);
+        } else {
+          Files.copy(path, target);
+        }
+      }
+    }
+  }
+
+  static void delete(Path path) throws IOException {
+    if (!Files.exists(path)) {
+      return;
+    }
+    List<Path> paths = new ArrayList<>();
+    try (Stream<Path> all = Files.walk(path)) {
+      all.sorted(Comparator.reverseOrder()).forEach(paths::add);
+    }
+    for (Path each : paths) {
+      Files.delete(each);
+    }
+  }
+}

@@ -1,0 +1,212 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.api.Role;
+import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.oracle.RoleChangeEvent;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Causes repeated elections. Each round disrupts the leader, lets {@link
+ * ElectionMessageInterceptor} reorder the election, and brings the old leader back during or after
+ * it.
+ *
+ * <p>Rounds advance by protocol events, so they fit any protocol and any election timeout. Each
+ * storm uses its own random fault rates, because several similar rounds in a row are rare in a
+ * uniform mix.
+ */
+final class ElectionStormInjector implements World.Listener {
+  private static final long MILLI = 1_000_000;
+
+  /**
+   * The timeout for an awaited event, which may never occur if, for example, no quorum is
+   * reachable.
+   */
+  private static final long WAIT_NANOS_MAX = 800 * MILLI;
+
+  private static final long LONG_HOLD_NANOS_MAX = 5_000 * MILLI;
+
+  /**
+   * The probability of a restart. Restarts reset the adaptive election timeouts, which would
+   * otherwise grow and slow the storm down.
+   */
+  private static final double RESTART_RATE = 0.3;
+
+  private enum AwaitedEvent {
+    NONE,
+    MESSAGE,
+    ENTRIES,
+    NEW_LEADER,
+    END_OF_HOLD
+  }
+
+  private final World world;
+  private final SimCluster cluster;
+  private final SimRandom random;
+  private final LeaderDisruptor disruptions;
+  private final ElectionMessageInterceptor messages;
+  private final double shortTermRate;
+  private final double lagRate;
+  private final double gradualRate;
+
+  private AwaitedEvent awaited = AwaitedEvent.NONE;
+  private long signalsLeft;
+  private World.Action next = () -> {};
+  private World.@Nullable Timer timeout;
+  private boolean stopped;
+
+  ElectionStormInjector(World world, SimCluster cluster, SimRandom random, NodeRestarter restarts) {
+    this.world = world;
+    this.cluster = cluster;
+    this.random = random;
+    this.disruptions = new LeaderDisruptor(world, cluster, random);
+    this.messages =
+        new ElectionMessageInterceptor(
+            world, cluster, random, disruptions, restarts, this::onLongHold);
+    this.shortTermRate = random.pick(List.of(0.1, 0.5, 0.9));
+    this.lagRate = random.pick(List.of(0.0, 0.1, 0.5));
+    this.gradualRate = random.pick(List.of(0.0, 0.3, 0.9));
+  }
+
+  void start() {
+    world.subscribe(this);
+    cluster.network().intercept(messages);
+    await(AwaitedEvent.NONE, 0, 0, this::startRound);
+  }
+
+  /** Ends all disruptions and holds. */
+  void stop() {
+    if (!stopped) {
+      stopped = true;
+      world.unsubscribe(this);
+      cluster.network().intercept(null);
+      messages.stop();
+      disruptions.end();
+    }
+  }
+
+  private void startRound() {
+    disruptions.end();
+    SimNode leader = cluster.leader();
+    if (leader == null) {
+      await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::letLead);
+      return;
+    }
+    world.coverage().hit("storm.round");
+    if (random.chance(gradualRate)) {
+      List<SimNode> followers = new ArrayList<>(disruptions.others(leader));
+      await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
+    } else {
+      disruptions.disrupt(leader, random.pick(List.of(LeaderDisruptor.Kind.values())));
+      awaitElection(random.chance(0.85));
+    }
+  }
+
+  /**
+   * Cuts one link after each new entry, so that the followers' logs and commit slots all differ.
+   */
+  private void cutNextLink(SimNode leader, List<SimNode> followers) {
+    if (!followers.isEmpty()) {
+      disruptions.hide(leader, followers.remove(random.below(followers.size())));
+    }
+    if (followers.isEmpty()) {
+      awaitElection(random.chance(0.2)); // A long hold usually prevents the election.
+    } else {
+      await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
+    }
+  }
+
+  private void awaitElection(boolean withLongHold) {
+    messages.planRound(withLongHold);
+    await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::endRoundLate);
+  }
+
+  /** Extends the round while a message is on a long hold. The hold has its own timeout. */
+  private void onLongHold(boolean active) {
+    if (active) {
+      await(AwaitedEvent.END_OF_HOLD, 1, LONG_HOLD_NANOS_MAX, this::endRoundLate);
+    } else {
+      signal(AwaitedEvent.END_OF_HOLD);
+    }
+  }
+
+  /** Delays the end of the round, so that the old leader misses the new leader's first steps. */
+  private void endRoundLate() {
+    messages.cancelLongHold();
+    await(AwaitedEvent.MESSAGE, random.logBetween(1, 60), 100 * MILLI, this::endRound);
+  }
+
+  private void endRound() {
+    disruptions.end();
+    letLead();
+  }
+
+  /**
+   * Lets the new leader run until the next round. A short term leaves the replicas with different
+   * commit slots.
+   */
+  private void letLead() {
+    SimNode node = random.pick(cluster.nodes());
+    if (random.chance(lagRate) && !node.isLeader()) {
+      disruptions.isolate(node);
+    }
+    if (random.chance(RESTART_RATE)) {
+      disruptions.restartFollowers();
+    }
+    if (random.chance(shortTermRate)) {
+      await(AwaitedEvent.MESSAGE, random.logBetween(1, 40), 100 * MILLI, this::startRound);
+    } else {
+      await(AwaitedEvent.NONE, 0, random.logBetween(20 * MILLI, 600 * MILLI), this::startRound);
+    }
+  }
+
+  @Override
+  public void told(TraceKind kind, String at, Object what) {
+    messages.told(kind, at, what);
+    if (kind == TraceKind.SEND) {
+      signal(AwaitedEvent.MESSAGE);
+      if (ElectionMessageInterceptor.bringsEntries(what)) {
+        signal(AwaitedEvent.ENTRIES);
+      }
+    } else if (what instanceof RoleChangeEvent event && event.change().role() == Role.LEADER) {
+      signal(AwaitedEvent.NEW_LEADER);
+    }
+  }
+
+  /**
+   * Replaces the current wait. Runs {@code then} after {@code count} signals, or at the timeout.
+   */
+  private void await(AwaitedEvent signal, long count, long timeoutNanos, World.Action then) {
+    awaited = signal;
+    signalsLeft = count;
+    next = then;
+    scheduleNext(timeoutNanos);
+  }
+
+  private void signal(AwaitedEvent signal) {
+    if (signal == awaited && --signalsLeft == 0) {
+      scheduleNext(0); // Let the replica finish its turn first.
+    }
+  }
+
+  private void scheduleNext(long delayNanos) {
+    if (timeout != null) {
+      timeout.cancel();
+    }
+    timeout =
+        world.after(
+            delayNanos,
+            () -> {
+              if (!stopped) {
+                next.run();
+              }
+            });
+  }
+}

@@ -1,0 +1,116 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.SmallFile;
+import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.sim.cluster.SimNode;
+import io.quorate.sim.world.SimRandom;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A second group with the same names and a random history, whose replicas connect to a replica
+ * under test. Each must be refused and must not change that replica's state. Only their handshakes
+ * are simulated, since no message may follow after a refusal.
+ */
+final class ForeignGroupInjector {
+  /** One data directory of the other group, and the replica that runs on it. */
+  private final class ForeignReplica implements SmallFile {
+    private final NodeId name;
+    private byte @Nullable [] content;
+    private Membership replica;
+
+    ForeignReplica(NodeId name) {
+      this.name = name;
+      this.replica = start();
+    }
+
+    Membership start() {
+      Membership started = Membership.read(this, name, names, random.nextLong());
+      started.begin(
+          () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
+      started.identify(identity);
+      return started;
+    }
+
+    @Override
+    public byte @Nullable [] read() {
+      return content;
+    }
+
+    @Override
+    public void replace(byte[] bytes) {
+      content = bytes;
+    }
+  }
+
+  private final List<NodeId> names;
+  private final SimRandom random;
+  private final GroupIdentity identity;
+  private final List<ForeignReplica> directories = new ArrayList<>();
+
+  ForeignGroupInjector(List<NodeId> names, SimRandom random) {
+    this.names = names;
+    this.random = random;
+    this.identity = GroupIdentity.of(random.nextLong());
+    names.forEach(name -> directories.add(new ForeignReplica(name)));
+    for (int steps = 1 + random.below(6); steps > 0; steps--) {
+      step(random.pick(directories));
+    }
+  }
+
+  /** Changes one replica at random, then performs its handshakes with the others. */
+  private void step(ForeignReplica changed) {
+    switch (random.below(3)) {
+      case 0 -> changed.replica = changed.start();
+      case 1 -> {
+        Membership.writeAfterLostDisk(changed, names, random.between(1, 1L << 31));
+        changed.replica = changed.start();
+      }
+      default -> {
+        List<NodeId> remaining = List.of(changed.name);
+        changed.replica.committed(random.between(1, 1L << 31), Configuration.ofVoters(remaining));
+      }
+    }
+    for (ForeignReplica other : directories) {
+      if (other != changed) {
+        String unused =
+            changed.replica.onOutboundHandshake(other.name, other.replica.greeting(changed.name));
+      }
+    }
+  }
+
+  /**
+   * Connects every foreign replica to the node, unless the node has no group id to check them
+   * against yet.
+   */
+  void connectTo(SimNode node, World world) {
+    Membership target = node.membership();
+    if (target == null || !target.identity().isKnown()) {
+      return;
+    }
+    for (ForeignReplica caller : directories) {
+      if (caller.name.equals(node.id())) {
+        continue;
+      }
+      byte @Nullable [] before = node.disk().members().read();
+      String refusal = target.onInboundHandshake(caller.name, caller.replica.greeting(node.id()));
+      world.coverage().hit("net.other group");
+      if (refusal == null) {
+        world.fail(node.id() + " accepts " + caller.name + " of another group");
+      } else if (!Arrays.equals(before, node.disk().members().read())) {
+        world.fail(
+            node.id() + " persists handshake data from " + caller.name + " of another group");
+      }
+    }
+  }
+}

@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.oracle;
+
+import io.quorate.core.log.DurableState;
+import io.quorate.core.port.Backend;
+import io.quorate.core.protocol.Effects;
+import io.quorate.core.protocol.Event;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.Seat;
+import java.util.function.Consumer;
+
+/** A backend that reports every protocol input and output to an observer. */
+public final class InstrumentedBackend extends ForwardingBackend {
+  private final CoreObserver observer;
+  private final Consumer<ReplicaCore> made;
+
+  /**
+   * Creates a backend that observes the cores of one incarnation of one replica.
+   *
+   * @param made receives the core when it is created
+   */
+  public InstrumentedBackend(Backend backend, CoreObserver observer, Consumer<ReplicaCore> made) {
+    super(backend);
+    this.observer = observer;
+    this.made = made;
+  }
+
+  @Override
+  public ReplicaCore core(Seat seat) {
+    ReplicaCore observed =
+        new ForwardingCore(backend.core(seat)) {
+          @Override
+          public void restore(DurableState state, Now now, Effects out) {
+            observer.restoring(state);
+            core.restore(state, now, new ProtocolOutputInterceptor(out, observer));
+            observer.stepped(core);
+          }
+
+          @Override
+          public void step(Event event, Now now, Effects out) {
+            observer.stepping(event);
+            core.step(event, now, new ProtocolOutputInterceptor(out, observer));
+            observer.stepped(core);
+          }
+        };
+    made.accept(observed);
+    return observed;
+  }
+}

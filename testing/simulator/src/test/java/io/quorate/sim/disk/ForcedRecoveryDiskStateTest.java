@@ -1,0 +1,142 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.peers.Membership;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.DurableWrite;
+import io.quorate.core.log.Entry;
+import io.quorate.core.log.EntryKind;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.LogHead;
+import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.Slab;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.MessageCodec;
+import io.quorate.core.port.SnapshotStore;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.Seat;
+import io.quorate.core.recovery.ForcedRecovery;
+import io.quorate.sim.world.CrashSwitch;
+import io.quorate.sim.world.SimRandom;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Test;
+
+/** Tests forced recovery from disk states that random simulations rarely reach. */
+class ForcedRecoveryDiskStateTest {
+  private static final NodeId SELF = NodeId.of("n1");
+  private static final List<NodeId> THREE = List.of(SELF, NodeId.of("n2"), NodeId.of("n3"));
+  private static final long NOW = 1_800_000_000;
+  private static final long FLOOR = NOW * RecoveryNumbering.PER_SECOND;
+
+  /** Implements only the method that the first release had. */
+  private static final Backend BACKEND =
+      new Backend() {
+        @Override
+        public String name() {
+          return "test";
+        }
+
+        @Override
+        public Alone alone(NodeId self, DurableState found) {
+          byte[] only = Configuration.ofVoters(List.of(self)).encode();
+          return new Alone(found.head().configure(found.head().epoch() + 1, only), new byte[1]);
+        }
+
+        @Override
+        public ReplicaCore core(Seat seat) {
+          throw new AssertionError("this test must not start a replica");
+        }
+
+        @Override
+        public MessageCodec codec() {
+          throw new AssertionError("this test must not start a replica");
+        }
+      };
+
+  private final SimDisk disk = new SimDisk();
+  private final SnapshotStore snapshots = new SimSnapshotStore(disk, new CrashSwitch());
+  private LogHead head = LogHead.behind(LogBase.EMPTY, null);
+
+  private LogStore log() {
+    return new SimLogStore(disk, new CrashSwitch(), new SimRandom(1), (write, discarded) -> {});
+  }
+
+  private Membership members() {
+    return Membership.read(disk.members(), SELF, THREE, 0);
+  }
+
+  private ForcedRecovery plan() throws Backend.CannotRecover {
+    return ForcedRecovery.plan(BACKEND, SELF, members(), log(), snapshots, NOW);
+  }
+
+  private void append(CommandKind kind, long session, boolean committed) {
+    Slab.Writer slab = new Slab.Writer(32);
+    slab.append(kind, session, 1, 0, new byte[0], 0, 0);
+    long slot = head.slot() + 1;
+    Entry entry = Entry.seal(slab.frame(), EntryKind.COMMANDS, slot, 1, slot, 1, slot, head.hash());
+    head = LogHead.of(entry);
+    long note = committed ? slot : 0;
+    log().write(List.of(new DurableWrite(slot, null, List.of(), 0, null, List.of(entry), note)));
+  }
+
+  private Entry entry(long slot) {
+    return Objects.requireNonNull(disk.entry(slot));
+  }
+
+  @Test
+  void onlySessionsOfUncommittedEntriesAreClosed() throws Backend.CannotRecover {
+    append(CommandKind.OPEN_SESSION, 0, true);
+    append(CommandKind.OPEN_SESSION, 0, true);
+    append(CommandKind.SESSION, 2, false);
+    append(CommandKind.OPEN_SESSION, 0, false);
+
+    plan().execute(1);
+
+    List<String> commands = new ArrayList<>();
+    for (Slab.Cursor cursor = new Slab.Cursor().reset(entry(5)); cursor.advance(); ) {
+      commands.add(cursor.kind() + " " + cursor.session());
+    }
+    assertThat(commands).containsExactly("CLOSE_SESSION 2", "CLOSE_SESSION 4");
+    assertThat(entry(5).firstIndex()).isEqualTo(FLOOR + 1);
+    assertThat(entry(6).firstIndex()).isEqualTo(FLOOR + 3);
+  }
+
+  @Test
+  void anInterruptedRecoveryCanBeRepeatedAndAFinishedOneCannot() throws Backend.CannotRecover {
+    append(CommandKind.PLAIN, 0, true);
+    members()
+        .forceSingleMember(head.configure(2, Configuration.ofVoters(List.of(SELF)).encode()), 1);
+
+    plan().execute(1);
+
+    assertThat(entry(2).firstIndex()).isEqualTo(FLOOR + 1);
+    assertThatThrownBy(this::plan).hasMessageContaining("is already the only member");
+  }
+
+  @Test // the replica died after it had received the snapshot
+  void aSnapshotThatIsAheadOfTheLogReplacesIt() throws Backend.CannotRecover {
+    append(CommandKind.PLAIN, 0, true);
+    ChainHash hash = new ChainHash(1, 2);
+    SnapshotRef received =
+        snapshots.save(
+            new SnapshotRef("later", 50, 2, hash, 70, 80, new byte[0], 0, new byte[0]), out -> {});
+
+    plan().execute(1);
+
+    assertThat(disk.base()).isEqualTo(received.base());
+    assertThat(entry(51).kind()).isEqualTo(EntryKind.CONFIGURATION);
+    assertThat(entry(51).firstIndex()).isEqualTo(FLOOR + 1);
+  }
+}

@@ -1,0 +1,66 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import io.grpc.Status;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serializes the writes to a gRPC stream without blocking. Any thread may call its methods. */
+public final class SerializingStreamWriter {
+  private static final Logger log = LoggerFactory.getLogger(SerializingStreamWriter.class);
+
+  private final Runnable write;
+  private final Consumer<Status> abort;
+  private final AtomicInteger requests = new AtomicInteger();
+  private final AtomicBoolean scheduled = new AtomicBoolean();
+
+  /** Creates a loop that runs {@code write}, and {@code abort} if that throws. */
+  public SerializingStreamWriter(Runnable write, Consumer<Status> abort) {
+    this.write = write;
+    this.abort = abort;
+  }
+
+  /**
+   * Schedules a drain on the event loop, unless the loop is null. Requests made before the drain
+   * runs are coalesced.
+   */
+  public void schedule(@Nullable Executor eventLoop) {
+    if (eventLoop != null && !scheduled.getAndSet(true)) {
+      eventLoop.execute(() -> {
+        scheduled.set(false);
+        drain();
+      });
+    }
+  }
+
+  /** Writes now. If another thread is writing, that thread writes once more instead. */
+  public void drain() {
+    if (requests.getAndIncrement() != 0) {
+      return;
+    }
+    int seen = 1;
+    do {
+      try {
+        write.run();
+      } catch (Throwable e) {
+        fail(e); // Rethrowing would leave the counter above 0, and the stream would hang silently.
+      }
+      seen = requests.addAndGet(-seen);
+    } while (seen != 0);
+  }
+
+  private void fail(Throwable thrown) {
+    log.error("failed to write to a stream", thrown);
+    try {
+      abort.accept(Status.INTERNAL.withDescription("cannot send: " + thrown));
+    } catch (RuntimeException e) {
+      log.debug("the stream had already ended", e);
+    }
+  }
+}
