@@ -2,6 +2,7 @@
 
 package io.quorate.disk;
 
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
@@ -10,12 +11,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A small file in a data directory that is replaced as a whole.
- *
- * @param sync whether each write is synced to disk before it returns
- */
-record AtomicFile(Path path, boolean sync) implements SmallFile {
+/** A small file in a data directory that is replaced as a whole. This class is thread-safe. */
+final class AtomicFile implements SmallFile {
+  private final Path path;
+  private final boolean sync;
+  private boolean closed;
+
+  /** If {@code sync} is true, each write is synced to disk before it returns. */
+  AtomicFile(Path path, boolean sync) {
+    this.path = path;
+    this.sync = sync;
+  }
+
   @Override
   public byte @Nullable [] read() {
     try {
@@ -26,7 +33,10 @@ record AtomicFile(Path path, boolean sync) implements SmallFile {
   }
 
   @Override
-  public void replace(byte[] bytes) {
+  public synchronized void replace(byte[] bytes) {
+    if (closed) {
+      throw new StorageFault("cannot write " + path + " because the data directory is closed");
+    }
     try {
       if (sync) {
         DurableFiles.replace(path, bytes);
@@ -38,5 +48,13 @@ record AtomicFile(Path path, boolean sync) implements SmallFile {
     } catch (IOException e) {
       throw DataDirectory.cannotUse(path, "write it", e);
     }
+  }
+
+  /**
+   * Waits for a write in progress and rejects later ones. A peer handshake can outlive its replica,
+   * and must not overwrite the file once a restarted replica owns the directory.
+   */
+  synchronized void close() {
+    closed = true;
   }
 }

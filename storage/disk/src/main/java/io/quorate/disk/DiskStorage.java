@@ -18,12 +18,18 @@ public final class DiskStorage implements AutoCloseable {
   private final DataDirectory directory;
   private final DurableLog log;
   private final DiskSnapshotStore snapshots;
+  private final AtomicFile members;
+  private final AtomicFile results;
   private boolean closed;
 
   private DiskStorage(DataDirectory directory, DurableLog log, DiskSnapshotStore snapshots) {
     this.directory = directory;
     this.log = log;
     this.snapshots = snapshots;
+    this.members = new AtomicFile(directory.members(), /* sync= */ true);
+    // The file is not synced. It is replaced every second and has a checksum, and losing it only
+    // weakens the replay check.
+    this.results = new AtomicFile(directory.results(), /* sync= */ false);
   }
 
   /**
@@ -98,9 +104,7 @@ public final class DiskStorage implements AutoCloseable {
 
   /** Returns the file that stores the hashes of the latest command results. */
   public SmallFile results() {
-    // The file is not synced. It is replaced every second and has a checksum, and losing it only
-    // weakens the replay check.
-    return new AtomicFile(directory.results(), /* sync= */ false);
+    return results;
   }
 
   /** Durably deletes the file returned by {@link #results}, if it exists. */
@@ -115,7 +119,7 @@ public final class DiskStorage implements AutoCloseable {
 
   /** Returns the file in which the replica stores the group's membership. */
   public SmallFile members() {
-    return new AtomicFile(directory.members(), /* sync= */ true);
+    return members;
   }
 
   /** Returns the store for the log and the hard state. */
@@ -127,7 +131,7 @@ public final class DiskStorage implements AutoCloseable {
     return snapshots;
   }
 
-  /** Closes both stores and unlocks the directory. Idempotent. */
+  /** Closes all files and unlocks the directory. Idempotent. */
   @Override
   public synchronized void close() {
     if (closed) {
@@ -138,6 +142,8 @@ public final class DiskStorage implements AutoCloseable {
       log.close();
     } finally {
       snapshots.close();
+      members.close();
+      results.close();
       directory.close();
     }
   }

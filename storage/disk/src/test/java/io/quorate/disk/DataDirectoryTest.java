@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore.StorageFault;
+import io.quorate.core.port.SmallFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -40,6 +41,22 @@ final class DataDirectoryTest {
     try (DataDirectory elsewhere =
         DataDirectory.open(tempDir.resolve("other"), DiskFixtures.GROUP, DiskFixtures.NODE)) {
       assertThat(elsewhere.identity().incarnation()).isNotEqualTo(incarnation);
+    }
+  }
+
+  @Test
+  void closedStorageCannotOverwriteFilesOfNextOwner() {
+    DiskStorage first = DiskFixtures.open(tempDir);
+    SmallFile members = first.members();
+    SmallFile results = first.results();
+    first.close();
+
+    try (DiskStorage second = DiskFixtures.open(tempDir)) {
+      second.members().replace(new byte[] {2});
+      assertThatThrownBy(() -> members.replace(new byte[] {1})).isInstanceOf(StorageFault.class);
+      assertThatThrownBy(() -> results.replace(new byte[] {1})).isInstanceOf(StorageFault.class);
+      assertThat(second.members().read()).containsExactly(2);
+      assertThat(second.results().read()).isNull();
     }
   }
 
