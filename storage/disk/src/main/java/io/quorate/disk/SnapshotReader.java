@@ -40,7 +40,8 @@ final class SnapshotReader extends BlockInputStream {
   protected byte @Nullable [] nextBlock() throws IOException {
     try {
       return readBlock();
-    } catch (IOException e) { // A bad sector causes a read error instead of a wrong checksum.
+    } catch (SnapshotFile.CorruptSnapshotException e) {
+      // Other read errors may be transient, and a snapshot that is marked as damaged gets deleted.
       onDamage.accept(e);
       throw e;
     }

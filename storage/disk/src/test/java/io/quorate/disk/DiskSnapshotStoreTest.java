@@ -223,6 +223,19 @@ final class DiskSnapshotStoreTest {
   }
 
   @Test
+  void readErrorDoesNotMarkSnapshotAsDamaged() throws IOException {
+    try (DiskStorage storage = open()) {
+      SnapshotStore store = storage.snapshots();
+      SnapshotRef saved = store.save(ref("a", 1, new byte[0]), out -> out.write(content(100)));
+      InputStream in = store.open(saved);
+      in.close();
+
+      assertThatThrownBy(in::readAllBytes).isInstanceOf(IOException.class);
+      assertThat(store.list()).containsExactly(saved);
+    }
+  }
+
+  @Test
   void readDetectsLaterCorruption() throws IOException {
     try (DiskStorage storage = open()) {
       byte[] content = content(2 * MEBIBYTE);
