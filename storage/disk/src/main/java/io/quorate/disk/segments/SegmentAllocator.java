@@ -18,6 +18,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,6 +62,11 @@ final class SegmentAllocator {
   private static final long FIRST_BYTES = 1 << 20;
   private static final String RESERVE = "reserve" + SPARE;
   private static final long RESERVE_BYTES = 256 << 10;
+
+  /** These are platform threads, because user code can occupy every virtual thread carrier. */
+  private static final Executor THREADS =
+      Executors.newCachedThreadPool(
+          Thread.ofPlatform().daemon().name("quorate-preallocate-", 0).factory());
 
   /** A preallocated file that can be used for a new segment. */
   private record SpareFile(Path path, long bytes) {}
@@ -296,9 +303,7 @@ final class SegmentAllocator {
     long due = Math.min(next.bytes(), 2 * used * next.bytes() / of); // file sizes fit in 31 bits
     if (next.written() < due) {
       FilePreallocation stepping = next;
-      step =
-          CompletableFuture.runAsync(
-              () -> advance(stepping, due), task -> Thread.ofVirtual().start(task));
+      step = CompletableFuture.runAsync(() -> advance(stepping, due), THREADS);
     }
   }
 
