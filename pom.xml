@@ -87,8 +87,6 @@
     <errorprone-annotations.version>2.52.0</errorprone-annotations.version>
     <google-java-format.version>2.0.0</google-java-format.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The last version with Linux executables on Maven Central. Its output works with newer gRPC. -->
-    <grpc-generator.version>1.83.1</grpc-generator.version>
     <guava.version>33.8.0-jre</guava.version>
     <guice.version>7.0.0</guice.version>
     <h2.version>2.5.252</h2.version>
@@ -102,6 +100,7 @@
     <junit.version>6.1.3</junit.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <netty.version>4.1.141.Final</netty.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.69.0</opentelemetry.version>
     <picocli.version>4.7.7</picocli.version>
@@ -111,6 +110,11 @@
     <rocksdb.version>11.8.1</rocksdb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <teavm.version>0.15.0</teavm.version>
+
+    <!-- The oldest supported runtimes. The code generators use these versions, because generated
+         code must not be newer than the runtime, which the application's framework often selects. -->
+    <grpc.minimum.version>1.79.0</grpc.minimum.version>
+    <protobuf.minimum.version>4.31.1</protobuf.minimum.version>
 
     <!-- Test settings: tags, logging and memory -->
     <test.groups/>
@@ -256,6 +260,13 @@
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
         <version>${grpc.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -599,7 +610,7 @@
           <!-- The last major version that supports Maven 3.8; version 4 requires 3.9. -->
           <version>3.10.3</version>
           <configuration>
-            <protoc>${protobuf.version}</protoc>
+            <protoc>${protobuf.minimum.version}</protoc>
           </configuration>
         </plugin>
       </plugins>

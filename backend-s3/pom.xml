@@ -33,6 +33,20 @@
       <groupId>com.google.protobuf</groupId>
       <artifactId>protobuf-java</artifactId>
     </dependency>
+    <!-- The SDK's Netty version lacks security fixes. These modules and their dependencies replace it
+         in applications too. They must precede the SDK, because Maven prefers the first declaration. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec-http2</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-resolver</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
     <!-- The HTTP client is chosen explicitly, or the SDK would pick any on the class path.
          Netty needs no thread per request and does not retry after a lost connection. -->
     <dependency>

@@ -5,14 +5,13 @@ package io.quorate.grpc;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
-import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
-import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollSocketChannel;
-import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioEventLoopGroup;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioSocketChannel;
 import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
@@ -44,14 +43,16 @@ public final class EventLoops {
   private final Class<? extends Channel> channelType;
   private final Class<? extends ServerChannel> serverChannelType;
 
+  @SuppressWarnings(
+      "deprecation") // The replacements need Netty 4.2, which gRPC has only since 1.83.
   private EventLoops(int threads) {
     DefaultThreadFactory factory = new DefaultThreadFactory("quorate-grpc", true);
     if (Epoll.isAvailable()) {
-      group = new MultiThreadIoEventLoopGroup(threads, factory, EpollIoHandler.newFactory());
+      group = new EpollEventLoopGroup(threads, factory);
       channelType = EpollSocketChannel.class;
       serverChannelType = EpollServerSocketChannel.class;
     } else {
-      group = new MultiThreadIoEventLoopGroup(threads, factory, NioIoHandler.newFactory());
+      group = new NioEventLoopGroup(threads, factory);
       channelType = NioSocketChannel.class;
       serverChannelType = NioServerSocketChannel.class;
     }
