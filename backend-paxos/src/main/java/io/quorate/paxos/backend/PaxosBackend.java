@@ -17,7 +17,7 @@ import io.quorate.paxos.protocol.PaxosReplica;
 import io.quorate.paxos.protocol.log.HardState;
 import java.util.List;
 
-/** The Paxos backend, which creates replicas with the same settings. Thread-safe. */
+/** The Paxos backend. All replicas that it creates share one {@code PaxosConfig}. Thread-safe. */
 public final class PaxosBackend implements Backend {
   private final PaxosConfig config;
   private final MessageCodec codec = new PaxosCodec();
@@ -80,8 +80,8 @@ public final class PaxosBackend implements Backend {
   }
 
   /**
-   * Forces a single-member group, as if this replica had won a new ballot with only its own
-   * promise.
+   * Returns the state that makes this replica the only member of its group, as if it had won a new
+   * ballot with only its own promise.
    */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {

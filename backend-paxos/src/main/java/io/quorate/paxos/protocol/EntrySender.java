@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EntrySender {
   /**
-   * A request that is waiting for a disk read.
+   * A fetch or repair request that is waiting for entries to be read from disk.
    *
    * @param damaged true for a repair request, which is answered regardless of the ballot
    * @param commit the commit slot when the read began
@@ -113,7 +113,8 @@ final class EntrySender {
     loads
         .values()
         .removeIf(
-            each -> each.by.equals(pending.by) && each.damaged == pending.damaged); // superseded
+            // The new request supersedes an earlier one.
+            each -> each.by.equals(pending.by) && each.damaged == pending.damaged);
     lastLoadId++;
     loads.put(lastLoadId, pending);
     out.load(lastLoadId, from, through, config.pipeline().acceptBytesMax());

@@ -69,7 +69,9 @@ final class Leader implements LeaderProtocol {
         config.timing().heartbeatInterval().toNanos(),
         config.timing().electionTimeoutMax().toNanos(),
         config.leaseNanos(),
-        0, // Paxos heartbeats cannot announce an idle pause.
+        // Paxos heartbeats have no field for an extra delay, so an idle group keeps the normal
+        // interval.
+        0,
         config.pipeline().batchesInFlightMax(),
         config.pipeline().uncommittedBytesMax());
   }
@@ -84,7 +86,10 @@ final class Leader implements LeaderProtocol {
     advanceCommit(now, out);
   }
 
-  /** Tracks every acceptor that belongs to the group or may still be needed. */
+  /**
+   * Updates the set of tracked acceptors to include the members of every configuration that may
+   * still decide a slot.
+   */
   private void updatePeers(Now now) {
     peers.update(log.activeConfigurations().widest(), node -> new AcceptorProgress(node, now));
   }

@@ -55,7 +55,8 @@ final class Learner {
   }
 
   /**
-   * Advances the commit slot towards {@code commit}, as far as the log was accepted in this ballot.
+   * Advances the commit slot towards {@code commit}, but not past the last slot that this replica
+   * accepted in the given ballot.
    */
   void learn(long inBallot, long commit, Effects out) {
     long known = Math.min(commit, log.through(inBallot));
@@ -93,7 +94,10 @@ final class Learner {
     out.send(new Outgoing(leader, new Fetch(ballot, fetchFromSlot, expected)));
   }
 
-  /** Continues a catch-up in progress once the requested entries have been accepted. */
+  /**
+   * Fetches the next missing entries once those requested earlier have been accepted, if this
+   * replica is still catching up.
+   */
   void onAccepted(NodeId leader, Now now, Effects out) {
     if (fetchFromSlot == 0 || ballot != log.promised() || log.through(ballot) < fetchFromSlot) {
       return;

@@ -53,7 +53,7 @@ import org.jspecify.annotations.Nullable;
  * each message to its role. A step ends with at most one write. Messages that depend on the write
  * are sent only once it is durable.
  *
- * <p>Invariant: a {@link Leader} exists exactly while the replica leads the promised ballot.
+ * <p>Invariant: a {@link Leader} exists if and only if the replica leads the promised ballot.
  */
 public final class PaxosReplica implements ReplicaCore {
   /** Maximum number of decided slots by which a proposer may lag and still get a promise. */
@@ -283,9 +283,9 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   /**
-   * Phase 1b. An acceptor in contact with the leader rejects the request, because the proposer may
-   * be the only replica that has lost contact. It also rejects a proposer that lags far behind or
-   * would need a snapshot to catch up.
+   * Handles a Prepare request (phase 1b). An acceptor in contact with the leader rejects the
+   * request, because the proposer may be the only replica that has lost contact. It also rejects a
+   * proposer that lags far behind or would need a snapshot to catch up.
    */
   private void onPrepare(NodeId from, Prepare request, Now now, Effects out) {
     String refusal = rejectionReason(from, request, now);
@@ -355,7 +355,8 @@ public final class PaxosReplica implements ReplicaCore {
         sender.propose(peer, request, now, out);
       }
     } else if (from.equals(log.promisedTo()) && state.isIntact()) {
-      // After lost writes, the log may not be the one that the promise described.
+      // If the disk has lost writes, the log may no longer contain the entries that this acceptor
+      // reported in its promise.
       sender.sendAccepted(from, request, out);
     }
   }

@@ -36,8 +36,8 @@ import org.jspecify.annotations.Nullable;
  * The proposer role in phase 1. When the election timeout expires, it collects promises for a new
  * ballot, learns the previously accepted values, and writes the values it will propose to its log.
  *
- * <p>It promises its own ballot last, together with that log, so an isolated proposer never raises
- * its promised ballot.
+ * <p>The proposer promises its own ballot only after the other acceptors have, in the same write as
+ * those values, so an isolated proposer never raises its promised ballot.
  */
 final class Proposer {
   /**
@@ -145,7 +145,8 @@ final class Proposer {
   void restartTimer(Now now) {
     long wait = random.nextLong(timeout.minNanos(now), timeout.maxNanos(now));
     boolean unhealthy =
-        state.diskFull() || !log.faulty().isEmpty(); // let a healthy replica go first
+        // An unhealthy replica waits longer, so that a healthy one is elected first.
+        state.diskFull() || !log.faulty().isEmpty();
     long longer = unhealthy ? 2 * timeout.maxNanos(now) : 0;
     int doublings = Math.clamp(Math.max(unanswered, attempts) - 1, 0, BACK_OFF_MAX);
     deadlineNanos = now.monotonicNanos() + longer + (wait << doublings);
@@ -368,8 +369,8 @@ final class Proposer {
       out.trace(new Trace.Ignored(from, promise.name(), "reply to an earlier attempt"));
       return;
     }
-    // Keep the acceptor's first promise. A FetchResponse in flight may predate the commit slot of a
-    // later promise, but not that of the first.
+    // Keep only the acceptor's first promise. A repeated promise may report a higher commit slot,
+    // which would wrongly mark the entries of a FetchResponse that is still in flight as decided.
     current.promises.putIfAbsent(from, promise);
     selectValues(current, now, out);
   }

@@ -24,7 +24,7 @@ final class SoftState extends VolatileState {
     return intact ? role : Role.RECOVERING;
   }
 
-  /** Returns the paper's name for the role. */
+  /** Returns the name that the Paxos paper uses for this replica's current role. */
   String phase() {
     return switch (role()) {
       case LEADER -> "leader";

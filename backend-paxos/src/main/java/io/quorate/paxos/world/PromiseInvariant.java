@@ -65,7 +65,8 @@ final class PromiseInvariant implements ProtocolInvariant {
     switch (message) {
       case Promise promise -> {
         SentPromise given = new SentPromise(from, to, promise);
-        // Sending an identical promise makes the forgotten promise valid again.
+        // If the acceptor sends an identical promise again, the earlier one no longer counts as
+        // forgotten.
         forgotten.remove(given);
         open.computeIfAbsent(from, acceptor -> new ArrayList<>()).add(given);
       }
@@ -75,8 +76,8 @@ final class PromiseInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Checks for forgotten promises. It uses the durable ballot, because a promise and an older reply
-   * may be sent in that order after the same write.
+   * Checks whether the acceptor has forgotten a promise. The check uses the persisted ballot,
+   * because one write can release a promise followed by a reply for an older ballot.
    */
   @Override
   public void onPromise(

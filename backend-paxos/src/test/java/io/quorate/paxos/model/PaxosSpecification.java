@@ -199,7 +199,8 @@ final class PaxosSpecification {
       AcceptedValue before = self.accepted.get(slot);
       boolean same = before != null && before.in == value.in && before.entry.equals(value.entry);
       boolean isProposed = value.in == self.promised && value.entry.isPrefixOf(proposed);
-      // Linking a buffered entry also accepts all earlier entries in its ballot.
+      // Appending an out-of-order entry to the log implicitly accepts all earlier entries in the
+      // same ballot.
       boolean isImplied =
           self.accepted.tailMap(slot + 1).values().stream()
               .anyMatch(later -> later.in == value.in && value.entry.isPrefixOf(later.entry));

@@ -163,7 +163,10 @@ final class PaxosMutants {
         "");
   }
 
-  /** An acceptor promises a ballot just after a restart. */
+  /**
+   * An acceptor promises a new ballot immediately after a restart, although a lease that it granted
+   * may still be valid.
+   */
   static SourceMutant leaseForgotten() {
     return mutant(
         "forget a granted lease on restart (rule: Wait for lease expiry before promising)",
@@ -191,7 +194,10 @@ final class PaxosMutants {
         "return 0;");
   }
 
-  /** The only replica that can lead keeps requesting a ballot that is already promised. */
+  /**
+   * The only replica that can become leader never raises its ballot above one that is already
+   * promised, so no leader is elected.
+   */
   static SourceMutant rejectedBallotIgnored() {
     return mutant(
         "forget a ballot that was refused",
@@ -210,7 +216,10 @@ final class PaxosMutants {
         "applied, now");
   }
 
-  /** A proposer commits one acceptor's votes because another acceptor reports a higher commit. */
+  /**
+   * A proposer commits undecided entries fetched from one acceptor, because a different acceptor
+   * reported those slots as decided.
+   */
   static SourceMutant fetchedVotesLearned() {
     return mutant(
         "commit fetched votes (rule: Learn only what the sender knows to be decided)",
@@ -219,7 +228,10 @@ final class PaxosMutants {
         "commitOf(furthest(current))");
   }
 
-  /** A repeated promise raises the commit slot for entries that were sent before it. */
+  /**
+   * A proposer applies the higher commit slot of a repeated promise to entries that the acceptor
+   * sent earlier, when they were still undecided.
+   */
   static SourceMutant repeatedPromiseCounted() {
     return mutant(
         "replace a promise (rule: Learn only what the sender knows to be decided)",
@@ -228,7 +240,10 @@ final class PaxosMutants {
         "current.promises.put(from, promise);");
   }
 
-  /** A promise that was made before a disk was lost counts for a later attempt at its ballot. */
+  /**
+   * A proposer that retries a ballot counts a promise that the acceptor made before losing its
+   * disk.
+   */
   static SourceMutant stalePromiseCounted() {
     return SourceMutant.named(
             "count a stale promise (rule: Count a promise only for the attempt that asked for it)")
@@ -239,7 +254,9 @@ final class PaxosMutants {
             "Math.max(log.promised(), campaign == null ? 0 : highestRequested)");
   }
 
-  /** A recovering replica does not learn of a ballot whose attempt was abandoned. */
+  /**
+   * A proposer does not report the ballot of an abandoned phase 1 attempt to a recovering replica.
+   */
   static SourceMutant abandonedBallotNotReported() {
     return mutant(
         "hide an abandoned ballot (rule: Count a promise only for the attempt that asked for it)",
@@ -268,7 +285,10 @@ final class PaxosMutants {
             """);
   }
 
-  /** After lost writes, the stored renewals and commit marker are applied to replaced entries. */
+  /**
+   * After lost writes bring back overwritten entries, a replica still trusts its stored accepted
+   * prefixes and commit marker.
+   */
   static SourceMutant lostTruncationTrusted() {
     return mutant(
             "trust the log after a lost tail (rule: Distrust the log after lost writes)",
@@ -290,7 +310,10 @@ final class PaxosMutants {
         "entries.everCommitted()");
   }
 
-  /** After lost writes, an acceptor sends replaced entries to a proposer. */
+  /**
+   * After lost writes bring back overwritten entries, an acceptor sends those entries to a
+   * proposer.
+   */
   static SourceMutant replacedEntrySupplied() {
     return mutant(
         "answer a Fetch after a lost tail (rule: Distrust the log after lost writes)",
@@ -309,7 +332,10 @@ final class PaxosMutants {
         "Math.max(epochAt(slot), renewal == null");
   }
 
-  /** The ballot of a vote is forgotten before the commit marker is durable. */
+  /**
+   * An acceptor discards the ballot in which it accepted an entry before the commit marker that
+   * covers the entry is durable.
+   */
   static SourceMutant renewalDroppedAtCommit() {
     return mutant(
         "drop renewals at a commit (rule: Report every vote in the ballot that counted it)",
@@ -318,7 +344,10 @@ final class PaxosMutants {
         "entries.commitTo(slot); renewals.headMap(slot, true).clear();");
   }
 
-  /** A snapshot erases the ballots of the votes after it. */
+  /**
+   * Installing a snapshot discards the ballots in which the entries after the snapshot were
+   * accepted.
+   */
   static SourceMutant renewalDroppedAtSnapshot() {
     return mutant(
         "drop renewals at a snapshot (rule: Report every vote in the ballot that counted it)",
@@ -336,7 +365,10 @@ final class PaxosMutants {
         "if (false) {");
   }
 
-  /** A replica that has learned a later commit still follows a deposed leader. */
+  /**
+   * A replica still follows a deposed leader after learning of entries that were decided in a later
+   * ballot.
+   */
   static SourceMutant deposedLeaderFollowed() {
     return mutant(
         "follow a deposed leader (rule: Refuse leaders older than what was learned)",
@@ -354,7 +386,7 @@ final class PaxosMutants {
         "member.part().votes()");
   }
 
-  /** A promise counts for any attempt at its ballot. */
+  /** A proposer counts a promise that answers a different phase 1 attempt with the same ballot. */
   static SourceMutant attemptIgnored() {
     return mutant(
         "ignore the attempt (rule: Count a promise only for the attempt that asked for it)",
@@ -363,7 +395,10 @@ final class PaxosMutants {
         "false");
   }
 
-  /** Votes that were fetched for an earlier attempt are committed under a newer promise. */
+  /**
+   * A proposer commits undecided entries that it fetched in an earlier attempt, based on the commit
+   * slot in a newer promise.
+   */
   static SourceMutant earlierFetchLearned() {
     return mutant(
         "commit an old FetchResponse (rule: Learn only what the sender knows to be decided)",
@@ -372,7 +407,10 @@ final class PaxosMutants {
         "promise.commit()");
   }
 
-  /** A replica recovers from a lost disk after one answer from each member. */
+  /**
+   * A replica that has lost its disk completes recovery after querying each member only once
+   * instead of twice.
+   */
   static SourceMutant peersQueriedOnce() {
     return mutant(
         "ask each member once (rule: Ask twice after a lost disk)",
@@ -381,7 +419,10 @@ final class PaxosMutants {
         "pendingPeers.removeAll(answered);");
   }
 
-  /** A duplicate of a member's first answer counts as its second one. */
+  /**
+   * A duplicate of a member's reply to the first recovery request is counted as its reply to the
+   * second request.
+   */
   static SourceMutant duplicateResponseCounted() {
     return mutant(
         "count an answer twice (rule: Ask twice after a lost disk)",
@@ -399,7 +440,10 @@ final class PaxosMutants {
         "unanswered");
   }
 
-  /** A proposer never learns the hash to which it must link a no-op. */
+  /**
+   * A proposer does not load the preceding entry from disk, so it lacks the hash that it needs to
+   * append a no-op.
+   */
   static SourceMutant predecessorNotLoaded() {
     return mutant(
         "give up if an entry is only on disk", PROPOSER, "loadPredecessor(slot, out);", "");

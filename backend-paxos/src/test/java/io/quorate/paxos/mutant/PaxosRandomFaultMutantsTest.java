@@ -13,11 +13,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Random election storms find the bugs that need a rare message order. */
+/**
+ * Checks that simulations with frequent competing elections detect the mutants that fail only with
+ * a rare message order.
+ */
 @Tag("full")
 final class PaxosRandomFaultMutantsTest implements MutantSuite {
 
-  /** Election storms in a group of three. */
+  /** Simulates frequent competing elections in a three-node group. */
   static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -26,7 +29,7 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
     }
   }
 
-  /** Election storms in a group of five. */
+  /** Simulates frequent competing elections in a five-node group. */
   static final class FiveNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {

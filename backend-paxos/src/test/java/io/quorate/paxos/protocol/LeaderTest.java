@@ -97,7 +97,7 @@ public final class LeaderTest {
     ChangeRequest removal = new ChangeRequest(new MemberChange.Remove(N3), null, true);
     f.step(new Event.Admin(1, new AdminCommand.ChangeMembers(removal)));
 
-    // n2 has missed "a", and accepts each step of the change beyond that gap.
+    // n2 never received command "a", so it accepts each configuration entry out of order.
     for (int step = 0; step < 4; step++) {
       long last = f.persist().status().lastSlot();
       Long[] beyond = LongStream.rangeClosed(before + 2, last).boxed().toArray(Long[]::new);

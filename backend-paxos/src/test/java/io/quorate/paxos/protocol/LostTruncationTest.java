@@ -24,7 +24,10 @@ public final class LostTruncationTest {
     return new Heartbeat(3, 3, commit, 1, Long.MAX_VALUE, 0);
   }
 
-  /** Slot 2 of ballot 1 is replaced by a value of ballot 2, which ballot 3 proposes again. */
+  /**
+   * Returns an acceptor whose entry from ballot 1 at slot 2 was overwritten by a value from ballot
+   * 2, which ballot 3 proposed again.
+   */
   private static PaxosFixture afterTruncation() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
     return f.receive(N3, accept(3, 2, 1, 2)).persist();
@@ -48,7 +51,7 @@ public final class LostTruncationTest {
 
   @Test // Rule: Distrust the log after lost writes
   public void aReplacedEntryBelowTheCommitMarkerIsReplacedAgain() {
-    // The second start learns of the loss only from the hard state.
+    // After the second restart, only the hard state records that writes were lost.
     PaxosFixture f = afterCommit().revertLogTo(entries(1, 1)).start().persist().start();
 
     f.receive(N3, heartbeat(3));

@@ -23,7 +23,7 @@ import io.quorate.sim.fixture.CoreFixture;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/** Drives one Paxos replica, n1. */
+/** A test fixture that delivers inputs to a single Paxos replica, n1, and records its outputs. */
 final class PaxosFixture extends CoreFixture<PaxosFixture> {
 
   private PaxosConfig config = PaxosConfig.defaults();

@@ -16,7 +16,7 @@ import io.quorate.raft.protocol.RaftReplica;
 import io.quorate.raft.protocol.log.HardState;
 import java.util.List;
 
-/** The Raft backend, which creates replicas with the same settings. Thread-safe. */
+/** The Raft backend. All replicas that it creates share one {@code RaftConfig}. Thread-safe. */
 public final class RaftBackend implements Backend {
   private final RaftConfig config;
   private final MessageCodec codec = new RaftCodec();
@@ -68,7 +68,10 @@ public final class RaftBackend implements Backend {
     return alone(self, found, 0);
   }
 
-  /** Forces a single-member group, as if this replica had elected itself in a new term. */
+  /**
+   * Returns the state that makes this replica the only member of its group, as if it had elected
+   * itself in a new term.
+   */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     byte[] hardState = found.hardState();

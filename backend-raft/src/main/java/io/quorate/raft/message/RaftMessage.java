@@ -51,7 +51,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * The reply to {@link PreVote}. It does not bind the voter.
+   * The reply to {@link PreVote}. Granting a pre-vote does not oblige the sender to grant the real
+   * vote.
    *
    * @param forTerm the term for which the pre-vote was requested
    */
@@ -305,8 +306,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Requests the slot that a follower must apply before it serves the reads it has received so far
-   * (§8, dissertation §6.4).
+   * Asks the leader for the read index: the slot that the follower must apply before it serves its
+   * pending reads (§8, dissertation §6.4).
    */
   record ReadIndex(long term, long requestId) implements ToLeader {
     @Override
@@ -316,8 +317,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * The reply to {@link ReadIndex}, confirmed by a heartbeat round started after the request
-   * arrived.
+   * The reply to {@link ReadIndex}, sent once the leader has confirmed its leadership with a
+   * heartbeat round that started after the request arrived.
    */
   record ReadIndexReply(long term, long requestId, long slot) implements RaftMessage {
     @Override

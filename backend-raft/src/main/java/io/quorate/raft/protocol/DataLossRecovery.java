@@ -45,8 +45,8 @@ import java.util.TreeSet;
  */
 final class DataLossRecovery {
   /**
-   * Number of heartbeat intervals for which appends may be rejected before the leader is queried
-   * again.
+   * The number of heartbeat intervals for which this replica keeps rejecting appends before it
+   * resends its {@code RepairQuery} to the leader.
    */
   private static final int REQUERY_HEARTBEATS = 10;
 
@@ -132,7 +132,8 @@ final class DataLossRecovery {
    * Every election then needs the other voter, which has the leader's log.
    *
    * <p>A joint configuration need not be committed, because it includes all voters of the committed
-   * one before it. Its commit may need another recovering replica that waits for this one.
+   * one before it. Waiting for it could deadlock, because the commit may need another recovering
+   * replica that is itself waiting for this one.
    */
   private boolean awaitsCommit() {
     ConfigurationHistory configurations = log.configurations();
@@ -144,7 +145,9 @@ final class DataLossRecovery {
         && configurations.current().quorumHolds(voter -> !voter.equals(state.self()));
   }
 
-  /** Records the slot that this replica must reach, as reported by the leader. */
+  /**
+   * Records the leader's last slot. This replica must catch up to that slot before it votes again.
+   */
   void onGoal(NodeId from, RepairGoal response, Effects out) {
     if (state.headCertain() || response.nonce() != nonce || goalTerm == log.term()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
@@ -155,7 +158,10 @@ final class DataLossRecovery {
     agreed = 0;
   }
 
-  /** Handles a term report. If the term was higher, this replica has already entered it. */
+  /**
+   * Handles a peer's reply to a term query. If the peer's term was higher, this replica has already
+   * adopted it.
+   */
   void onTerm(NodeId from, TermReply response, Effects out) {
     // The round is the number of peers that had replied when the request was sent.
     long round = response.nonce() - nonce;

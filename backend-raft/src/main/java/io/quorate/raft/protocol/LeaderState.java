@@ -36,8 +36,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The rules for leaders in Figure 2 of the paper, for one term. {@link Replicator} sends the
- * entries, and {@link LeaderCoordinator} does everything that is not specific to Raft.
+ * Implements the rules for leaders in Figure 2 of the Raft paper. An instance lasts for one term.
+ * {@link Replicator} sends the entries, and {@link LeaderCoordinator} does everything that is not
+ * specific to Raft.
  *
  * <p>Invariants: the log only grows, and nothing is committed before an entry of this term is
  * (§5.4.2).
@@ -51,7 +52,10 @@ final class LeaderState implements LeaderProtocol {
   private final Replicator replicator;
   private final long firstSlotOfTerm;
 
-  /** The last slot that was traced as replicated but not committed. */
+  /**
+   * The last slot for which a trace event reported that it is stored on a majority but cannot be
+   * committed yet.
+   */
   private long uncounted;
 
   LeaderState(
@@ -234,8 +238,8 @@ final class LeaderState implements LeaderProtocol {
   }
 
   /**
-   * Discards the acknowledgements of a follower that has lost entries, and replies with the slot
-   * that it must reach.
+   * Discards the acknowledgements of a follower that has lost entries, and replies with the slot up
+   * to which it must catch up before it votes again.
    */
   private void onRepairQuery(Progress follower, RepairQuery query, Effects out) {
     follower.forgetMatch();
@@ -246,7 +250,10 @@ final class LeaderState implements LeaderProtocol {
     out.send(new Outgoing(follower.node(), new RepairGoal(log.term(), query.nonce(), log.last())));
   }
 
-  /** Resumes replication after a repair. A repaired configuration may name new followers. */
+  /**
+   * Resumes replication after a damaged entry was repaired. If it was a configuration entry, the
+   * set of followers may have changed.
+   */
   void onRepaired(Now now, Effects out) {
     replicator.follow(configuration(), now);
     replicator.replicate(now, out);

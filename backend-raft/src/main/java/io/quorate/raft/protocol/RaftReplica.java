@@ -65,7 +65,7 @@ import org.jspecify.annotations.Nullable;
  * input. A step ends with at most one write. Messages that depend on the write are sent only once
  * it is durable.
  *
- * <p>Invariants: a {@link LeaderState} exists exactly while the phase is {@code LEADER}. Handlers
+ * <p>Invariants: a {@link LeaderState} exists if and only if the phase is {@code LEADER}. Handlers
  * see only messages of the current term, except for pre-votes and term queries.
  */
 public final class RaftReplica implements ReplicaCore {

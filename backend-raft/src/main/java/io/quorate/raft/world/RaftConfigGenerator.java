@@ -6,7 +6,10 @@ import io.quorate.raft.RaftConfig;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 
-/** Generates valid but unusual configurations, because some bugs need tiny limits to appear. */
+/**
+ * Generates valid but unusual configurations, because some bugs appear only when limits are very
+ * small.
+ */
 public final class RaftConfigGenerator {
   private RaftConfigGenerator() {}
 

@@ -229,7 +229,10 @@ final class RaftSpecification {
     }
   }
 
-  /** Advances a follower's commit slot, within the prefix that matches the leader's log. */
+  /**
+   * Advances a follower's commit slot, which must stay within the prefix of its log that matches
+   * the leader's.
+   */
   void learnCommit(NodeId node, long slot) {
     Replica self = replica(node);
     ImmutableLog leaders = ledger.get(self.term);

@@ -191,7 +191,10 @@ final class RaftMutants {
             "new HardState(term, votedFor).encode()");
   }
 
-  /** Truncated entries that reappear after lost writes are treated as committed. */
+  /**
+   * Truncated entries that reappear because the disk lost later writes are wrongly treated as
+   * committed.
+   */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
             "trust the commit marker after a lost tail (rule: Distrust the metadata of a log that"
@@ -199,7 +202,10 @@ final class RaftMutants {
         .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 
-  /** The store reports a loss only until the next hard state is written. */
+  /**
+   * The commit marker of a log that lost its tail is trusted again after a second restart, because
+   * the store reports the loss only until the next hard state is written.
+   */
   static SourceMutant commitMarkerBelievedAfterRestart() {
     return SourceMutant.named(
             "trust the commit marker at the second start after a lost tail (rule: Distrust the"
@@ -284,7 +290,10 @@ final class RaftMutants {
         .replace("io.quorate.core.quorum.LeaderCoordinator", "rounds.forfeitLease();", "");
   }
 
-  /** The lease is only checked if the request for a vote itself raises the term. */
+  /**
+   * A voter checks the leader's lease only if the vote request raises its term, so it can vote
+   * while the lease is still valid.
+   */
   static SourceMutant voteDuringLease() {
     return SourceMutant.named("vote during a lease (rule: Grant no vote during a lease)")
         .replace(ELECTIONS, "} else if (leaseMayHold(request, now)) {", "} else if (false) {");
@@ -298,21 +307,30 @@ final class RaftMutants {
         .replace("io.quorate.core.quorum.HeartbeatAckTimes", "round > firstRound && ", "");
   }
 
-  /** A replica that has lost its disk confirms the reads of a deposed leader. */
+  /**
+   * A replica that has lost its disk acknowledges heartbeat rounds, which lets a deposed leader
+   * serve stale reads.
+   */
   static SourceMutant lostDiskEchoesRounds() {
     return SourceMutant.named(
             "echo a round after a lost disk (rule: Count no replica that may have lost its votes)")
         .replace(APPENDS, "log.votesLost() ? 0 : message.round()", "message.round()");
   }
 
-  /** A replica that has lost its disk commits the writes of a deposed leader. */
+  /**
+   * A replica that has lost its disk counts toward the commit quorum, which lets a deposed leader
+   * commit writes.
+   */
   static SourceMutant lostDiskCounted() {
     return SourceMutant.named(
             "commit with a lost disk (rule: Count no replica that may have lost its votes)")
         .replace(LEADERSHIP, "follower.countedMatch()", "follower.match()");
   }
 
-  /** Recovery ends while a member that was not asked can still be elected. */
+  /**
+   * Recovery completes too early, while a member that was not queried for its term can still be
+   * elected.
+   */
   static SourceMutant recoveredBeforeCommit() {
     return SourceMutant.named(
             "recover under an uncommitted configuration (rule: Ask the voters of a committed"
@@ -320,7 +338,10 @@ final class RaftMutants {
         .replace("io.quorate.raft.protocol.DataLossRecovery", "|| awaitsCommit()", "");
   }
 
-  /** Two recovering replicas wait for a commit that needs one of them. */
+  /**
+   * Two recovering replicas deadlock, because both wait for a joint configuration that cannot
+   * commit until one of them has recovered.
+   */
   static SourceMutant jointConfigurationAwaited() {
     return SourceMutant.named(
             "wait for a joint configuration (rule: Ask the voters of a committed configuration)")
@@ -330,7 +351,10 @@ final class RaftMutants {
             "false");
   }
 
-  /** One answer from each voter ends the recovery, so a term can be missed. */
+  /**
+   * A recovering replica queries each voter for its term only once, so it can miss a term in which
+   * it voted.
+   */
   static SourceMutant termsAskedOnce() {
     return SourceMutant.named("ask for terms once (rule: Ask twice after a lost disk)")
         .replace(
@@ -339,13 +363,16 @@ final class RaftMutants {
             "pendingPeers.removeAll(answered);");
   }
 
-  /** A duplicate of a voter's first answer counts as its second. */
+  /**
+   * A duplicate of a voter's reply to the first term query is counted as its reply to the second
+   * query.
+   */
   static SourceMutant repeatedTermReplyCounted() {
     return SourceMutant.named("count a repeated TermReply (rule: Ask twice after a lost disk)")
         .replace("io.quorate.raft.protocol.DataLossRecovery", "round == answered.size()", "true");
   }
 
-  /** A vote that was requested before the candidate lost its disk counts afterwards. */
+  /** A candidate counts a vote that it requested before it lost its disk. */
   static SourceMutant voteNonceIgnored() {
     return SourceMutant.named(
             "count a vote for an earlier start (rule: Count a vote only for the process that asked"

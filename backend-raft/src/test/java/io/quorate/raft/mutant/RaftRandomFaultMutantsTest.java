@@ -14,11 +14,14 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 
-/** Random faults find the bugs that need a rare message order or a second group. */
+/**
+ * Checks that random fault injection detects the mutants that fail only with a rare message order
+ * or with traffic from another group.
+ */
 @Tag("full")
 final class RaftRandomFaultMutantsTest implements MutantSuite {
 
-  /** Election storms in a group of three. */
+  /** Simulates frequent competing elections in a three-node group. */
   static final class ThreeNodeElectionStorm implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {
@@ -27,7 +30,7 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
     }
   }
 
-  /** Replicas of a second group connect to a group of three. */
+  /** Simulates replicas of a different group that try to connect to a three-node group. */
   static final class ForeignGroupSimulation implements LongFunction<@Nullable String> {
     @Override
     public @Nullable String apply(long seed) {

@@ -33,7 +33,10 @@ public final class CommitMarkerRestartTest {
     assertThat(other.status().lastSlot()).isEqualTo(3);
   }
 
-  /** A log that ends before the commit marker has lost its tail. */
+  /**
+   * If the log ends before the commit marker, entries have been lost, so the replica must start
+   * recovery.
+   */
   @Test
   public void missingCommittedEntriesTriggerRecovery() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).start();

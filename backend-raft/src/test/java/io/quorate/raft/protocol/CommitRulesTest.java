@@ -117,7 +117,7 @@ class CommitRulesTest {
     assertThat(leader.out().writes).allSatisfy(w -> assertThat(w.truncateFrom()).isZero());
   }
 
-  /** A group of four needs three durable copies. */
+  /** In a four-node group, an entry is committed only when it is durable on three nodes. */
   @Test
   void evenGroupsNeedMoreThanHalf() {
     RaftFixture leader = RaftFixture.ofGroup(4).start().lead().persist();

@@ -181,7 +181,10 @@ public class ElectionTest {
     assertThat(replica.deadlineInNanos()).isGreaterThan(Duration.ofMillis(149).toNanos());
   }
 
-  /** An old pre-candidate may be unable to reach a majority, so it must not block others. */
+  /**
+   * A pre-candidate loses its priority after a while, so that one that cannot reach a majority does
+   * not block other candidates.
+   */
   @Test
   void preCandidatePriorityExpires() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).start().tick().clearOutputs();
@@ -399,7 +402,10 @@ public class ElectionTest {
     replica.receive(N2, new PreVoteReply(0, 1, true)).assertIgnored("PreVoteReply");
   }
 
-  /** Dissertation §4.1: a candidate may belong to a configuration that this log lacks. */
+  /**
+   * Dissertation §4.1: a replica votes for an unknown candidate, which may have been added by a
+   * configuration that the replica has not received yet.
+   */
   @Test
   void aCandidateOfALaterConfigurationGetsVotes() {
     RaftFixture replica = RaftFixture.ofThree().start();

@@ -47,7 +47,10 @@ public class LeaseVoteTest {
     }
   }
 
-  /** The voter may have renewed the lease and stored the next term just before it crashed. */
+  /**
+   * A restarted voter must not vote immediately, because it may have extended the leader's lease
+   * and persisted the next term just before it crashed.
+   */
   @Test
   void noVoteDuringALeaseAfterARestartInTheCandidatesTerm() {
     RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2)).persist().crashAndStart();
@@ -64,7 +67,10 @@ public class LeaseVoteTest {
     assertThat(grants(voter, vote(2, 1, 1))).isFalse();
   }
 
-  /** The leader gave up its lease before it sent {@code TimeoutNow}. */
+  /**
+   * Voters need not wait for the lease to expire during a transfer, because the leader gives up its
+   * lease before it sends {@code TimeoutNow}.
+   */
   @Test
   void aTransferDoesNotWaitForTheLease() {
     RaftFixture voter = followerOfN2().receive(N3, new StaleTerm(2));

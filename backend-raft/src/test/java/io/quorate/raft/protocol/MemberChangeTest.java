@@ -41,7 +41,10 @@ public final class MemberChangeTest {
         .persist();
   }
 
-  /** A new leader does not yet know whether the previous change is committed (§4.1). */
+  /**
+   * A new leader makes no membership change until it has committed an entry of its term, because it
+   * does not yet know whether the previous change is committed (§4.1).
+   */
   @Test
   public void nothingChangesBeforeTheFirstEntryOfTheTermIsCommitted() {
     RaftFixture leader = follower(N1, N2, N3).lead().persist();

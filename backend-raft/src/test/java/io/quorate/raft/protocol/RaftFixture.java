@@ -33,7 +33,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Drives one Raft replica, n1. */
+/** A test fixture that delivers inputs to a single Raft replica, n1, and records its outputs. */
 final class RaftFixture extends CoreFixture<RaftFixture> {
 
   private RaftConfig config = RaftConfig.defaults();
@@ -107,7 +107,9 @@ final class RaftFixture extends CoreFixture<RaftFixture> {
     return this;
   }
 
-  /** Times out, gets the pre-votes, and asks for votes. */
+  /**
+   * Expires the election timer and grants the pre-votes, so that the replica becomes a candidate.
+   */
   RaftFixture campaign() {
     tick();
     if (config.safeguards().preVote()) {
@@ -190,7 +192,10 @@ final class RaftFixture extends CoreFixture<RaftFixture> {
     return new AppendReject(term, prevSlot, hintSlot, hintTerm, lastSlot, 0);
   }
 
-  /** Describes the given slots of a log with the given terms as faulty. */
+  /**
+   * Returns {@code FaultySlot} records for the given slots of a log whose entries have the given
+   * terms.
+   */
   static List<FaultySlot> faulty(long[] terms, long... slots) {
     List<Entry> all = entries(terms);
     List<FaultySlot> faulty = new ArrayList<>();

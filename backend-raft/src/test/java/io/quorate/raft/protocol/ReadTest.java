@@ -184,7 +184,10 @@ public class ReadTest {
     assertThat(leader.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
-  /** Dissertation §6.4.1: a lease starts when the heartbeat is sent, and serves reads locally. */
+  /**
+   * Dissertation §6.4.1: the leader serves reads locally until its lease expires. The lease is
+   * measured from when the heartbeat was sent.
+   */
   @Test
   void leaseServesAtOnceUntilItEnds() {
     RaftFixture leader =
@@ -218,8 +221,8 @@ public class ReadTest {
   }
 
   /**
-   * A follower measures staleness from the leader's last quorum confirmation, which heartbeats
-   * report.
+   * A follower measures its staleness from the last time that a quorum confirmed the leader. The
+   * leader includes that time in its heartbeats.
    */
   @Test
   void boundedReadsCountFromTheLeadersConfirmation() {
@@ -228,7 +231,8 @@ public class ReadTest {
     AppendEntries heartbeat = append(1, 2, 2, 1, 1);
     follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, List.of()));
     follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, List.of()));
-    // Both may have been delayed, and the echo of round 1 may be from before a restart.
+    // The follower cannot yet bound the age of either heartbeat: both may have been delayed, and
+    // round 1 may have been acknowledged before a restart.
     long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);
     follower.pass(15);
@@ -259,7 +263,10 @@ public class ReadTest {
     assertThat(leader.lastTo(N2, AppendEntries.class).quorumAgeNanos()).isLessThan(100_000_000L);
   }
 
-  /** A follower needs the echoed round to bound a heartbeat's age and serve bounded reads. */
+  /**
+   * Each heartbeat carries the last round that its receiver acknowledged. The follower uses that
+   * round to bound the heartbeat's age when it serves bounded-staleness reads.
+   */
   @Test
   void heartbeatsNameTheRoundThatEachFollowerEchoed() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().tick();

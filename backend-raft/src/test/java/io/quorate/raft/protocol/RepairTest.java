@@ -76,7 +76,10 @@ public class RepairTest {
     assertThat(replica.status().lastSlot()).isEqualTo(3);
   }
 
-  /** The configuration may have changed, so two of the three old voters could be a minority. */
+  /**
+   * A replica does not campaign while a configuration entry is corrupt. That entry may have added
+   * voters, so a majority of the old voters might no longer be a quorum.
+   */
   @Test
   public void doesNotCampaignWithCorruptConfiguration() {
     Configuration five =
@@ -200,7 +203,10 @@ public class RepairTest {
     assertThat(uncertain.lastTo(N2, FetchReply.class).absent()).isEmpty();
   }
 
-  /** A nack is binding for the term, so it is sent only after the term is durable. */
+  /**
+   * Reporting an entry as absent (a nack) is a promise not to accept it in this term, so the nack
+   * is sent only after the term is durable.
+   */
   @Test
   void nackWaitsForDurableTerm() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).start();
@@ -248,7 +254,8 @@ public class RepairTest {
   }
 
   /**
-   * n − q + 1 nacks prove that an entry was never committed. The leader discards it and steps down.
+   * With n voters and a quorum of q, n − q + 1 nacks prove that an entry was never committed. The
+   * leader discards it and steps down.
    */
   @Test
   void discardsEntryAfterNackQuorum() {
@@ -381,7 +388,10 @@ public class RepairTest {
     assertThat(leader.sentTo(N3, TimeoutNow.class)).hasSize(1);
   }
 
-  /** A single replica has no peer to repair from. */
+  /**
+   * The only replica of a group halts if an entry is corrupt, because it has no peer to fetch a
+   * copy from.
+   */
   @Test
   void aGroupOfOneHalts() {
     RaftFixture alone = RaftFixture.ofGroup(1).log(1, 1, 1).damaged(2).start();

@@ -82,7 +82,10 @@ class ReplicationTest {
     assertThat(follower.disk().open().recover(null, 1).head().slot()).isEqualTo(3);
   }
 
-  /** Paper §5.3: a request that ends before the follower's last entry is not a conflict. */
+  /**
+   * Paper §5.3: an AppendEntries request that ends before the follower's last entry does not
+   * truncate the later entries.
+   */
   @Test
   void shorterMessageTruncatesNothing() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1, 1).start();

@@ -127,7 +127,10 @@ public final class RestartTest {
     replica.receive(N2, new RepairGoal(1, query.nonce(), 9)).assertIgnored("RepairGoal");
   }
 
-  /** A recovery target from an earlier leader is invalid in the next term. */
+  /**
+   * If the leader changes during recovery, the replica discards the previous leader's last slot and
+   * queries the new leader.
+   */
   @Test
   void recoveryRestartsUnderNewLeader() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
@@ -139,7 +142,10 @@ public final class RestartTest {
     assertThat(replica.sentTo(N3, RepairQuery.class)).hasSize(1);
   }
 
-  /** A stale acknowledgement may reach the leader after the query, so the query is repeated. */
+  /**
+   * A recovering replica repeats its RepairQuery while appends keep failing, because an
+   * acknowledgement from before the data loss may have reached the leader after the first query.
+   */
   @Test
   void repeatsQueryWhileAppendsKeepFailing() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1).uncertainHead().start();
@@ -210,7 +216,8 @@ public final class RestartTest {
   }
 
   /**
-   * Before that commit, a joining member may be a voter in its own log and win with a lost vote.
+   * A replica that has lost its disk waits for a commit in the leader's term. Until then, a joining
+   * member may consider itself a voter and be elected with a vote that the replica has forgotten.
    */
   @Test
   void replicaWithoutItsDiskWaitsForACommitInTheLeadersTerm() {
@@ -253,7 +260,10 @@ public final class RestartTest {
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** The next heartbeat from n2 makes the replica repeat its TermQuery, which the voters answer. */
+  /**
+   * Delivers a heartbeat from n2, which makes the replica repeat its TermQuery, and then delivers
+   * the replies of the given voters.
+   */
   private static void answerAgain(RaftFixture replica, AppendEntries heartbeat, NodeId... voters) {
     replica.pass(50).receive(N2, heartbeat).persist();
     for (NodeId voter : voters) {
@@ -273,7 +283,10 @@ public final class RestartTest {
     assertThat(leader.status().commitSlot()).isEqualTo(5);
   }
 
-  /** The lost vote may belong to a peer's later term, so recovery waits for that term's leader. */
+  /**
+   * The replica may have voted in a later term before losing its disk, so it waits for the leader
+   * of the highest term that a peer reports.
+   */
   @Test
   void replicaWithoutItsDiskFollowsTheLatestTerm() {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();

@@ -244,7 +244,10 @@ public class SnapshotTest {
     assertThat(leader.status().firstSlot()).isEqualTo(4);
   }
 
-  /** Entries after a snapshot in transfer are retained, so that no second snapshot is needed. */
+  /**
+   * While a snapshot is being transferred, the leader retains the entries that follow it, so that
+   * the follower does not need a second snapshot.
+   */
   @Test
   void compactionWaitsForATransfer() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -295,7 +298,8 @@ public class SnapshotTest {
   }
 
   /**
-   * Without these entries, a follower with a slow transfer would need one snapshot after another.
+   * The leader retains the entries that follow a snapshot it has sent. Otherwise a follower on a
+   * slow link would need one snapshot after another.
    */
   @Test
   public void retainsLogAfterSentSnapshot() {

@@ -145,7 +145,9 @@ final class CommandRetryTest {
     s.check();
   }
 
-  @Test // On an isolated leader, the first attempt is indeterminate and the retry is never logged.
+  // On an isolated leader, the outcome of the first attempt is unknown, and the retry is never
+  // appended to the log.
+  @Test
   void deposedLeaderRedirectsWaitingRetry() {
     long session = openSession();
     SimNode old = s.leader();

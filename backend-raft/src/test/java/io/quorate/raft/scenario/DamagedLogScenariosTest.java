@@ -105,7 +105,7 @@ public final class DamagedLogScenariosTest {
     assertThat(counters.get("entries_repaired")).isEqualTo(2);
   }
 
-  @Test // The peers have already compacted the corrupt entries.
+  @Test // The peers have already compacted the corrupt entries, so the replica needs a snapshot.
   void snapshotReplacesEntriesCompactedOnPeers() {
     RaftConfig config =
         RaftConfig.defaults()

@@ -48,7 +48,10 @@ public final class LostVoteTest {
     s.check();
   }
 
-  /** Afterwards the old leader can reach only the replica that has forgotten the new term. */
+  /**
+   * Elects a new leader and erases the disk of one of its voters. The old leader can then reach
+   * only that voter, which has forgotten the new term.
+   */
   private void deposeLeaderAndLoseAVotersDisk() {
     SimNode old = s.leader();
     s.pause(old);
@@ -108,7 +111,10 @@ public final class LostVoteTest {
     s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");
   }
 
-  /** The leader's log has removed the candidate, so the recovering replica does not query it. */
+  /**
+   * The candidate is no longer a member according to the leader's log, so the recovering replica
+   * does not query it for its term.
+   */
   @Test // Rule: Ask the voters of a committed configuration
   public void aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite() {
     s = group(4);

@@ -28,7 +28,10 @@ public final class StaleDiskScenariosTest {
     runScenario((node, copy) -> node.wipe());
   }
 
-  /** Two replicas store the latest write. One of them loses it while the other is down. */
+  /**
+   * Runs a scenario in which only two replicas store the latest write, and one of them loses it
+   * while the other is down.
+   */
   private static void runScenario(BiConsumer<SimNode, SimDisk.Copy> loseData) {
     Scenario s = Scenario.of(RaftWorlds.with(RaftConfig.defaults())).nodes(3).seed(7).start();
     s.await(s.client(1).put(1, 10));

@@ -65,7 +65,10 @@ public final class TwoLostDisksTest {
     s.check();
   }
 
-  /** Two of the four voters that stay are recovering, so the change needs one of them. */
+  /**
+   * Two of the four remaining voters are recovering, so the membership change cannot commit until
+   * one of them has recovered.
+   */
   @Test // Rule: Ask the voters of a committed configuration
   public void recoveriesDoNotWaitForAJointConfigurationThatNeedsThem() {
     s.await(s.client(1).put(1, 1));
@@ -87,7 +90,10 @@ public final class TwoLostDisksTest {
     s.check();
   }
 
-  /** The survivor answers the voter's TermQuery before it learns of the new term. */
+  /**
+   * Erases the voter's disk after it has voted. The surviving replica answers the voter's TermQuery
+   * before it learns of the new term.
+   */
   private void loseVoterDiskAfterItsVote(long term) {
     link(candidate, leader).cut();
     link(candidate, bystander).cut();
@@ -103,7 +109,10 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(80));
   }
 
-  /** The candidate answers the voter's TermQuery after losing the record of its term. */
+  /**
+   * Erases the candidate's disk after it has been elected, so that its reply to the voter's
+   * TermQuery omits the term that it won.
+   */
   private void loseCandidateDiskAfterItsElection(long term) {
     link(survivor, leader).cut();
     link(candidate, survivor).unclog();

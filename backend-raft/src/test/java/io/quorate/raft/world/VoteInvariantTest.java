@@ -60,7 +60,9 @@ final class VoteInvariantTest {
         .doesNotThrowAnyException();
   }
 
-  @Test // A campaign that no voter joined ends when the candidate loses its disk.
+  // If no other replica voted for a candidate, its vote for itself no longer counts once it loses
+  // its disk.
+  @Test
   void diskLossCancelsOnlySelfVote() {
     rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
     rules.onLeave(N1, N2, new VoteReply(3, true));

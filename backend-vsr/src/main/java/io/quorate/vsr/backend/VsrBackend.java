@@ -18,7 +18,7 @@ import io.quorate.vsr.protocol.group.ReplicaGroup;
 import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 
-/** The VSR backend, which creates replicas with the same settings. Thread-safe. */
+/** The VSR backend. All replicas that it creates share one {@code VsrConfig}. Thread-safe. */
 public final class VsrBackend implements Backend {
   private final VsrConfig config;
   private final MessageCodec codec = new VsrCodec();
@@ -80,8 +80,9 @@ public final class VsrBackend implements Backend {
   }
 
   /**
-   * Forces a single-member group, as if the last primary had removed all other members and this
-   * replica had crashed while changing to its own first view.
+   * Returns the state that makes this replica the only member of its group, as if the last primary
+   * had removed all other members and this replica had crashed while changing to its own first
+   * view.
    */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {

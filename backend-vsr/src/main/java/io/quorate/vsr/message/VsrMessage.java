@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public sealed interface VsrMessage extends ProtocolMessage {
   /**
-   * The constant value of the epoch-number field (VRR §7). Reconfiguration uses view ranges
-   * instead.
+   * The constant value of the epoch-number field (VRR §7). The field never changes, because each
+   * configuration is identified by its own range of view-numbers instead.
    */
   long CONFIGURATION = 0;
 
@@ -269,7 +269,10 @@ public sealed interface VsrMessage extends ProtocolMessage {
    */
   record GetState(long view, long fromOp, long throughOp) implements VsrMessage {}
 
-  /** The requested ops, which may or may not be committed. */
+  /**
+   * The reply to {@code GetState}. It carries the requested ops, which are not necessarily
+   * committed.
+   */
   record NewState(long view, List<Entry> entries) implements VsrMessage {
     @Override
     public boolean bringsEntries() {
@@ -308,7 +311,9 @@ public sealed interface VsrMessage extends ProtocolMessage {
   /** Requests the configuration of the receiver's view. */
   record GetMembers(long view) implements VsrMessage {}
 
-  /** Requests the op that a backup must apply before it serves a read. */
+  /**
+   * Asks the primary for the read index: the op that a backup must apply before it serves a read.
+   */
   record ReadIndex(long view, long requestId) implements ToPrimary {}
 
   /** The reply to {@link ReadIndex}, sent once a quorum has confirmed the primary. */

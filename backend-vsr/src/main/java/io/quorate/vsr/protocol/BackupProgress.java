@@ -42,9 +42,9 @@ final class BackupProgress extends Follower {
   }
 
   /**
-   * Records a new op as in flight and returns true, unless the backup is too slow. Queuing ops for
-   * a slow backup would use unbounded memory, so such a backup must detect missing ops from
-   * heartbeats and fetch them.
+   * Records a new op as in flight to this backup and returns true, or returns false if the backup
+   * is too far behind. Queuing ops for a slow backup would use unbounded memory, so such a backup
+   * must detect missing ops from heartbeats and fetch them.
    */
   boolean tryTrack(Entry op) {
     pullMode |= inFlight.full();
@@ -54,7 +54,10 @@ final class BackupProgress extends Follower {
     return !pullMode;
   }
 
-  /** Resumes pushing new ops, because the backup has acknowledged or been sent the entire log. */
+  /**
+   * Resumes sending new ops to the backup as they are prepared. Called once the backup has
+   * acknowledged or been sent the entire log.
+   */
   void resumePush() {
     pullMode = false;
     inFlight.clear();

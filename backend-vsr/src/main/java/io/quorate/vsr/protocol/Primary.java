@@ -254,9 +254,9 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Returns the last op that is durable on a quorum. A configuration with new voters counts only
-   * once a quorum of them also has the log up to that entry. Rule: Let the old voters end with the
-   * change.
+   * Returns the last op that is durable on a quorum. An entry that changes the voters is included
+   * only once a quorum of the new voters also has the log up to that entry. Rule: Let the old
+   * voters end with the change.
    */
   private long replicated() {
     long reached = group.replicated(peers::match);

@@ -207,8 +207,8 @@ final class PrimaryMessageHandler {
     }
     LogSummary known = awaited == null && follows ? log.summary() : awaited;
     if (primary == null || known == null || !snapshots.isNeeded(complete, known, applied)) {
-      // Do not record the snapshot as our checkpoint, or the log could be compacted past the
-      // applied op.
+      // Do not record this snapshot as the local checkpoint. Otherwise the log could be compacted
+      // past the last applied op.
       out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is no longer needed"));
       return;
     }

@@ -61,8 +61,8 @@ import org.jspecify.annotations.Nullable;
  * One VSR replica. It compares view-numbers (VRR §4) and dispatches each input. A step ends with at
  * most one write. Messages that depend on the write are sent only once it is durable.
  *
- * <p>Invariants: a {@link Primary} exists exactly while the status is {@code PRIMARY}. Handlers see
- * only messages of the current view, except for recovery requests and membership messages. A
+ * <p>Invariants: a {@link Primary} exists if and only if the status is {@code PRIMARY}. Handlers
+ * see only messages of the current view, except for recovery requests and membership messages. A
  * replica follows a primary only if its log is a prefix of the current view's log.
  */
 public final class VsrReplica implements ReplicaCore {
@@ -247,8 +247,8 @@ public final class VsrReplica implements ReplicaCore {
     if (first > log.view() && group.has(self)) {
       enterView(first, "the new configuration starts in view " + first, now, out);
     } else if (primary != null && !group.has(self)) {
-      // The new voters do not wait for this primary's lease to expire.
-      // Rule: Step down when removed.
+      // Stop serving reads now, because the new voters do not wait for this primary's lease to
+      // expire. Rule: Step down when removed.
       stepDown(out);
       viewChange.stepDown("removed from the group", now, out);
     }

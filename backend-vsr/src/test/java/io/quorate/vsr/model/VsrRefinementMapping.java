@@ -44,7 +44,10 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
     }
   }
 
-  /** Returns the target log if it extends past the stored log, otherwise the stored log. */
+  /**
+   * Returns the log that the replica is still fetching ({@code target}) if it extends past the
+   * stored log, and the stored log otherwise.
+   */
   private ImmutableLog named(@Nullable LogSummary target, ImmutableLog here) {
     return target == null || target.op() <= here.slot()
         ? here
@@ -62,7 +65,8 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
     for (DurableWrite write : seen.writes()) {
       changeView(node, write);
     }
-    // A DoViewChange describes the log on entering the view, before this step's other changes.
+    // A DoViewChange describes the log as it was when the replica entered the view, so check it
+    // before applying this step's other changes.
     seen.sent().forEach(each -> offer(node, each.message(), disk(node).durable()));
     seen.released().forEach(each -> offer(node, each.message(), replica.here));
     if (event instanceof Event.Received received) {

@@ -109,9 +109,10 @@ final class VsrSpecification {
   }
 
   /**
-   * The new primary takes the longest log of the latest normal view.
+   * Checks that the new primary selected the longest log among those with the highest last normal
+   * view.
    *
-   * @param own what it would have offered itself
+   * @param own the DoViewChange that describes the new primary's own log
    */
   void choose(NodeId node, ImmutableLog chosen, DoViewChange own) {
     Replica self = replica(node);

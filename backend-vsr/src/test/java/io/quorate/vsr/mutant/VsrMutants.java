@@ -43,7 +43,7 @@ final class VsrMutants {
             "public long turn(Now read) { gather();");
   }
 
-  /** Consensus time jumps with the wall clocks of a majority. */
+  /** Consensus time jumps when the wall clocks of a majority of replicas are changed. */
   static SourceMutant wallClockTrusted() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
@@ -122,7 +122,7 @@ final class VsrMutants {
             """);
   }
 
-  /** VRR §4.1 step 5: an acknowledgement counts in any view. */
+  /** VRR §4.1 step 5: the primary counts acknowledgements that were sent in other views. */
   static SourceMutant acknowledgedInAnyView() {
     return SourceMutant.named(
             "ignore the view of a PrepareOk (rule: Count acknowledgements in their own view)")
@@ -225,7 +225,10 @@ final class VsrMutants {
             "    sender.flush();\n    store.write(group);\n");
   }
 
-  /** A snapshot ends recovery before the primary has reported its last op. */
+  /**
+   * Receiving a snapshot completes a replica's recovery, even if the primary has not yet reported
+   * its last op.
+   */
   static SourceMutant snapshotEndsRecovery() {
     return SourceMutant.named(
             "end recovery with a snapshot (rule: Do not vote with an uncertain log)")
@@ -275,7 +278,7 @@ final class VsrMutants {
             """);
   }
 
-  /** The primary serves linearizable reads without asking the group. */
+  /** The primary serves linearizable reads without confirming its leadership with a quorum. */
   static SourceMutant readWithoutRound() {
     return SourceMutant.named(
             "serve a read without a heartbeat round (rule: Confirm leadership after a read"
@@ -358,7 +361,10 @@ final class VsrMutants {
             "entries.ignoreCommitMarker();\n      restoreTarget(found.target());");
   }
 
-  /** Truncated ops that reappear after lost writes are treated as committed. */
+  /**
+   * Truncated ops that reappear because the disk lost later writes are wrongly treated as
+   * committed.
+   */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
             "trust the commit marker after a lost tail (rule: Distrust the metadata of a log that"
@@ -366,7 +372,10 @@ final class VsrMutants {
         .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 
-  /** A former primary gives its backups ops that it had truncated. */
+  /**
+   * A former primary sends its backups ops that it had truncated, but that reappeared because its
+   * disk lost writes.
+   */
   static SourceMutant revivedOpsSupplied() {
     return SourceMutant.named(
             "supply ops as the primary after a lost tail (rule: Distrust the metadata of a log that"
@@ -380,7 +389,10 @@ final class VsrMutants {
         .replace(REPLICA, "primary != null && !group.has(self)", "false");
   }
 
-  /** Old voters that missed the commit of a change let a replica recover. */
+  /**
+   * A replica completes recovery with responses from old voters that do not know that a membership
+   * change has been committed.
+   */
   static SourceMutant recoveredAmongOldVoters() {
     return SourceMutant.named(
             "recover during a pending reconfiguration (rule: Do not recover in a configuration that"
@@ -388,7 +400,7 @@ final class VsrMutants {
         .replace(PRIMARY, "halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
-  /** An answer from a voter that was removed counts for a quorum of the new voters. */
+  /** A recovery response from a removed voter is counted toward a quorum of the new voters. */
   static SourceMutant removedVotersAnswerCounted() {
     return SourceMutant.named(
             "keep answers of earlier voters (rule: Count only responses from current voters)")

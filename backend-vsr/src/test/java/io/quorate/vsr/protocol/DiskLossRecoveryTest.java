@@ -129,7 +129,9 @@ public final class DiskLossRecoveryTest {
     assertThat(later.out().sent).isEmpty();
   }
 
-  @Test // A response from before the restart may predate later promises.
+  // A response to a request sent before the restart is ignored, because the replica may have taken
+  // part in later views since then.
+  @Test
   public void anAnswerToAnEarlierStartDoesNotCount() {
     VsrFixture n1 = lost();
     n1.receive(N3, answer(n1, 1, false)).persist();

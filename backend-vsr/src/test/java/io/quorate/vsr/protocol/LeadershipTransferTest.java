@@ -38,7 +38,9 @@ final class LeadershipTransferTest {
         .containsExactly(new StartViewChange(3, 4, true));
   }
 
-  @Test // Views are skipped, so any voter can be the target.
+  // The primary skips ahead to the next view that the target leads, so leadership can be
+  // transferred to any voter.
+  @Test
   void proposesNextViewOfTarget() {
     VsrFixture n1 = VsrFixture.serving().acknowledge(N3, 1);
     n1.transfer(N3);
@@ -46,7 +48,9 @@ final class LeadershipTransferTest {
         .containsExactly(new StartViewChange(3, 5, true));
   }
 
-  @Test // Heartbeats would make the backups withdraw their votes.
+  // The primary suspends heartbeats during a transfer, because they would make the backups withdraw
+  // their votes for the next view.
+  @Test
   void resendsVoteAndSuspendsHeartbeats() {
     VsrFixture n1 = VsrFixture.serving();
     n1.transfer(N2);

@@ -26,7 +26,10 @@ import org.junit.jupiter.api.Test;
 public final class LostTruncationTest {
   private static final long[] LOG_OF_VIEW_4 = {1, 2, 2, 2};
 
-  /** Returns a replica that had committed the log of view 4, and has three ops of view 1 again. */
+  /**
+   * Returns a replica that committed the log of view 4 and then lost writes, so that its log has
+   * reverted to three ops of view 1.
+   */
   private static VsrFixture revived() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
     LogSummary target = summary(LOG_OF_VIEW_4).from(1);
@@ -45,7 +48,10 @@ public final class LostTruncationTest {
     recover(n1.persist());
   }
 
-  /** The store no longer reports the loss, and the commit marker is within the log. */
+  /**
+   * The commit marker must still be ignored after a second restart, even though the store no longer
+   * reports lost writes and the marker is within the log.
+   */
   @Test
   public void theCommitMarkerIsIgnoredAfterASecondRestartToo() {
     recover(revived().start().persist().crashAndStart());
@@ -62,7 +68,10 @@ public final class LostTruncationTest {
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** The backups still consider it their primary, and would commit any ops it sent. */
+  /**
+   * A primary that has lost writes must not send ops in its own view, because the backups still
+   * trust it and would commit them without verification.
+   */
   @Test
   public void aFormerPrimarySuppliesNoOpsInItsView() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 1, 1, 1).uncertainHead().start().persist();
@@ -70,7 +79,10 @@ public final class LostTruncationTest {
     assertThat(n1.sentTo(N2, NewState.class)).as("previously truncated ops").isEmpty();
   }
 
-  /** In a later view the receiver verifies each op, and this may be the last intact copy. */
+  /**
+   * A former primary may send ops in a later view, because the receiver then verifies each op, and
+   * the former primary may have the last intact copy.
+   */
   @Test
   void aFormerPrimarySuppliesOpsInALaterView() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 1, 1, 1).uncertainHead().start().persist();

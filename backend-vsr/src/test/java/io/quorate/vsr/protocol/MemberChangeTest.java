@@ -23,7 +23,10 @@ public final class MemberChangeTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final MemberChange LEARNER = new MemberChange.Add(N4, "d:1", true);
 
-  /** A new primary does not yet know whether the previous change is committed. */
+  /**
+   * A new primary makes no membership change until it has committed the ops of earlier views,
+   * because it does not yet know whether the previous change is committed.
+   */
   @Test
   public void reconfigurationWaitsForInheritedOps() {
     VsrFixture primary =
@@ -70,7 +73,10 @@ public final class MemberChangeTest {
     assertThat(primary.status().commitSlot()).isEqualTo(5);
   }
 
-  /** A removed replica is no longer tracked, so its snapshot transfer would never finish. */
+  /**
+   * The primary sends nothing to a removed learner. It no longer tracks the learner's progress, so
+   * a snapshot transfer would never finish.
+   */
   @Test
   void nothingIsSentToALearnerThatWasRemoved() {
     VsrFixture primary =

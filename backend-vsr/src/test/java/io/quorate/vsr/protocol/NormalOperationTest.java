@@ -335,7 +335,9 @@ final class NormalOperationTest {
     assertThat(n1.saturated()).isFalse();
   }
 
-  @Test // The primary waits for clock samples from a majority, or until a timeout.
+  // The primary delays its first op until it has clock samples from a majority or a timeout
+  // expires.
+  @Test
   void theFirstOpWaitsForAMajoritysClocks() {
     VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1).propose("early");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.OVERLOADED);

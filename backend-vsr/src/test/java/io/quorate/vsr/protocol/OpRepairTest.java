@@ -26,7 +26,10 @@ import io.quorate.vsr.message.VsrMessage.StateChunk;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that corrupt ops are repaired by hash, and never nacked since they may be acknowledged. */
+/**
+ * Tests that corrupt ops are replaced by copies with the same hash, and are never nacked, because
+ * the replica may already have acknowledged them.
+ */
 public final class OpRepairTest {
   private static Commit commit(long op, long commit) {
     return new Commit(1, op, commit, 0, 1, Long.MAX_VALUE, 0, 0);
@@ -100,7 +103,9 @@ public final class OpRepairTest {
     assertThat(committed.lastTo(N2, CommitOk.class).op()).isEqualTo(3);
   }
 
-  @Test // Without the new primary's own nack there is no nack quorum, so the view change waits.
+  // The new primary must not nack its own corrupt op. There are then too few nacks to discard the
+  // op, so the view change waits.
+  @Test
   void newPrimaryDoesNotNackItsCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);
@@ -196,7 +201,9 @@ public final class OpRepairTest {
         .endsWith(LearnerLogFixture.MEMBERS);
   }
 
-  @Test // Other committed ops can be repaired after the view has started.
+  // A corrupt configuration entry must be repaired before the view starts. Other committed ops can
+  // be repaired afterwards.
+  @Test
   public void doesNotStartViewWithCorruptConfiguration() {
     List<Entry> ops = LearnerLogFixture.entries();
     LogSummary log =

@@ -133,7 +133,9 @@ public final class ReadTest {
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.UNSUPPORTED);
   }
 
-  @Test // A lease starts when the heartbeat is sent, and serves reads locally.
+  // The primary serves reads locally until its lease expires. The lease is measured from when the
+  // heartbeat was sent.
+  @Test
   void aLeaseServesAtOnceUntilItEnds() {
     VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50);
     n1.pass(20).answerHeartbeat(N2, 2);
@@ -192,7 +194,9 @@ public final class ReadTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // A backup bounds a heartbeat's age by the time of its own previous reply.
+  // A backup knows that a heartbeat was sent after the reply that it echoes, which gives an upper
+  // bound on the heartbeat's age.
+  @Test
   void aBoundedReadIsAsFreshAsTheLastEcho() {
     VsrFixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);
     n1.receive(N2, commit(3, Duration.ofMillis(10).toNanos(), 2)).pass(5);

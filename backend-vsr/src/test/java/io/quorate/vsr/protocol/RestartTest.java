@@ -114,7 +114,9 @@ public final class RestartTest {
     assertThat(n1.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // A recovery target from an earlier primary is invalid in the next view.
+  // If the view changes during recovery, the replica discards the previous primary's last op and
+  // queries the new primary.
+  @Test
   void recoveryRestartsInLaterView() {
     VsrFixture n1 = uncertain();
     long nonce = nonce(n1);

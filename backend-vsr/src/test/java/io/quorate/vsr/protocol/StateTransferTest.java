@@ -304,7 +304,9 @@ public final class StateTransferTest {
     assertThat(n1.status().firstSlot()).isEqualTo(3);
   }
 
-  @Test // Without these ops, a backup with a slow transfer would need one snapshot after another.
+  // The primary retains the ops that follow a snapshot it has sent. Otherwise a backup on a slow
+  // link would need one snapshot after another.
+  @Test
   public void retainsLogAfterSentSnapshot() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));

@@ -158,7 +158,9 @@ final class ViewChangeQuorumTest {
     assertThat(n1.out().commits).containsExactly(2L, 3L);
   }
 
-  @Test // Step 3: the selection is persisted before missing ops are fetched.
+  // Step 3: the new primary persists a summary of the selected log before it fetches the missing
+  // ops.
+  @Test
   void theChoiceSurvivesACrash() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
     n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
@@ -169,7 +171,9 @@ final class ViewChangeQuorumTest {
     assertThat(offered.bodies()).isEqualTo(1);
   }
 
-  @Test // A new primary that needs compacted ops proposes the next view.
+  // If the ops that a new primary is missing have been compacted, it gives up and proposes the next
+  // view.
+  @Test
   void primaryThatNeedsSnapshotGivesUpView() {
     LogSummary behind = new LogSummary(3, 1, List.of(new LogSummary.Run(4, 2)), 4, null);
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();

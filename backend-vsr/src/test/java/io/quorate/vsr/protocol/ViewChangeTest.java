@@ -166,7 +166,9 @@ final class ViewChangeTest {
     assertThat(n1.drainSent(StartViewChange.class)).contains(new StartViewChange(3, 4, true));
   }
 
-  @Test // An empty disk does not prove that the replica has never been primary.
+  // No replica starts as the primary of view 0, because an empty disk does not prove that the
+  // replica has never been primary.
+  @Test
   void viewZeroHasNoPrimary() {
     VsrFixture n1 = new VsrFixture().start();
     assertThat(n1.status().role()).isEqualTo(Role.CANDIDATE);

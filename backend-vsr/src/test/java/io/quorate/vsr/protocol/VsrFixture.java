@@ -25,7 +25,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Drives one VSR replica, n1 of three, which is the primary of views 0, 3 and 6. */
+/**
+ * A test fixture that drives a single VSR replica, n1, in a group of three. n1 is the primary of
+ * views 0, 3, 6 and so on.
+ */
 final class VsrFixture extends CoreFixture<VsrFixture> {
 
   private VsrConfig config = VsrConfig.defaults();
@@ -176,7 +179,7 @@ final class VsrFixture extends CoreFixture<VsrFixture> {
     return LogFixture.snapshotAt(last, new byte[0], sizeBytes);
   }
 
-  /** Also persists the writes that follow from the pending ones. */
+  /** Completes the pending writes, and any further writes that their completion triggers. */
   @Override
   public VsrFixture persist() {
     while (!out.writes.isEmpty()) {

@@ -40,7 +40,8 @@ public final class CheckpointScenariosTest {
     return new TreeSet<>(node.disk().snapshotSlots());
   }
 
-  @Test // This includes replicas that restarted, lagged or received a snapshot.
+  // Replicas that restarted, lagged or received a snapshot must also checkpoint at the same ops.
+  @Test
   public void allReplicasCheckpointAtSameOps() {
     Scenario s =
         Scenario.of(VsrWorlds.with(VsrConfig.defaults()))
@@ -76,7 +77,10 @@ public final class CheckpointScenariosTest {
     seen.forEach(each -> assertThat(each).hasSizeGreaterThanOrEqualTo(4));
   }
 
-  /** A counter that can count one command twice without changing any command's result. */
+  /**
+   * A state machine that can count one command twice, so that its state diverges while its results
+   * stay the same.
+   */
   private static final class FaultyCounter implements StateMachine {
     private final long twice;
     private long value;

@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  * changes into one write and delays dependent messages until that write is durable. Rule: Persist
  * before responding.
  *
- * <p>Entries form a hash chain, so accepting one that links to the log accepts all earlier entries
- * in the same ballot. Entries that do not link yet are buffered in {@code ahead}.
+ * <p>Entries form a hash chain, so accepting an entry that extends the log's chain also accepts all
+ * earlier entries in the same ballot. Entries whose predecessor is still missing are buffered in
+ * {@code ahead}.
  *
  * <p>Invariants: the promised ballot and the commit slot never decrease; no entry is accepted in a
  * ballot below the promised one; no committed entry is ever truncated.
@@ -54,7 +55,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private Memory memory = Memory.WHOLE;
   private boolean hardStateChanged;
 
-  /** The last decided position, kept because its entry may be evicted from memory. */
+  /**
+   * The log position of the last decided entry. It is stored separately because the entry itself
+   * may be evicted from memory.
+   */
   private @Nullable LogHead decided;
 
   /**
@@ -99,11 +103,12 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
-    // Keep a buffered entry even if the log has its slot: it was accepted later and is also a vote.
+    // Keep an out-of-order entry even if the log already has an entry at its slot. It was accepted
+    // later, so it must still be reported as a vote.
     hard.ahead().forEach(each -> ahead.put(each.entry().slot(), each));
     if (entries.lastEpoch() > promised) {
-      // A snapshot from a later ballot was stored before the ballot itself. No promise was sent in
-      // that ballot.
+      // The replica crashed after storing a snapshot from a later ballot but before storing that
+      // ballot. It cannot have sent a promise in that ballot.
       promised = entries.lastEpoch();
       promisedTo = null;
       hardStateChanged = true;
@@ -344,7 +349,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
   }
 
-  /** Appends the buffered entries that now link to the log. */
+  /** Moves out-of-order entries from the buffer to the log once their predecessors have arrived. */
   private void appendBuffered() {
     for (OutOfOrderEntry next = ahead.get(last() + 1);
         next != null && next.entry().parentHash().equals(entries.lastHash());
@@ -404,7 +409,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return true;
   }
 
-  /** Remembers an entry from the disk, so that {@link #propose} can link the next slot to it. */
+  /**
+   * Records the position of an entry read from disk, so that {@link #propose} can chain the next
+   * entry to it.
+   */
   public void readBack(Entry entry) {
     readBack = LogHead.of(entry);
   }

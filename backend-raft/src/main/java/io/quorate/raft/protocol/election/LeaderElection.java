@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Leader election, for both voters and candidates (§5.2). The caller sets up the leader state once
  * an election is won.
  *
- * <p>Invariant: a vote tally exists exactly while this replica is a pre-candidate or candidate.
+ * <p>Invariant: a vote tally exists if and only if this replica is a pre-candidate or candidate.
  */
 public final class LeaderElection {
   /**
@@ -183,7 +183,8 @@ public final class LeaderElection {
       return;
     }
     if (state.phase() == RaftRole.CANDIDATE && !log.hardStateDurable()) {
-      // The vote requests are still waiting for the disk, and a new term would have to wait too.
+      // The vote requests have not been sent because the term is not yet durable. Starting another
+      // term would only queue another write.
       return;
     }
     if (config.safeguards().preVote()) {
@@ -302,7 +303,8 @@ public final class LeaderElection {
     boolean covered = log.isCoveredBy(request.lastSlot(), request.lastTerm());
     boolean preCandidate = state.phase() == RaftRole.PRE_CANDIDATE;
     boolean yields = covered && (isLonger(request) || from.compareTo(state.self()) < 0);
-    // Only a recent pre-vote takes priority: an older one may be unable to reach a majority.
+    // This replica's own pre-vote takes priority only if it is recent. Otherwise a replica that
+    // cannot reach a majority would block other candidates.
     boolean hasPriority =
         preCandidate && !yields && now.monotonicNanos() - requestedNanos < heartbeatNanos;
     String refusal = checkLogUpToDate(request.lastSlot(), request.lastTerm());
@@ -319,7 +321,9 @@ public final class LeaderElection {
     }
     out.send(new Outgoing(from, new PreVoteReply(log.term(), request.term() + 1, granted)));
     if (hasPriority) {
-      out.send(new Outgoing(from, preVoteRequest())); // retry: the peer may have still had a leader
+      // Ask again, because the peer may have rejected the first request while it still had a
+      // leader.
+      out.send(new Outgoing(from, preVoteRequest()));
     } else if (preCandidate && granted && yields) {
       follow(null, from + " is also a pre-candidate and has priority", now, out);
       restartTimer(now);

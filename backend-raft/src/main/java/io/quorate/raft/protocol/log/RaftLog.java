@@ -62,8 +62,9 @@ public final class RaftLog implements SnapshotInstaller.Log {
       entries.ignoreCommitMarker(); // Rule: Distrust the metadata of a log that lost its tail.
     }
     if (lastTerm() > term) {
-      // A snapshot from a later term was stored before the term itself. No vote can have been sent
-      // in that term, because votes are sent only after the term is durable.
+      // The replica crashed after storing a snapshot from a later term but before storing that
+      // term. It cannot have voted in that term, because votes are sent only after the term is
+      // durable.
       term = lastTerm();
       votedFor = null;
       hardStateChanged = true;

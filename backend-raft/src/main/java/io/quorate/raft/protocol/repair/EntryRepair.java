@@ -24,7 +24,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles damaged entries that {@link LogRepair} cannot get from any voter.
+ * Handles damaged entries for which {@link LogRepair} cannot get an intact copy from any voter.
  *
  * <p>If another replica has compacted the entry, a snapshot replaces it. If enough replicas report
  * the entry as absent to prove that it was never committed, it is discarded with all later entries.
@@ -89,7 +89,8 @@ public final class EntryRepair {
    */
   public void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out).forEach(entry -> nacks.remove(entry.slot()));
-    if (nackTerm != log.term()) { // nacks are valid for one term only
+    // A report that an entry is absent is valid only in the term in which it was made.
+    if (nackTerm != log.term()) {
       nackTerm = log.term();
       nacks.clear();
     }
@@ -121,7 +122,10 @@ public final class EntryRepair {
     // Otherwise the entry is no longer needed, and the next local snapshot will cover it.
   }
 
-  /** Prepares to discard the first damaged entry past the commit slot if it was never committed. */
+  /**
+   * Prepares to discard the first damaged entry after the commit slot, if the peers' replies prove
+   * that it was never committed.
+   */
   private void discardIfCertain(long loadId, Effects out) {
     long slot = log.faulty().firstFrom(log.everCommitted() + 1);
     if (slot == Long.MAX_VALUE || !neverCommitted(slot) || discardLoadId != 0) {

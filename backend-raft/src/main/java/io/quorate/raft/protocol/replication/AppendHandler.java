@@ -75,8 +75,8 @@ public final class AppendHandler {
   }
 
   /**
-   * Returns the heartbeat round to acknowledge, or 0 if votes were lost. Acknowledging a round
-   * asserts that this replica has not voted in a later term.
+   * Returns the heartbeat round to acknowledge, or 0 if this replica may have lost the record of
+   * its votes. Acknowledging a round asserts that this replica has not voted in a later term.
    */
   private long echo(AppendEntries message) {
     return log.votesLost() ? 0 : message.round();

@@ -16,7 +16,7 @@ import java.util.Locale;
  * The leader's nextIndex and matchIndex for one follower (Figure 2), with flow control.
  *
  * <p>Invariants: {@code match < next}; match never decreases unless the follower reports lost
- * entries; a snapshot transfer exists exactly in mode {@code SNAPSHOT}.
+ * entries; a snapshot transfer exists if and only if the mode is {@code SNAPSHOT}.
  */
 public final class Progress extends Follower {
   /**

@@ -181,7 +181,8 @@ public final class Replicator {
 
   /** Advances the follower's matchIndex and sends it further entries. */
   public void onAppendOk(Progress follower, AppendOk ok, Now now, Effects out) {
-    // A follower acknowledges in our term only what we sent in our term, and we never truncate.
+    // In this term, a follower can acknowledge only entries that this leader sent, and a leader
+    // never truncates its log.
     Check.that(
         ok.match() <= log.last(), "match index %s exceeds last slot %s", ok.match(), log.last());
     follower.heard(now);

@@ -21,7 +21,7 @@ public final class GroupClock {
   private static final long SAMPLE_LIFE_NANOS = 10_000_000_000L;
 
   /**
-   * A backup's wall clock minus the local monotonic clock.
+   * A sample of a backup's wall clock, stored as an offset from the local monotonic clock.
    *
    * @param roundTripNanos the round-trip time of the heartbeat
    */

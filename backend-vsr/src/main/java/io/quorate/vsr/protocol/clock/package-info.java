@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Consensus time from the wall clocks of several replicas.
+ * Internal: Computes consensus time from the wall clocks of several replicas.
  *
  * <p>Starting point: {@link io.quorate.vsr.protocol.clock.GroupClock}.
  */

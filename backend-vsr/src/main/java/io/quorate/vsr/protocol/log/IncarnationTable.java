@@ -37,7 +37,10 @@ public final class IncarnationTable {
     return diskLost;
   }
 
-  /** Records that this replica may have lost its promises. */
+  /**
+   * Records that this replica has lost its disk, and with it the record of the views that it took
+   * part in.
+   */
   void markDiskLost() {
     diskLost = true;
     changed = true;
@@ -66,7 +69,7 @@ public final class IncarnationTable {
     return new ArrayList<>(known.values());
   }
 
-  /** Remembers an incarnation unless a later one is known. */
+  /** Records a member's incarnation, unless a later one is already known. */
   public void learn(Incarnation heard) {
     if (heard.number() > numberOf(heard.node())) {
       known.put(heard.node(), heard);

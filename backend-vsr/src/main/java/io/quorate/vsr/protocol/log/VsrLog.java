@@ -112,7 +112,7 @@ public final class VsrLog implements ReplicaLog {
     return lastNormalView;
   }
 
-  /** Enters a later view; its log is not known yet. */
+  /** Advances to a later view. The log of that view is installed separately. */
   public void enterView(long later) {
     Check.that(later > view, "new view %s must be greater than current view %s", later, view);
     view = later;
@@ -178,13 +178,17 @@ public final class VsrLog implements ReplicaLog {
     return view;
   }
 
-  /** Returns the missing ops of the last normal view's log after {@link #last}, or null if none. */
+  /**
+   * Returns a summary of the ops after {@link #last} that belong to the log of the last normal view
+   * but have not been fetched yet, or null if there are none.
+   */
   public @Nullable LogSummary target() {
     return target;
   }
 
   /**
-   * Returns the last op of the last normal view's log, even if it is missing (op-number in VRR).
+   * Returns the op-number as defined in VRR: the last op in the log of the last normal view, even
+   * if this replica has not fetched it yet.
    */
   public long op() {
     LogSummary targetLog = target;

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Both sides of the recovery protocol for a replica that has lost its disk (VRR §4.3). It
- * determines the latest view in which the replica may have made a promise. {@link LogTailRecovery}
- * then fetches the log of that view or a later one.
+ * Implements the requesting and responding sides of the recovery protocol for a replica that has
+ * lost its disk (VRR §4.3). It determines the latest view in which the replica may have made a
+ * promise. {@link LogTailRecovery} then fetches the log of that view or a later one.
  *
  * <p>Rule: Recover a lost disk from a quorum. Rule: Number each recovery.
  */

@@ -67,7 +67,10 @@ public final class LogTailRecovery {
     return answered == nonce && !log.incarnations().diskLost();
   }
 
-  /** Records the last op of the installed log, which recovery must reach. */
+  /**
+   * Records the last op of the log received from the primary. Recovery completes once the local log
+   * is durable up to that op.
+   */
   public void setTarget(long op) {
     if (goalView != log.view()) {
       goalView = log.view();

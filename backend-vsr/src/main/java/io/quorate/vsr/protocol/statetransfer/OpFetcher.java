@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills in the ops of the view's log that this replica lacks (VRR §5.2). It appends ops in order,
- * buffers those that arrive early, and requests those that do not arrive.
+ * Fetches the ops of the current view's log that this replica is missing (VRR §5.2). It appends ops
+ * in order, buffers those that arrive early, and requests those that do not arrive.
  *
  * <p>Invariant: buffered ops come after the last stored op and total at most {@code aheadBytesMax}.
  */
@@ -29,7 +29,10 @@ public final class OpFetcher {
   private final long gapDelayNanos;
   private final long retryNanos;
 
-  /** The request timeout. It adapts, because the link may be slow and the reply large. */
+  /**
+   * The timeout for a state transfer request. It adapts to observed response times, because the
+   * link may be slow and the reply large.
+   */
   private long timeoutNanos;
 
   /** When the next op was first requested, or {@link Long#MIN_VALUE} if it has not been. */
@@ -180,7 +183,8 @@ public final class OpFetcher {
   }
 
   /**
-   * Appends the ops that match the target log during a view change. They may come from any replica.
+   * Appends the fetched ops that match the log selected in a view change. They may come from any
+   * replica.
    *
    * @return whether the log has grown
    */

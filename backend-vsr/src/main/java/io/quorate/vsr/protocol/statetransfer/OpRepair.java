@@ -91,7 +91,8 @@ public final class OpRepair {
 
   /**
    * Returns true if repeated requests to all peers have failed to repair an op that this replica or
-   * one of its backups still needs. Only a snapshot from another primary can help then.
+   * one of its backups still needs. In that case, this replica must receive a snapshot from another
+   * primary.
    *
    * @param applied the op up to which the log is no longer needed
    */

@@ -39,8 +39,9 @@ final class BackupLease {
   /**
    * Returns true if this backup must wait for the lease to expire before entering the message's
    * view, because entering a view helps to start it. There is no need to wait if the primary itself
-   * has moved on, or if the later view has already started, which means that a quorum has waited.
-   * Rule: Wait for lease expiry before entering a later view.
+   * has entered a later view, or if the later view has already started, which means that a quorum
+   * has already waited for the lease to expire. Rule: Wait for lease expiry before entering a later
+   * view.
    */
   boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
     if (now.monotonicNanos() >= untilNanos

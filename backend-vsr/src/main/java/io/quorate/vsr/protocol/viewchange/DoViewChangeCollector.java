@@ -51,7 +51,7 @@ final class DoViewChangeCollector {
     logs.clear();
   }
 
-  /** Gives up the role of primary in this view. */
+  /** Abandons this replica's attempt to become the primary of this view. */
   void giveUp() {
     gaveUp = true;
   }
@@ -88,7 +88,10 @@ final class DoViewChangeCollector {
     return true;
   }
 
-  /** Adds this replica's own log once it is durable. Returns true if this call added it. */
+  /**
+   * Adds this replica's own log to the collected DoViewChange messages once that log is durable.
+   * Returns true if this call added it.
+   */
   boolean addOwn() {
     boolean due =
         state.status() == ViewStatus.VIEW_CHANGE
@@ -113,7 +116,7 @@ final class DoViewChangeCollector {
   }
 
   /**
-   * Selects the log of the view once a quorum has reported.
+   * Selects the log of the new view once a quorum of replicas has sent DoViewChange.
    *
    * @return false if this replica must give up the view because it lacks ops that have been
    *     compacted

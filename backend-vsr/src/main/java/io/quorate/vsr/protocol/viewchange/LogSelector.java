@@ -28,8 +28,9 @@ public final class LogSelector {
   public record Selected(LogSummary log, long commit) implements Result {}
 
   /**
-   * No sender has an intact copy of this op, and too few nack it to prove that it was never
-   * committed. The view change waits rather than risk losing it.
+   * The selection is blocked because no sender has an intact copy of this op, and too few senders
+   * have nacked it to prove that it was never committed. The view change waits rather than risk
+   * losing the op.
    */
   public record Undecided(long op) implements Result {}
 
@@ -114,7 +115,10 @@ public final class LogSelector {
     return longest;
   }
 
-  /** Returns the first op that is neither known to be committed nor in a sender's intact prefix. */
+  /**
+   * Returns the first op that is neither known to be committed nor part of an undamaged log prefix
+   * on any sender.
+   */
   private static long firstInDoubt(List<DoViewChange> changes, LogSummary log, long commit) {
     long sure = Math.max(commit, log.base());
     for (DoViewChange change : changes) {

@@ -281,8 +281,8 @@ public final class ViewChange {
   }
 
   /**
-   * Returns DoViewChange for a voter. A learner's log does not count, so it only requests
-   * StartView.
+   * Returns the message to send to the new primary: DoViewChange if this replica is a voter, or
+   * RequestStartView if it is a learner, whose log does not count toward the quorum.
    */
   private VsrMessage offer() {
     return group.isVoter(group.self()) ? collector.ownLog() : new RequestStartView(log.view(), 0);
@@ -350,7 +350,7 @@ public final class ViewChange {
     return collector.holderOf(op, before);
   }
 
-  /** Becomes primary. */
+  /** Completes the view change and makes this replica the primary. */
   public void lead(Now now, Effects out) {
     Check.that(mayLead(), "not ready to become the primary of view %s", log.view());
     resendNanos = Long.MAX_VALUE;

@@ -32,7 +32,10 @@ final class ViewChangeTimer {
     this.random = random;
   }
 
-  /** Starts the timer. With leases, it assumes contact with the primary just before the restart. */
+  /**
+   * Starts the timer. If lease reads are enabled, the replica assumes that it heard from the
+   * primary just before restarting, because it may have granted a lease then.
+   */
   void start(Now now) {
     quietSinceNanos =
         config.safeguards().leaseReads()

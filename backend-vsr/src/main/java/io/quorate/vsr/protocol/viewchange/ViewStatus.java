@@ -21,15 +21,18 @@ import io.quorate.api.Role;
  * have lost ops. Otherwise a backup restarts in BACKUP, and any other replica in VIEW_CHANGE.
  */
 public enum ViewStatus {
-  /** Primary of its view. */
+  /** The replica is the primary of its view. */
   PRIMARY("primary", Role.LEADER),
-  /** Follows the primary, with a prefix of the view's log. */
+  /** The replica follows the primary, and its log is a prefix of the primary's log. */
   BACKUP("backup", Role.FOLLOWER),
-  /** Lacks the log of its view, or has stepped down as its primary. */
+  /**
+   * The replica has not yet received the log of its view, or has stepped down as the primary of
+   * that view.
+   */
   VIEW_CHANGE("view-change", Role.CANDIDATE),
-  /** May have lost acknowledged ops, and is excluded from all quorums. */
+  /** The replica may have lost acknowledged ops, and is excluded from all quorums. */
   RECOVERING_HEAD("recovering-head", Role.RECOVERING),
-  /** Has lost its disk, and has not yet learned which view to resume in (VRR §4.3). */
+  /** The replica has lost its disk, and has not yet learned which view to resume in (VRR §4.3). */
   RECOVERING("recovering", Role.RECOVERING);
 
   private final String label;

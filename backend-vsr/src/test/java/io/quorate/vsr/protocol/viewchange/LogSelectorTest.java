@@ -143,7 +143,10 @@ final class LogSelectorTest {
     assertThat(checked[2]).isPositive(); // some selections truncated the log
   }
 
-  /** Enumerates view 2: c starts it with a or b, and each of them joins it or stays in view 1. */
+  /**
+   * Enumerates the histories of view 2. Replica c starts the view with a or b as its quorum, and
+   * each of a and b either joins the view or stays in view 1.
+   */
   private static void histories(int[] inOne, long[] checked) {
     int committedInOne = second(inOne);
     for (int with = 0; with < 2; with++) {
