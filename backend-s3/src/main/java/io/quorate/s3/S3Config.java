@@ -80,7 +80,11 @@ public record S3Config(
           "must be at most a third of failure-timeout");
     }
 
-    /** Returns the defaults, in component order: 250 ms, 1.5 s, 250 ms, 750 ms, 10 s and 10 s. */
+    /**
+     * Returns the defaults: a heartbeat every 250 ms, a failure timeout of 1.5 s, a {@code
+     * rankStagger} of 250 ms, a {@code tailQuiet} of 750 ms, and 10 s for both {@code
+     * stepDownAfter} and {@code rootPollInterval}.
+     */
     public static Timing defaults() {
       return new Timing(
           Duration.ofMillis(250),
@@ -146,7 +150,10 @@ public record S3Config(
   public enum ReadBarrier {
     /** Waits for all previously acknowledged entries. Followers cannot serve linearizable reads. */
     COMMITTED,
-    /** Waits for all previously sent entries, including any that a follower has already exposed. */
+    /**
+     * Waits for all entries that the leader has already sent to the store, including any that a
+     * follower may have read and served to clients.
+     */
     SENT
   }
 

@@ -77,7 +77,9 @@ public final class PromiseTest {
     assertThat(f.sentTo(N3, Promise.class)).as("promises during a leadership transfer").hasSize(1);
   }
 
-  @Test // An up-to-date replica can take over faster.
+  // A proposer that lags far behind is rejected, because an up-to-date replica can take over
+  // faster.
+  @Test
   public void aProposerThatLagsFarGetsNoPromise() {
     long[] ballots = new long[1_030];
     Arrays.fill(ballots, 1);

@@ -222,7 +222,9 @@ public final class ProposerTest {
     assertThat(f.entry(2).kind()).isEqualTo(EntryKind.TAKEOVER);
   }
 
-  @Test // Otherwise, lagging replicas would keep preempting the only replica that can lead.
+  // A replica must choose a ballot above those of the lagging proposers that it rejected. Otherwise
+  // they would keep preempting the only replica that can lead.
+  @Test
   public void exceedsBallotOfRejectedLaggingProposer() {
     long[] epochs = LongStream.generate(() -> 1).limit(1_100).toArray();
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, epochs)).persist();

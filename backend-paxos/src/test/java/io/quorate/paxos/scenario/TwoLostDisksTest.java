@@ -59,7 +59,10 @@ public final class TwoLostDisksTest {
     s.check();
   }
 
-  /** The survivor answers the acceptor's recovery request before it learns of the new ballot. */
+  /**
+   * Erases the acceptor's disk after it has promised. The surviving replica answers the acceptor's
+   * recovery request before it learns of the new ballot.
+   */
   private void loseAcceptorDiskAfterItsPromise(long ballot) {
     link(proposer, leader).cut();
     link(proposer, bystander).cut();
@@ -76,7 +79,10 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(80));
   }
 
-  /** The proposer answers the acceptor's recovery request after losing the record of its ballot. */
+  /**
+   * Erases the proposer's disk after it has been elected, so that its reply to the acceptor's
+   * recovery request omits the ballot that it won.
+   */
   private void loseProposerDiskAfterItsElection(long ballot) {
     link(survivor, leader).cut();
     link(proposer, survivor).mend();
@@ -92,7 +98,10 @@ public final class TwoLostDisksTest {
     s.run(Duration.ofMillis(500));
   }
 
-  /** If the old leader commits the write, no other replica learns of the commit. */
+  /**
+   * Submits a write and crashes the old leader. Heartbeats are dropped, so if the leader commits
+   * the write, no other replica learns of the commit.
+   */
   private Pending writeAndCrashTheLeader() {
     link(leader, acceptor).dropKind("Heartbeat");
     link(leader, bystander).dropKind("Heartbeat");

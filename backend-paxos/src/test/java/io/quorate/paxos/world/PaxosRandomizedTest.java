@@ -67,7 +67,10 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
         .containsKeys("members.joint", "members.leader leaves");
   }
 
-  /** Tests Flexible Paxos. Disk loss is excluded, because a quorum of two survives only one. */
+  /**
+   * Tests Flexible Paxos. Disk loss is excluded, because an entry stored on only two replicas would
+   * not survive the loss of two disks.
+   */
   @ParameterizedTest
   @ValueSource(ints = {2, 4})
   void staysCorrectWithFlexibleQuorums(int acceptQuorum) {
@@ -79,7 +82,10 @@ final class PaxosRandomizedTest implements FlexibleQuorumContract {
     assertThat(SwarmContract.staysRight(flexible, 1, 2)).containsKey("leader.elected");
   }
 
-  /** Regression: an invariant check missed the votes of a replica on an old copy of its disk. */
+  /**
+   * Regression test: an invariant check overlooked the votes of a replica that had restarted from
+   * an outdated copy of its disk.
+   */
   @Test
   void aVoterOnAnOldCopyOfItsDiskHelpsToChangeTheMembers() {
     RegressionSeeds.assertPasses(SWARM.time(Duration.ofSeconds(60)).seed(91383));

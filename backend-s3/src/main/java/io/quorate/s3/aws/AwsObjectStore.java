@@ -47,9 +47,10 @@ import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /**
- * An object store accessed through the S3 protocol. Each request is a single attempt: SDK retries
- * are disabled and the HTTP client does not retry. After {@code Stored}, the object has the
- * durability that the store provides. {@link ObjectResult} describes the state after an error.
+ * An {@code ObjectStore} implementation that uses the AWS SDK's S3 client. Each request is a single
+ * attempt: SDK retries are disabled and the HTTP client does not retry. A {@code Stored} result
+ * means that the object is as durable as the store guarantees. {@link ObjectResult} describes the
+ * state after an error.
  */
 public final class AwsObjectStore implements ObjectStore {
   private static final int CONNECTIONS_MAX = 128;

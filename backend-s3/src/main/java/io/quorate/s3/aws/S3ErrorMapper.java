@@ -35,7 +35,8 @@ final class S3ErrorMapper {
       return ofResponse(request, error);
     }
     if (CredentialErrors.isCauseOf(cause)) {
-      // A configured provider may recover, for example after an outage or a session renewal.
+      // Treat this as transient if a credentials provider is configured, because the provider may
+      // recover, for example after an outage or a session renewal.
       return CredentialErrors.reason(cause)
           .<ObjectResult>map(
               reason -> new ObjectResult.Unclear(location + ": no credentials: " + reason))
@@ -87,7 +88,8 @@ final class S3ErrorMapper {
    */
   private ObjectResult ofGatewayResponse(S3Exception error) {
     return switch (error.statusCode()) {
-      // A 412 is never treated as conclusive, so its source does not matter.
+      // The protocol always verifies a 412 by reading the object, so it does not matter whether the
+      // store or an intermediary sent it.
       case 412 -> new ObjectResult.PreconditionFailed();
       case 429, 503 -> new ObjectResult.Throttled();
       case 507 -> full(error);
@@ -100,7 +102,10 @@ final class S3ErrorMapper {
     };
   }
 
-  /** Classifies an error by its code. Returns null if the HTTP status must decide. */
+  /**
+   * Classifies an error by its S3 error code. Returns null if the code is not conclusive, in which
+   * case the caller uses the HTTP status.
+   */
   private @Nullable ObjectResult ofCode(ObjectRequest request, String code, S3Exception error) {
     return switch (code) {
       case "NoSuchKey" -> noSuchKey(request, error);
@@ -112,14 +117,14 @@ final class S3ErrorMapper {
           "RequestLimitExceeded",
           "ServiceUnavailable" ->
           new ObjectResult.Throttled();
-      // These errors have HTTP status 400, but they affect only this attempt.
+      // These errors have HTTP status 400, but they are transient, so the request can be retried.
       case "RequestTimeout",
           "IncompleteBody",
           "BadDigest",
           "XAmzContentSHA256Mismatch",
           "InvalidDigest" ->
           unclear(error);
-      // Returned for a new bucket until its name has propagated.
+      // S3 returns this error for a new bucket until the bucket's DNS name has propagated.
       case "TemporaryRedirect" -> unclear(error);
       case "NoSuchBucket" ->
           refused("the bucket does not exist; create it, or correct its name or region");
@@ -131,7 +136,7 @@ final class S3ErrorMapper {
           refused(
               "invalid credentials (%s); check the access key and its secret"
                   .formatted(errorText(error)));
-      // Ceph's quota error, and MinIO's errors for a bucket quota and for full disks.
+      // Ceph and MinIO return these codes when a quota is exceeded or the disks are full.
       case "QuotaExceeded", "XMinioAdminBucketQuotaExceeded", "XMinioStorageFull" -> full(error);
       case "InvalidObjectState" ->
           refused(

@@ -33,7 +33,7 @@ public final class GroupRestorer {
   private final GroupId name;
 
   /**
-   * Creates an instance for a group that may or may not exist.
+   * Creates a restorer for the named group, without checking whether the group already exists.
    *
    * @param prefix the configured key prefix
    */
@@ -100,7 +100,8 @@ public final class GroupRestorer {
               first,
               manifest.location(location.nonce()),
               snapshot.timeFloorNanos());
-      // An unanswered request may still execute. Delete the parts only after a definite rejection.
+      // A request that got no response may still be executed later, so the parts may be deleted
+      // only if the store definitely rejects this write.
       referenced = true;
       if (!calls.create(keys.root(), root.bytes())) {
         referenced = false;

@@ -80,7 +80,8 @@ final class PartsOutputStream extends OutputStream {
   private void finish(int left) throws IOException {
     while (inFlight.size() > left) {
       ObjectResult unused = calls.finish(inFlight.element());
-      // Remove the upload only now, so that awaitUploads() still sees it after an interrupt.
+      // Remove the upload from the queue only after it has finished, so that awaitUploads() still
+      // waits for it if this thread is interrupted.
       inFlight.remove();
     }
   }

@@ -157,7 +157,10 @@ public final class S3BackupStore implements BackupStore {
     private final String attempt = UUID.randomUUID().toString();
     private final PartsOutputStream out;
 
-    /** Whether a manifest that names these parts exists, or may still appear. */
+    /**
+     * Whether a manifest that refers to these parts has been written, or may still be written by a
+     * request that got no response.
+     */
     private boolean referenced;
 
     BackupUpload(String name, byte[] manifest) {
@@ -183,7 +186,8 @@ public final class S3BackupStore implements BackupStore {
           (HEADER_PREFIX + attempt + " " + out.parts() + "\n")
               .getBytes(StandardCharsets.ISO_8859_1));
       object.writeBytes(manifest);
-      // An unanswered request may still execute. Delete the parts only after a definite rejection.
+      // A request that got no response may still be executed later, so the parts may be deleted
+      // only if the store definitely rejects this write.
       referenced = true;
       if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
         referenced = false;

@@ -195,7 +195,9 @@ public final class DirectoryObjectStore implements ObjectStore {
   @Override
   public void close() {
     if (closed.getAndSet(true)) {
-      return; // The locks are shared and must be released only once.
+      // The store is already closed. The file locks are shared with other stores, so they must not
+      // be released twice.
+      return;
     }
     workers.shutdown();
     try {

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the log from the truncation watermark to its end: every object is intact, every entry
- * links to its predecessor and every ended epoch has its seal. It then classifies the other listed
- * objects.
+ * carries its predecessor's hash, and every past epoch ends with a seal. It then classifies the
+ * other listed objects.
  */
 final class BucketLogVerifier {
   /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */
@@ -259,7 +259,7 @@ final class BucketLogVerifier {
 
   /**
    * Checks for a gap in the log. Slots just past the end may be in flight or unacknowledged, but an
-   * entry beyond the maximum window proves that an object was lost.
+   * entry further ahead than the maximum number of in-flight slots proves that an object was lost.
    */
   private void checkGap(List<Long> afterEnd) throws IOException {
     SnapshotLocation snapshot = root.snapshot();

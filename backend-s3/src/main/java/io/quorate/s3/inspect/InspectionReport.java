@@ -42,7 +42,10 @@ public record InspectionReport(
       facts.add(Map.entry(name, String.valueOf(value)));
     }
 
-    /** Adds a note with the count, unless the count is zero. */
+    /**
+     * Adds a note to the report that states how many objects of this kind were found, unless the
+     * count is zero.
+     */
     void note(long count, String what) {
       if (count > 0) {
         notes.add(count + " " + what);
@@ -53,7 +56,10 @@ public record InspectionReport(
       notes.add(message);
     }
 
-    /** Records damage, up to a limit so that an emptied bucket does not exhaust memory. */
+    /**
+     * Adds a problem to the report. The number of problems is capped, so that inspecting a bucket
+     * whose objects were all deleted does not exhaust memory.
+     */
     void damage(String message) {
       if (damage.size() < DAMAGE_MAX) {
         damage.add(message);

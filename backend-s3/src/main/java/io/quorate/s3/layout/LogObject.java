@@ -8,7 +8,7 @@ import io.quorate.core.log.Entry;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The content of a slot: an entry or a seal. */
+/** The object stored in a log slot: either a log entry, or a seal that ends an epoch. */
 public sealed interface LogObject {
 
   /** Returns the epoch in this object's key. */
@@ -50,7 +50,7 @@ public sealed interface LogObject {
   /**
    * A fence that prevents the epoch's leader from writing this slot, and therefore from
    * acknowledging it or any later slot. A seal alone does not determine what is in the log; the
-   * root does.
+   * root manifest does.
    *
    * @param sealer the incarnation of the replica that wrote it
    * @param rootVersion the version of the root known to the writer
@@ -72,7 +72,7 @@ public sealed interface LogObject {
   enum SealReason {
     /** A replica is taking over from a leader that is presumed to have failed. */
     TAKEOVER(1),
-    /** The leader ended its own epoch. */
+    /** The leader ended its own epoch in order to transfer leadership. */
     HANDOVER(2);
 
     private final int number;

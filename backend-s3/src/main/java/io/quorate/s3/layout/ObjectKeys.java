@@ -36,7 +36,7 @@ public final class ObjectKeys {
   private final String prefix;
 
   /**
-   * Creates the keys of a group.
+   * Creates the key layout for the given group.
    *
    * @param base the prefix of all keys; may be empty
    */
@@ -150,7 +150,10 @@ public final class ObjectKeys {
     return Character.isDigit(last) ? (char) (last - Character.digit(last, 10)) : '0';
   }
 
-  /** Returns the prefix of the probe's scratch keys, which never hold data. */
+  /**
+   * Returns the key prefix of the temporary objects that the store probe writes. These objects
+   * never hold log data.
+   */
   public String probes() {
     return prefix + "probe/";
   }

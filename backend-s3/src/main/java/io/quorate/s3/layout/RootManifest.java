@@ -198,7 +198,7 @@ public record RootManifest(
         GroupState.ACTIVE);
   }
 
-  /** Returns the segment of the current epoch. */
+  /** Returns the open segment, which holds the slots of the current epoch. */
   public EpochSegment open() {
     return segments.get(segments.size() - 1);
   }

@@ -5,7 +5,8 @@ package io.quorate.s3.layout;
 import io.quorate.core.log.ChainHash;
 
 /**
- * The end of an epoch. A deposed leader uses it to determine which of its slots are in the log.
+ * Records the slot at which an epoch ended. A deposed leader uses it to determine which of its
+ * slots are in the log.
  *
  * @param end the slot of the seal, one past the epoch's last entry
  * @param hash the chain hash of the log up to and including slot {@code end - 1}

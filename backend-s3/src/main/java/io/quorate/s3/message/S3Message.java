@@ -30,7 +30,7 @@ public sealed interface S3Message extends ProtocolMessage {
 
   /**
    * Signals that the leader is alive and can reach the bucket. Sent every heartbeat interval once
-   * the leader knows that its claim has succeeded.
+   * the leader knows that it has won its epoch.
    *
    * @param rootVersion the version of the latest root known to the leader
    * @param committed the leader's last committed slot, which can be read from the bucket

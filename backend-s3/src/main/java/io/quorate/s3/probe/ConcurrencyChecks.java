@@ -17,8 +17,9 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Probe checks that race concurrent requests. Only definite results count as violations, because a
- * writer with an unknown outcome may or may not have won.
+ * Checks that the store behaves correctly when several requests access one key concurrently. Only
+ * definite results count as violations, because a writer with an unknown outcome may or may not
+ * have won.
  */
 final class ConcurrencyChecks {
   /**
@@ -27,10 +28,16 @@ final class ConcurrencyChecks {
    */
   private static final int LARGE_BYTES = 16_384;
 
-  /** Number of rounds that run regardless of the race's time limit. */
+  /**
+   * The minimum number of rounds in a concurrency check. They run even if the check's time limit
+   * has expired.
+   */
   private static final int ROUNDS_MIN = 10;
 
-  /** Number of objects used in rotation, because some stores limit the write rate per key. */
+  /**
+   * The number of objects that successive rounds cycle through, because some stores limit the write
+   * rate per key.
+   */
   private static final int OBJECTS = ROUNDS_MIN;
 
   private final ProbeClient calls;
@@ -41,7 +48,7 @@ final class ConcurrencyChecks {
     this.options = options;
   }
 
-  /** The accumulated results of one race. */
+  /** The accumulated results of all rounds of one concurrency check. */
   private final class RaceResults {
     private final long startNanos = System.nanoTime();
     private int rounds;
@@ -155,7 +162,7 @@ final class ConcurrencyChecks {
     return "%s rounds of %s readers and one writer".formatted(tally.rounds, options.writers() / 2);
   }
 
-  /** Creates the objects for a race and returns their keys. */
+  /** Creates the objects that concurrent requests will compete for, and returns their keys. */
   private List<String> written(String name) throws InconclusiveException {
     // Use initial content that no racing writer uses. Otherwise a write could leave the ETag
     // unchanged, and two writers could both legitimately succeed.

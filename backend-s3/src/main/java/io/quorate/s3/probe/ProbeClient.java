@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends a probe's requests under its own prefix and tracks the keys that need cleanup. */
 final class ProbeClient {
-  /** The default size of a snapshot part. Gateways may treat large bodies differently. */
+  /**
+   * The size of the large test object, which equals the default size of a snapshot part. Gateways
+   * may treat large request bodies differently.
+   */
   static final int LARGE_BYTES = 8 << 20;
 
   /**
@@ -161,8 +164,9 @@ final class ProbeClient {
   }
 
   /**
-   * Increases the delay between writes to a key if the store throttled a repeated write. Races on
-   * one key are ignored, because they reveal nothing about that limit.
+   * Increases the delay between writes to a key if the store throttled a repeated write. Concurrent
+   * writes to one key are ignored, because they reveal nothing about the store's per-key rate
+   * limit.
    */
   private void updateRateLimit(List<ObjectRequest> requests, List<ObjectResult> results) {
     boolean race = requests.stream().map(ObjectRequest::key).distinct().count() < requests.size();

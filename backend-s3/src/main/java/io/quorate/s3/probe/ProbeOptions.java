@@ -16,12 +16,14 @@ import java.time.Duration;
 public record ProbeOptions(
     int writers, int rounds, Duration raceTime, Duration attemptTimeout, Duration timeMax) {
 
-  /** A probe of about two seconds, which a node runs before it creates a group. */
+  /**
+   * Options for a probe that takes about two seconds. A node uses them before it creates a group.
+   */
   public static final ProbeOptions QUICK =
       new ProbeOptions(
           16, 60, Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  /** A longer probe, for an operator to run before relying on a store. */
+  /** Options for a longer probe, which an operator can run before relying on a store. */
   public static final ProbeOptions THOROUGH =
       new ProbeOptions(
           32, 200, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofMinutes(2));

@@ -15,8 +15,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store wrapper that allows a group to be created only after a successful probe. An existing root
- * is taken as proof of an earlier probe, so the probe is skipped even if the store is now degraded.
+ * A store wrapper that allows a group to be created only after a successful probe. If the group's
+ * root manifest already exists, the store must have passed an earlier probe, so the probe is
+ * skipped even if the store is now degraded.
  *
  * <p>Submitting a request never blocks: if the store is unresponsive, the replica waits and reports
  * the outage. Thread-safe.

@@ -25,7 +25,10 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 
-/** Probe checks that do not race on a key. Each returns a summary of what it observed. */
+/**
+ * Checks of the store that send only one request to a key at a time. Each check returns a summary
+ * of what it observed.
+ */
 final class SequentialChecks {
   /** Number of keys to try, because stale reads may be intermittent. */
   private static final int KEY_COUNT = 8;
@@ -75,7 +78,10 @@ final class SequentialChecks {
     return IntStream.range(0, KEY_COUNT).mapToObj(request).toList();
   }
 
-  /** Checks a large object, because gateways have their own size limits and timeouts. */
+  /**
+   * Checks that a large object can be written and read back, because gateways may impose their own
+   * size limits and timeouts.
+   */
   String largeObjects() throws CheckFailedException, InconclusiveException {
     byte[] bytes = new byte[ProbeClient.LARGE_BYTES];
     new Random(1).nextBytes(bytes);

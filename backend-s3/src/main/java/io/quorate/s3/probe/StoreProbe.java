@@ -15,13 +15,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Probes a store using scratch keys, which it deletes afterwards. It blocks for about the duration
- * of the three races, or longer if the store does not respond.
+ * Tests whether a store provides the guarantees that the backend needs, using temporary keys that
+ * it deletes afterwards. A probe blocks for about as long as its three concurrency checks take, or
+ * longer if the store does not respond.
  */
 public final class StoreProbe {
   private static final int NONCE_BYTES = 8;
 
-  /** Maximum number of runs of a check whose writes have unknown outcomes. */
+  /**
+   * The maximum number of times that a check is run when its writes keep ending with an unknown
+   * outcome.
+   */
   private static final int TRIES = 8;
 
   private StoreProbe() {}

@@ -49,7 +49,10 @@ final class EpochEndResolver {
     this.found = found;
   }
 
-  /** Returns true if the end was found, or can no longer be determined. */
+  /**
+   * Returns true if the slot at which the epoch ended has been found, or can no longer be
+   * determined.
+   */
   boolean isKnown() {
     return slot != UNKNOWN;
   }
@@ -59,7 +62,7 @@ final class EpochEndResolver {
     return slot;
   }
 
-  /** Cancels the search. */
+  /** Stops searching for the end of the epoch. */
   void stop() {
     stopped = true;
   }

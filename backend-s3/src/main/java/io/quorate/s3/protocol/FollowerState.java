@@ -28,8 +28,8 @@ import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The behaviour of a replica that owns no epoch (phases COLD to CASING). It reads the log, serves
- * follower reads and takes over when the leader fails.
+ * Implements the follower and candidate roles (phases {@code COLD} through {@code CASING}). It
+ * reads the log, serves follower reads and takes over when the leader fails.
  *
  * <p>Invariant: a {@link TakeoverAttempt} exists only in SEALING or CASING, and all data that it
  * depends on was read after the root manifest on which it is based.
@@ -147,7 +147,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
       followOrTakeOver(reason, now, out);
     } else {
       follow(reason, now, out);
-      // The replica that wrote the seal may have crashed, and the epoch accepts no more writes.
+      // Schedule a takeover, because the sealed epoch accepts no more writes and the replica that
+      // wrote the seal may have crashed.
       later(
           context.jitterNanos(context.config().timing().rankStagger().toNanos()),
           now,
@@ -179,8 +180,9 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   /**
-   * Suspects the leader early when its connection breaks. If its process has died, there is no need
-   * to wait for the failure timeout; a live leader is heard again within a heartbeat or two.
+   * Starts checking whether the leader has failed as soon as the connection to it breaks. If its
+   * process has died, there is no need to wait for the failure timeout; if it is alive, it responds
+   * within one or two heartbeat intervals.
    */
   void onDisconnected(NodeId peer, Now now) {
     RootManifest root = view.root();
@@ -455,7 +457,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     checkLeaderTimeout(now, out);
   }
 
-  /** Suspects the leader as soon as its timeout expires. */
+  /** Starts checking whether the leader has failed as soon as the failure timeout expires. */
   private void checkLeaderTimeout(Now now, Effects out) {
     long left = detector.remainingNanos(view.known(), now);
     if (left <= 0) {

@@ -95,7 +95,10 @@ final class LeaderFailureDetector {
     return now.monotonicNanos() - grownNanos >= timing.tailQuiet().toNanos();
   }
 
-  /** Returns the time until the leader is suspected, or {@link Long#MAX_VALUE} if not yet known. */
+  /**
+   * Returns the time remaining until the leader times out, or {@link Long#MAX_VALUE} if the timeout
+   * has not started yet.
+   */
   long remainingNanos(RootManifest root, Now now) {
     // Rule: Discover the leader before suspecting it.
     long listensSince = Math.max(lastContactNanos, registry.settledNanos());

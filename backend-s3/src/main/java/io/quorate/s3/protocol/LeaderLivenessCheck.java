@@ -12,7 +12,7 @@ import io.quorate.s3.protocol.members.MembershipView;
 import io.quorate.s3.protocol.store.StoreContext;
 
 /**
- * One check of whether the leader has failed. It asks all members whether they hear from the
+ * Checks whether a silent leader has really failed. It asks all members whether they hear from the
  * leader, and reads the log twice, one heartbeat interval apart, to see whether it grows. Rule:
  * Take over only from a silent leader.
  */

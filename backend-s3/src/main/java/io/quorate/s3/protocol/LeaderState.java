@@ -34,10 +34,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The behaviour of a replica while it owns an epoch. It waits for the previous lease to expire,
- * orders proposals, serves reads, pushes entries to followers, publishes snapshots and transfers
- * leadership. When sealed or deposed, it determines the exact outcome of every in-flight slot. Each
- * epoch has its own instance.
+ * Implements the leader role. It waits for the previous lease to expire, orders proposals, serves
+ * reads, pushes entries to followers, publishes snapshots and transfers leadership. When its epoch
+ * is sealed or superseded, it determines the exact outcome of every in-flight slot. Each epoch has
+ * its own instance.
  *
  * <p>Rule: Wait out the old lease. Invariants: proposals and reads are accepted only in LEADING;
  * every acknowledged slot is below the end of the epoch, however late it is acknowledged.
@@ -402,7 +402,7 @@ final class LeaderState implements AppendPipeline.Listener {
     }
   }
 
-  /** Called when the seal for a planned handover is in place. */
+  /** Called when the leader has sealed its own epoch as part of a leadership transfer. */
   private void onOwnSeal(Now now, Effects out) {
     if (state.phase() == ReplicaPhase.DRAINING) {
       end.sealedAt(log.head().slot() + 1);
@@ -415,7 +415,10 @@ final class LeaderState implements AppendPipeline.Listener {
     beginResolving("epoch " + epoch + " is sealed at slot " + pipeline.sealedAt(), now, out);
   }
 
-  /** Starts resolving in-flight slots if the new root has a later epoch. */
+  /**
+   * Handles a newer root manifest. If it has a later epoch, this leader has been deposed and starts
+   * determining which of its in-flight slots were committed.
+   */
   void onNewRoot(Now now, Effects out) {
     if (view.known().epoch() > epoch) {
       RootManifest root = view.known();

@@ -16,7 +16,7 @@ import io.quorate.s3.protocol.replication.SnapshotDownload;
 import io.quorate.s3.protocol.store.StoreContext;
 
 /**
- * Receives the log on a replica that owns no epoch. Normally the leader pushes entries. Missing
+ * Receives log entries on a follower or candidate. Normally the leader pushes entries. Missing
  * entries are read from the bucket, or replaced by a snapshot if they have been truncated.
  */
 final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receiver {

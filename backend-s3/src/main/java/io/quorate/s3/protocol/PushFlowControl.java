@@ -14,7 +14,10 @@ final class PushFlowControl {
     this.maxBytes = maxBytes;
   }
 
-  /** Records pushed bytes and returns true if it is time to send the leader new credit. */
+  /**
+   * Records the size of an entry received from the leader, and returns true if the leader should
+   * now be granted more flow control credit.
+   */
   boolean take(int bytes) {
     takenBytes += bytes;
     return takenBytes > maxBytes / 4;

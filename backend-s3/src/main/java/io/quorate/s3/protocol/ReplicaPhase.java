@@ -56,7 +56,10 @@ enum ReplicaPhase {
   LEADING(Role.LEADER),
   /** The replica owns the epoch but rejects requests because the store is unresponsive. */
   STALLED(Role.FOLLOWER),
-  /** The leader is handing over: it drains its in-flight slots, then seals the next slot. */
+  /**
+   * The leader is transferring leadership. It waits for its in-flight writes to complete and then
+   * seals the next slot.
+   */
   DRAINING(Role.LEADER),
   /**
    * The leader was fenced by a seal or deposed and is determining which of its slots are in the

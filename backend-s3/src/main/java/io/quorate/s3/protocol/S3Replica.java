@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * An S3 replica. It dispatches protocol inputs to {@link LeaderState} while it owns an epoch, and
  * to {@link FollowerState} otherwise.
  *
- * <p>Invariants: a {@link LeaderState} exists exactly while this incarnation owns the latest known
+ * <p>Invariants: a {@link LeaderState} exists if and only if this process owns the latest known
  * epoch or is still determining where its epoch ended; every request to the bucket has a handler
  * for every possible result.
  */
@@ -134,7 +134,10 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
     timers.run(now, out);
   }
 
-  /** Persists the latest root's identity, so that an older root is detected after a restart. */
+  /**
+   * Persists the identity of the latest root manifest, so that the replica can detect a rollback of
+   * the bucket even after a restart.
+   */
   private void persistRoot(Effects out) {
     HardState seen = view.floor();
     if (!seen.equals(persisted)) {

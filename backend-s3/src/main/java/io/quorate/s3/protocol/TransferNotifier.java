@@ -11,7 +11,10 @@ import io.quorate.s3.message.S3Message;
 import io.quorate.s3.protocol.store.TimerQueue;
 import org.jspecify.annotations.Nullable;
 
-/** Resends the handover message until a new epoch begins or the timeout expires. */
+/**
+ * Resends the {@code HandOver} message of a leadership transfer until a new epoch begins or the
+ * timeout expires.
+ */
 final class TransferNotifier {
   private static final long REPEAT_NANOS = 100_000_000;
 
@@ -58,7 +61,10 @@ final class TransferNotifier {
     later(last, now);
   }
 
-  /** Completes the handover when a later epoch begins, whichever replica owns it. */
+  /**
+   * Completes the leadership transfer when a later epoch begins, regardless of which replica leads
+   * it.
+   */
   void onEpoch(long epoch, Effects out) {
     Notification last = notification;
     if (last != null && epoch > last.epoch) {

@@ -38,8 +38,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks, at every request and commit, the rules of {@code docs/protocol/s3.md} that are observable
- * in the bucket. It derives the reference log from the definition of commit alone: the consecutive
- * slots that hold entries in the root's segments.
+ * in the bucket. It computes the committed log independently of the replicas, as the consecutive
+ * slots that hold entries within the root manifest's segments. This is called the reference log.
  */
 public final class S3BucketInvariant implements BucketInvariant {
   private final GroupId name = GroupId.of("sim");
@@ -72,7 +72,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     return root;
   }
 
-  /** Returns the last slot of the reference log. */
+  /** Returns the last committed slot, as computed from the contents of the bucket. */
   public long lastSlot() {
     return log.size();
   }
@@ -219,7 +219,7 @@ public final class S3BucketInvariant implements BucketInvariant {
   }
 
   /**
-   * Records for coverage statistics that a replica registered again. Any change to a well-formed
+   * Counts a repeated registration in the coverage statistics. Any change to a well-formed
    * registration is allowed.
    */
   private void onRegistration(Execution done) {

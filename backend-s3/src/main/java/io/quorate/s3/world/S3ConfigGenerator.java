@@ -6,7 +6,10 @@ import io.quorate.s3.S3Config;
 import io.quorate.sim.world.SimRandom;
 import java.time.Duration;
 
-/** Generates valid but unusual configurations, because some bugs need tiny limits to appear. */
+/**
+ * Generates valid but unusual configurations, because some bugs appear only when limits are very
+ * small.
+ */
 public final class S3ConfigGenerator {
   private S3ConfigGenerator() {}
 

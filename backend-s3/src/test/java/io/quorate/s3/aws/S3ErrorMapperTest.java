@@ -150,7 +150,9 @@ final class S3ErrorMapperTest {
     }
   }
 
-  /** Gateways send such responses to all clients while the store behind them restarts. */
+  /**
+   * Covers the responses that a gateway sends to all clients while the store behind it restarts.
+   */
   @ParameterizedTest
   @CsvSource({
     "404, text/html, <html><body><h1>404 Not Found</h1></body></html>",

@@ -51,7 +51,8 @@ final class MultiProcessStoreTest {
   }
 
   /**
-   * The kernel treats all threads of a process as one lock owner, so it reports false deadlocks.
+   * Locking must tolerate the false deadlocks that the kernel reports because it treats all threads
+   * of a process as one lock owner.
    */
   @Test
   void toleratesFalseDeadlocksBetweenProcesses() throws IOException {

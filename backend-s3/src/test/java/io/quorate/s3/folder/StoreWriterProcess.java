@@ -93,7 +93,10 @@ final class StoreWriterProcess implements AutoCloseable {
     return store;
   }
 
-  /** Races to create each slot and to increment a counter with compare-and-set. */
+  /**
+   * Competes with other processes to create each slot and to increment a counter with
+   * compare-and-set.
+   */
   static final class RacingWriter {
     static final int ROUNDS = 150;
 

@@ -149,7 +149,10 @@ final class S3PluginTest {
     assertThat(document.problems()).isEmpty();
   }
 
-  /** Servers other than Amazon's rarely have a host name for each bucket. */
+  /**
+   * A custom endpoint defaults to path-style access, because servers other than Amazon S3 rarely
+   * have a host name for each bucket.
+   */
   @Test
   void customEndpointEnablesPathStyle() {
     StoreLocation location =

@@ -4,20 +4,20 @@ package io.quorate.s3.model;
 
 /** Actions whose count per execution is limited, to keep the state space finite. */
 enum BoundedAction {
-  /** Proposed commands. */
+  /** The leader proposes a command. */
   COMMANDS,
-  /** Published snapshots. Each one advances the watermark. */
+  /** The leader publishes a snapshot, which advances the truncation watermark. */
   SNAPSHOTS,
-  /** Retried requests. */
+  /** A replica retries a request. */
   REPETITIONS,
-  /** Read requests. */
+  /** A client starts a read. */
   READS,
-  /** Crashes, after which the process restarts with no state. */
+  /** A process crashes and restarts with no state. */
   CRASHES,
-  /** Takeover attempts that the candidate abandons. */
+  /** A candidate abandons a takeover attempt. */
   CLAIMS_GIVEN_UP,
-  /** Deletions of unreferenced objects by the garbage collector. */
+  /** The garbage collector deletes an unreferenced object. */
   SWEPT,
-  /** Leadership transfers, in which the leader seals its own epoch. */
+  /** The leader transfers leadership by sealing its own epoch. */
   HANDOVERS
 }

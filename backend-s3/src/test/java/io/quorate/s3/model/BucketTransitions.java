@@ -94,7 +94,10 @@ final class BucketTransitions {
     };
   }
 
-  /** Versions are unique, so only the process that sent the update can be waiting for it. */
+  /**
+   * Returns true if the node is waiting for this root update. Versions are unique, so only the
+   * process that sent the update can be waiting for it.
+   */
   private static boolean isAwaited(ModelState state, int node, int version) {
     return state.replica(node).replacement == version;
   }

@@ -31,7 +31,10 @@ record ModelBounds(
     Map<BoundedAction, Integer> budgets,
     Set<SafetyRule> disabledRules) {
 
-  /** Returns a scope with two replicas, a window of two, and only commands and takeovers. */
+  /**
+   * Returns bounds with two replicas and two in-flight slots, in which the only actions are
+   * commands and takeovers.
+   */
   static ModelBounds of(int commands, int epochs) {
     Map<BoundedAction, Integer> budgets = new EnumMap<>(BoundedAction.class);
     budgets.put(BoundedAction.COMMANDS, commands);

@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Explores every interleaving of transitions within a scope. */
+/** Explores every interleaving of the model's transitions within the given bounds. */
 final class ModelChecker {
 
   /**

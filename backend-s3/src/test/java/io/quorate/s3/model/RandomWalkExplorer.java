@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Explores random interleavings in scopes that are too large to search exhaustively. */
+/** Explores random interleavings of models that are too large to search exhaustively. */
 final class RandomWalkExplorer {
 
   /**

@@ -109,7 +109,7 @@ final class S3ModelTest {
     assertThat(result.violation().invariant()).as("%s", result).isEqualTo(invariantOf(rule));
   }
 
-  /** Returns a small scope in which disabling the rule causes a violation. */
+  /** Returns small model bounds within which disabling the rule causes a violation. */
   private static ModelBounds scopeFor(SafetyRule rule) {
     ModelBounds two = ModelBounds.of(2, 2);
     return switch (rule) {

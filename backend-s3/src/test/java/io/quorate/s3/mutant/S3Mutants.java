@@ -37,7 +37,10 @@ final class S3Mutants {
             "Now steady = new ConsensusClock(read).at(read, ");
   }
 
-  /** Halts on the first fatal response instead of confirming it. */
+  /**
+   * Halts the replica on the first response that indicates a fatal error, instead of retrying to
+   * confirm the error.
+   */
   static SourceMutant haltWithoutConfirmation() {
     return SourceMutant.named(
             "halt as soon as the root appears missing (rule: Confirm a fault before halting)")
@@ -159,7 +162,7 @@ final class S3Mutants {
 
   /**
    * Serves leader reads without waiting for in-flight entries that followers may already have
-   * exposed.
+   * served to clients.
    */
   static SourceMutant noBarrier() {
     return SourceMutant.named(

@@ -71,7 +71,10 @@ final class FaultyObjectStore implements ObjectStore {
         || request instanceof ObjectRequest.Replace && defect == Defect.REPLACE_IS_CHECK_THEN_ACT;
   }
 
-  /** Overlaps writes in pairs, so that both check their condition against the same old object. */
+  /**
+   * Simulates a non-atomic conditional write by letting two writes check their condition before
+   * either is executed.
+   */
   private void checkThenAct(ObjectRequest request, Listener listener) {
     ObjectResult existing = call(new ObjectRequest.Get(request.key(), null));
     boolean holds =
@@ -104,8 +107,8 @@ final class FaultyObjectStore implements ObjectStore {
   }
 
   /**
-   * Limits the defect to the probe's races, because real stores handle sequential requests
-   * correctly.
+   * Returns true if the request belongs to one of the probe's concurrency checks. The defect
+   * applies only to those, because real stores handle sequential requests correctly.
    */
   private static boolean isRaced(ObjectRequest request) {
     return request.key().contains("race");

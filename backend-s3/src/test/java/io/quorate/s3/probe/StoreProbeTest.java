@@ -80,7 +80,10 @@ final class StoreProbeTest {
         .endsWith("Use a store whose conditional writes are atomic");
   }
 
-  /** These stores handle sequential requests correctly, so only a race exposes them. */
+  /**
+   * These defective stores handle sequential requests correctly, so only concurrent requests reveal
+   * the defect.
+   */
   @ParameterizedTest
   @EnumSource(names = {"CREATE_IS_CHECK_THEN_ACT", "REPLACE_IS_CHECK_THEN_ACT"})
   void onlyRacesDetectCheckThenAct(Defect flaw) {

@@ -138,7 +138,7 @@ class AppendTest {
           assertThat(response.fromSlot()).isEqualTo(3);
           assertThat(response.why().code()).isEqualTo(RefusalCode.NOT_COMMITTED);
         });
-    // Slot 4 was stored after the seal, so it is an orphan.
+    // Slot 4 was stored after the seal, so it is not part of the log.
     assertThat(harness.object(1, 4)).isInstanceOf(LogObject.Data.class);
     // No other replica takes over, so this one eventually starts a new epoch.
     harness.run(Duration.ofSeconds(2));
@@ -215,8 +215,8 @@ class AppendTest {
   }
 
   /**
-   * Throttling usually affects all replicas, so the leader stays. The wait is limited because a
-   * gateway that has lost its store also returns 503.
+   * A throttled leader keeps its role at first, because throttling usually affects all replicas. It
+   * steps down after a minute, because a gateway that cannot reach the store also returns 503.
    */
   @Test
   void throttledLeaderStallsAfterOneMinute() {

@@ -25,8 +25,8 @@ final class ClosedLoopSimulation {
   private static final int GROUPS = 64;
 
   /**
-   * The measurement period. Over one minute, the mean varies by 2% and the initial PUT burst skews
-   * it.
+   * The simulated duration of a measurement. One minute would be too short: the mean would vary by
+   * 2% and be skewed by the initial burst of PUTs.
    */
   private static final Duration LENGTH = Duration.ofMinutes(20);
 

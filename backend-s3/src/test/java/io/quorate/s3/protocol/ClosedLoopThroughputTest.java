@@ -50,7 +50,10 @@ final class ClosedLoopThroughputTest {
     assertThat(throughput.puts()).isLessThan(21.2);
   }
 
-  /** Neither lingering nor hedging may waste the PUT budget. */
+  /**
+   * Neither the linger delay nor hedged requests may reduce the throughput that the PUT rate limit
+   * allows.
+   */
   @Test
   void twentyPutsPerSecondCommitTwentyThousandCommands() {
     Throughput throughput = run(1_024, 20, 20, 3);
@@ -59,7 +62,8 @@ final class ClosedLoopThroughputTest {
   }
 
   /**
-   * Callers that are split across batches stay split, and each group waits for the others' PUTs.
+   * Without a linger time, callers are split into groups that use separate batches, and each group
+   * has to wait for the PUTs of the others.
    */
   @Test
   void zeroLingerTriplesPutsAndHalvesThroughput() {

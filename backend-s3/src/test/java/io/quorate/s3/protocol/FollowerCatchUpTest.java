@@ -122,7 +122,7 @@ class FollowerCatchUpTest {
     harness.bucket.remove(harness.keys.slot(1, 2));
     b.step(new Event.Received(C, new S3Message.Push(2, 2, ofNext)));
     assertThat(b.committed()).isEqualTo(2);
-    // Slot 3 of epoch 1 holds an orphan whose parent hash matches the pushed entry.
+    // Slot 3 of epoch 1 holds an uncommitted entry whose parent hash matches the pushed entry.
     Entry orphan =
         Entry.control(
             EntryKind.TAKEOVER,

@@ -96,8 +96,8 @@ class ReadTest {
   }
 
   /**
-   * A follower may have exposed an in-flight entry to a linearizable read longer ago than the
-   * staleness bound.
+   * A bounded-staleness read on the leader must wait for an entry that has been in flight for
+   * longer than the bound, because a follower may already have served that entry to a client.
    */
   @Test
   void aBoundedReadWaitsForWhatWasSentBeforeItsBound() {

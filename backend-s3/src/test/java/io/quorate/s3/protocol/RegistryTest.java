@@ -89,7 +89,10 @@ class RegistryTest {
     assertThat(registration(B).address()).isEqualTo("b:1");
   }
 
-  /** Every refresh of the registrations loses at least one response. */
+  /**
+   * Member discovery must complete even if at least one response is lost each time the
+   * registrations are read.
+   */
   @Test
   void discoversAllMembersDespiteLostResponses() {
     for (int i = 1; i <= 30; i++) {

@@ -45,7 +45,7 @@ final class S3TestHarness {
   static final NodeId B = NodeId.of("b");
   static final NodeId C = NodeId.of("c");
 
-  /** Disables linger and rate limiting, so that tests can ignore pacing. */
+  /** A configuration without linger time or rate limiting, so that batches are sent immediately. */
   static final S3Config CONFIG =
       S3Config.defaults()
           .with(
@@ -84,7 +84,7 @@ final class S3TestHarness {
 
   final Map<NodeId, TestReplica> running = new LinkedHashMap<>();
 
-  /** Drops the response to every nth request, or none if 0. */
+  /** If positive, the response to every nth request is dropped. If 0, no responses are dropped. */
   int unansweredEvery;
 
   private int requests;
@@ -287,7 +287,9 @@ final class S3TestHarness {
       nanos = until;
     }
 
-    /** Takes the oldest request of this kind whose key contains {@code part}. */
+    /**
+     * Removes and returns the oldest pending request of this kind whose key contains {@code part}.
+     */
     RecordingEffects.StoreRequest take(Class<? extends ObjectRequest> kind, String part) {
       for (RecordingEffects.StoreRequest asked : out.storeRequests) {
         if (kind.isInstance(asked.request()) && asked.request().key().contains(part)) {

@@ -27,7 +27,10 @@ public final class DisasterRecoveryScenariosTest implements DisasterRecoveryScen
     return new SimBackend(swarm.name(), swarm.create(), swarm.traits(), List::of);
   }
 
-  /** The restore blocks, so it writes to memory, and the objects are copied from there. */
+  /**
+   * Restores into an in-memory store and then copies the objects to the simulated bucket, because
+   * the restore code uses blocking calls.
+   */
   @Override
   public DisasterRecoverySimulation.BucketRestore bucketRestore() {
     return (group, draft, epoch, state) -> {

@@ -24,7 +24,8 @@ import org.junit.jupiter.api.Test;
 public final class ReaderInterleavingsTest {
 
   /**
-   * A follower behind the watermark finds slots missing, reads the root and installs the snapshot.
+   * A follower that lags behind the truncation watermark finds that slots are missing, rereads the
+   * root manifest and installs the snapshot.
    */
   @Test
   public void slowReader() {
@@ -271,8 +272,8 @@ public final class ReaderInterleavingsTest {
   }
 
   /**
-   * A follower exposes an entry before the leader knows that it is durable. Later leader reads must
-   * see it too.
+   * A follower serves an entry to a client before the leader knows that the entry is durable. Later
+   * leader reads must see it too.
    */
   @Test
   public void readRegressionAcrossReaders() {
@@ -280,8 +281,8 @@ public final class ReaderInterleavingsTest {
   }
 
   /**
-   * A bounded read on the leader must see an entry that a follower exposed longer ago than the
-   * staleness bound.
+   * A bounded-staleness read on the leader must see an entry that a follower served to a client,
+   * once the staleness bound has elapsed.
    */
   @Test
   public void boundedReadBehindAFollower() {
@@ -345,7 +346,8 @@ public final class ReaderInterleavingsTest {
   }
 
   /**
-   * Hedged writes race for one key. One succeeds, and the others get 409 or find identical data.
+   * Duplicate (hedged) writes to one key run concurrently. One succeeds, and the others get a 409
+   * response or find identical data.
    */
   @Test
   public void hedgeStorm() {
@@ -373,8 +375,8 @@ public final class ReaderInterleavingsTest {
   }
 
   /**
-   * A follower that has received entries from epoch 2 must ignore an orphan from epoch 1 in the
-   * bucket.
+   * A follower that has received entries from epoch 2 must ignore an uncommitted entry from epoch 1
+   * in the bucket.
    */
   @Test
   public void pushThenStalePull() {

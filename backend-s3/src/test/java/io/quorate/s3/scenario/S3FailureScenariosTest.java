@@ -37,7 +37,9 @@ final class S3FailureScenariosTest {
     s.check();
   }
 
-  /** Uses the default settings and S3-like latencies, with a command in flight. */
+  /**
+   * Tests failover with the default settings and S3-like latencies while a command is in flight.
+   */
   @ParameterizedTest
   @ValueSource(ints = {0, 60, 120, 180, 240})
   void unreachableLeaderIsReplacedWithinThreeSeconds(int afterMs) {
@@ -57,7 +59,9 @@ final class S3FailureScenariosTest {
     s.check();
   }
 
-  /** Each response takes six times the initial request timeout. */
+  /**
+   * The group must make progress even if each response takes six times the initial request timeout.
+   */
   @Test
   void toleratesSlowStore() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
@@ -110,7 +114,10 @@ final class S3FailureScenariosTest {
     s.check();
   }
 
-  /** A replica's local disk is only a cache. */
+  /**
+   * A full local disk does not block writes, because the log is in the bucket and the disk is only
+   * a cache.
+   */
   @Test
   void fullLocalDiskDoesNotBlockWrites() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
@@ -122,7 +129,10 @@ final class S3FailureScenariosTest {
     s.check();
   }
 
-  /** Uses the default settings. A leadership transfer does not wait for the failure timeout. */
+  /**
+   * With the default settings, a leadership transfer completes without waiting for the failure
+   * timeout.
+   */
   @Test
   void leadershipTransferTakesLessThanASecond() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);
@@ -187,7 +197,10 @@ final class S3FailureScenariosTest {
     s.check();
   }
 
-  /** A new leader that is waiting for the old lease to expire must not be suspected. */
+  /**
+   * Followers must not treat a new leader as failed while it waits for the previous leader's lease
+   * to expire.
+   */
   @Test
   void leaseWaitDoesNotTriggerTakeover() {
     S3ScenarioFixture b =
@@ -218,7 +231,10 @@ final class S3FailureScenariosTest {
     s.check();
   }
 
-  /** A store outage only pauses the group. */
+  /**
+   * The group makes no progress during a store outage, and resumes when the store is available
+   * again.
+   */
   @Test
   void resumesAfterStoreOutage() {
     S3ScenarioFixture b = S3ScenarioFixture.start(3);
@@ -232,8 +248,8 @@ final class S3FailureScenariosTest {
   }
 
   /**
-   * A leader that cannot reach the store is replaced, and then follows through the new leader's
-   * pushes.
+   * A leader that cannot reach the store is replaced. It then stays up to date by receiving entries
+   * directly from the new leader.
    */
   @Test
   void theLeaderLosesTheStore() {

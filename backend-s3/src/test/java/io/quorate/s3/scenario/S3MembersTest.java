@@ -103,8 +103,8 @@ public final class S3MembersTest {
   }
 
   /**
-   * An isolated new member cannot distinguish the leader from a failed one. Its takeover loses no
-   * data.
+   * A new member that cannot reach the leader assumes that it has failed and takes over. No data is
+   * lost.
    */
   @Test
   public void isolatedNewMemberTakesOver() {
@@ -147,7 +147,7 @@ public final class S3MembersTest {
     s.check();
   }
 
-  /** A live member that expires during a partition must be able to rejoin. */
+  /** A live member whose registration expires during a network partition must be able to rejoin. */
   @Test
   public void partitionedMemberRegistersAgain() {
     S3ScenarioFixture b = start();

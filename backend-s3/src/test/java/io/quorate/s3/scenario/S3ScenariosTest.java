@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the shared scenarios on S3, and related ones that only apply to it. */
+/**
+ * Runs the backend-independent scenarios on the S3 backend, along with related S3-specific
+ * scenarios.
+ */
 public final class S3ScenariosTest implements BackendContract {
   @Override
   public SimBackend backend() {
@@ -41,7 +44,10 @@ public final class S3ScenariosTest implements BackendContract {
     return Duration.ofSeconds(1);
   }
 
-  /** Followers first read the updated root when they already suspect the leader that wrote it. */
+  /**
+   * A leader publishes a snapshot and then dies. Followers that later read the updated root
+   * manifest must not treat it as evidence that the leader is alive.
+   */
   @Test
   public void aSnapshotDoesNotKeepADeadLeaderAlive() {
     S3ScenarioFixture group = S3ScenarioFixture.start(3, S3Config.defaults(), StoreOptions.CALM);

@@ -151,8 +151,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * A delayed seal lands in a truncated slot. The old leader must not conclude that its write there
-   * failed.
+   * A delayed seal is written to a slot that has already been truncated. The old leader must not
+   * conclude that its write there failed.
    */
   @Test
   public void lateSealOnDeletedData() {
@@ -182,8 +182,8 @@ public final class TakeoverInterleavingsTest {
   }
 
   /**
-   * The leader truncates the log after a candidate has scanned it. The seals land in deleted slots,
-   * so the takeover must fail.
+   * The leader truncates the log after a candidate has scanned it. The candidate's seals are
+   * written to deleted slots, so the takeover must fail.
    */
   @Test
   public void truncationDefeatsSlowCandidate() {

@@ -57,7 +57,7 @@ public final class Applier {
     ANSWERED,
     /** The command has not been executed in the entries applied so far. */
     UNKNOWN,
-    /** The retry must go through the log. */
+    /** The retry cannot be answered locally and must be appended to the log. */
     TO_BE_LOGGED
   }
 
@@ -190,7 +190,10 @@ public final class Applier {
     return commands.checkpoint;
   }
 
-  /** Returns true if the last entry held only digests and checkpoints. */
+  /**
+   * Returns true if the last applied entry contained only internal commands (result digests and
+   * checkpoint requests).
+   */
   public boolean wasInternal() {
     return commands.onlyInternal;
   }
@@ -205,7 +208,10 @@ public final class Applier {
     return history;
   }
 
-  /** Returns the confirmed results that the last entry carried, or null if it carried none. */
+  /**
+   * Returns the majority-confirmed result hashes that the last applied entry contained, or null if
+   * it contained none.
+   */
   public @Nullable ResultRecord loggedResults() {
     return commands.loggedResults;
   }
@@ -252,7 +258,8 @@ public final class Applier {
       hasher.begin(entry);
     }
     if (entry.firstIndex() != appliedIndex + 1) {
-      // A forced recovery discarded later history. Watchers may have seen events that are now lost.
+      // A forced recovery discarded the end of the log, so watchers may have seen events from
+      // commands that no longer exist.
       events.restart(entry.firstIndex() - 1);
     }
     commands.apply(entry, replies, listener);
@@ -273,8 +280,8 @@ public final class Applier {
   }
 
   /**
-   * Answers a retried session command if it was already executed. An execution is permanent, so
-   * leadership need not be confirmed.
+   * Answers a retried session command if it was already executed. The result of an executed command
+   * never changes, so the replica need not confirm that it is the leader.
    *
    * @param timeNanos the approximate consensus time
    */
@@ -336,7 +343,10 @@ public final class Applier {
     restore(ref, new SnapshotInput(in));
   }
 
-  /** As {@link #restore(SnapshotRef, InputStream)}, from an input that may skip unread state. */
+  /**
+   * Restores the state like {@link #restore(SnapshotRef, InputStream)}, but from an input that can
+   * skip the bytes that the state machine does not read.
+   */
   public void restore(SnapshotRef ref, SnapshotInput snapshot) throws IOException {
     SnapshotHeader header = snapshot.header();
     SnapshotLoader.verifyOwner(header, group, stateMachine);

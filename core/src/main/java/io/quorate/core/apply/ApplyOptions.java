@@ -15,7 +15,10 @@ import java.util.List;
  */
 public record ApplyOptions(
     boolean autoUpgrade, boolean verifyResults, Duration applyTimeout, List<CommandId> skipped) {
-  /** Automatic upgrades, verified results, a timeout of 30 s, and no skipped commands. */
+  /**
+   * The default options: automatic upgrades and result verification are enabled, the apply timeout
+   * is 30 s, and no commands are skipped.
+   */
   public static final ApplyOptions DEFAULT =
       new ApplyOptions(true, true, Duration.ofSeconds(30), List.of());
 

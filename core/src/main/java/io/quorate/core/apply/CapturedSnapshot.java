@@ -16,8 +16,8 @@ import java.io.OutputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A point-in-time view created by {@link Applier#capture}. Another thread writes it while further
- * entries are applied. It must be closed even if it is not written.
+ * A point-in-time view of the replicated state, created by {@link Applier#capture}. Another thread
+ * writes it while further entries are applied. It must be closed even if it is not written.
  */
 public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Content {
   private final SnapshotHeader header;
@@ -86,7 +86,8 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
         new FailureTrackingOutputStream(snapshot.section(SnapshotSection.STATE));
     try (section) {
       state.writeTo(section);
-    } catch (Throwable e) { // User code failed, or wrapped one of our I/O failures.
+    } catch (Throwable e) {
+      // Either the user's code failed, or it wrapped an I/O error from the underlying stream.
       IOException ours = section.failure();
       if (ours != null) {
         throw ours;

@@ -81,7 +81,8 @@ final class CommandExecutor {
     if (verdict == SessionTable.Verdict.EXECUTE) {
       return RetryStatus.UNKNOWN;
     }
-    // A session that is close to expiry needs the retry in the log, as a keep-alive.
+    // If the session is close to expiry, append the retry to the log so that it acts as a
+    // keep-alive.
     if (verdict == SessionTable.Verdict.SESSION_EXPIRED
         || sessions.keepAliveDue(session, timeNanos)) {
       return RetryStatus.TO_BE_LOGGED;

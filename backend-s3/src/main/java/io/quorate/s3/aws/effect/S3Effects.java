@@ -37,8 +37,8 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  *
  * <p>The effect's key is stored in the object's {@value #EFFECT} metadata, so a retry can detect
  * that an earlier attempt succeeded. Objects are never overwritten: if another writer created the
- * object, the effect becomes a dead letter. A late attempt may recreate an object that has since
- * been deleted.
+ * object, the effect fails permanently and becomes a dead letter. A late attempt may recreate an
+ * object that has since been deleted.
  */
 public final class S3Effects implements EffectHandler {
   /** The metadata key that identifies the effect that created an object. */

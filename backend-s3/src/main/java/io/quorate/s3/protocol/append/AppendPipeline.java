@@ -36,7 +36,7 @@ public final class AppendPipeline {
 
   private static final long HEDGE_MAX_NANOS = 2_500_000_000L;
 
-  /** Callbacks to the leader of the epoch. */
+  /** Callbacks that report the outcome of writes to the leader. */
   public interface Listener {
     /**
      * Called when this slot and all earlier ones are durable, and therefore committed.
@@ -102,7 +102,7 @@ public final class AppendPipeline {
   private long sealedAt = Long.MAX_VALUE;
   private boolean closed;
 
-  /** Creates the pipeline for an epoch that this incarnation owns. */
+  /** Creates the pipeline for an epoch that this replica leads. */
   public AppendPipeline(StoreContext store, long epoch, Listener leader) {
     this.context = store.context();
     this.group = store.view().known().group();
@@ -269,7 +269,10 @@ public final class AppendPipeline {
     }
   }
 
-  /** Reads the slot's key to learn whether it holds our own write, a seal or nothing. */
+  /**
+   * Reads the slot back from the store to find out whether it holds this leader's entry, a seal or
+   * nothing.
+   */
   private void readBack(InFlightSlot slot, Now now, Effects out) {
     if (slot.readingBack) {
       return;

@@ -15,8 +15,8 @@ import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
 
 /**
- * Ends a leader's own epoch for a handover by sealing the slot it would write next. This cannot be
- * undone once the first attempt has been sent.
+ * Ends a leader's own epoch for a leadership transfer by sealing the slot it would write next. This
+ * cannot be undone once the first attempt has been sent.
  */
 public final class TransferSealWriter {
 

@@ -10,8 +10,8 @@ import java.util.ArrayDeque;
 
 /**
  * Deletes keys with bounded concurrency. Keys that remain when the epoch ends are left to a later
- * leader's garbage collector. A delete may be delayed indefinitely, because its key never holds
- * live data again.
+ * leader's garbage collector. It is safe for a delete to execute arbitrarily late, because its key
+ * never holds live data again.
  */
 final class DeletionQueue {
   private static final int IN_FLIGHT_MAX = 8;

@@ -17,8 +17,9 @@ import io.quorate.s3.protocol.store.RootCache;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 
 /**
- * Deletes unreferenced objects: orphans and seals beyond the end of an epoch, leftover entries
- * below the watermark, and abandoned snapshots. It does not depend on the order of a listing.
+ * Deletes unreferenced objects: uncommitted entries and seals beyond the end of an epoch, leftover
+ * entries below the truncation watermark, and abandoned snapshots. It does not depend on the order
+ * of a listing.
  *
  * <p>Rule: Raise the watermark before deleting. Rule: Keep the seal that ends an epoch. A seal is
  * therefore deleted only beyond the recorded end of its epoch.
@@ -49,7 +50,10 @@ final class GarbageCollector {
     stopped = true;
   }
 
-  /** Starts a sweep if one is due. The first sweep is due one interval after the epoch begins. */
+  /**
+   * Starts a garbage collection pass if one is due. The first pass is due one sweep interval after
+   * the epoch begins.
+   */
   void tick(Now now, Effects out) {
     long interval = context.config().snapshots().sweepInterval().toNanos();
     if (nextNanos == Long.MIN_VALUE) {

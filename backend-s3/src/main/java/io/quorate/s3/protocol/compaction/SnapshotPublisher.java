@@ -74,7 +74,7 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
     begin(out);
   }
 
-  /** Sweeps unreferenced objects if a sweep is due. */
+  /** Starts garbage collection of unreferenced objects if it is due. */
   public void tick(Now now, Effects out) {
     if (!stopped) {
       sweeper.tick(now, out);

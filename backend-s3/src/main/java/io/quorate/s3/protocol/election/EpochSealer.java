@@ -73,7 +73,9 @@ final class EpochSealer {
     stopped = true;
   }
 
-  /** Sends a round of seals, starting at the first uncommitted slot. */
+  /**
+   * Tries to write seals to a range of consecutive slots, starting at the first uncommitted slot.
+   */
   void begin(Now now, Effects out) {
     targets.clear();
     long from = log.committed().slot() + 1;
@@ -166,7 +168,8 @@ final class EpochSealer {
     while (!stopped) {
       SealAttempt next = targets.get(log.committed().slot() + 1);
       if (next == null) {
-        // Every slot held an entry, so the leader has written past this round of seals.
+        // Every slot already held an entry, so the leader has written beyond this range. Try the
+        // next range.
         begin(now, out);
         return;
       }

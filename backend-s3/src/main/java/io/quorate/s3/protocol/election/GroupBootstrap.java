@@ -15,8 +15,8 @@ import io.quorate.s3.protocol.store.StoreRequestTracker;
 import io.quorate.s3.protocol.store.TimerQueue;
 
 /**
- * Bootstraps a group under an empty prefix. All attempts carry the same bytes. The replica whose
- * root is stored becomes the first leader.
+ * Bootstraps a group under an empty prefix. Every retry writes an identical root manifest. The
+ * replica whose root is stored becomes the first leader.
  */
 public final class GroupBootstrap {
 

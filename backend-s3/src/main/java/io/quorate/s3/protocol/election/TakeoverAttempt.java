@@ -16,9 +16,10 @@ import io.quorate.s3.protocol.store.StoreContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One takeover attempt. It first seals the open segment, which fixes its end. It then replaces the
- * root, conditional on the ETag that was read before anything else. Any concurrent change to the
- * root, in particular a new watermark, therefore makes the claim fail.
+ * An attempt to become the leader. It first seals the current epoch, so that no more entries can be
+ * committed in it. It then replaces the root, conditional on the ETag that was read before anything
+ * else. Any concurrent change to the root, in particular a new watermark, therefore makes the
+ * attempt fail.
  *
  * <p>Rule: Seal before taking over. Rule: Replace the root that you read first.
  */
@@ -37,7 +38,10 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
      */
     void onWon(long leaseMillis, Now now, Effects out);
 
-    /** Called when the root has changed: the leader is alive or another candidate was faster. */
+    /**
+     * Called when the takeover has failed because the root manifest changed. Either the leader is
+     * still alive or another candidate won.
+     */
     void onLost(String reason, Now now, Effects out);
   }
 
@@ -87,7 +91,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
   }
 
   /**
-   * Continues once the log has been read to its end and all entries are committed locally.
+   * Continues the takeover once the log has been read to its end and all entries are committed
+   * locally.
    *
    * @param sealed whether a seal was read in the next slot
    */

@@ -106,7 +106,10 @@ public final class MemberRegistry {
     return memberView.entry(node) != null;
   }
 
-  /** Runs periodic work: refreshes the member list and, on the leader, expires silent members. */
+  /**
+   * Runs periodic work: refreshes the member list and, on the leader, removes members that have
+   * been unresponsive for too long.
+   */
   public void onHeartbeatTick(boolean leading, Now now, Effects out) {
     leads = leading;
     if (!started) {
@@ -169,14 +172,17 @@ public final class MemberRegistry {
     return leaderLags;
   }
 
-  /** Requests a refresh when the leader is silent, because our registration may have expired. */
+  /**
+   * Requests a refresh of the member list when the leader stops sending heartbeats, because the
+   * leader may have removed this replica's registration.
+   */
   public void onLeaderSilent(Now now, Effects out) {
     if (started) {
       requestRefresh(false, now, out);
     }
   }
 
-  /** Requests a refresh, backing off while repeated refreshes find no change. */
+  /** Requests a refresh of the member list, backing off while repeated refreshes find no change. */
   private void requestRefresh(boolean changed, Now now, Effects out) {
     refreshRequested = true;
     gapNanos = changed ? gapMinNanos : gapNanos;
@@ -200,8 +206,9 @@ public final class MemberRegistry {
   }
 
   /**
-   * Sends a request and retries it individually. Retrying the whole refresh might never succeed,
-   * because some of a hundred requests may fail each time.
+   * Sends one request of a member list refresh, and retries only that request if it fails. In a
+   * large group, retrying the whole refresh might never succeed, because some request could fail
+   * each time.
    */
   private void send(
       ObjectRequest request, StoreRequestTracker.ResponseHandler callback, Now now, Effects out) {

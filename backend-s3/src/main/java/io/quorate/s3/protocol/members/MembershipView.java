@@ -65,7 +65,10 @@ public final class MembershipView {
     return others.contains(node);
   }
 
-  /** Returns how many members precede this one in takeover order, excluding the leader. */
+  /**
+   * Returns this replica's position in the order in which followers try to replace a failed leader,
+   * starting at 0.
+   */
   public int rank(@Nullable NodeId leader) {
     int rank = 0;
     for (NodeId other : others) {
@@ -86,7 +89,9 @@ public final class MembershipView {
     return lastContact.put(node, now.monotonicNanos()) == null;
   }
 
-  /** Records whether a member registers itself. */
+  /**
+   * Records whether a member writes its own registration, which members on older releases do not.
+   */
   void note(NodeId node, boolean registers) {
     if (registers) {
       legacyMembers.remove(node);
@@ -99,7 +104,10 @@ public final class MembershipView {
     return registered.get(node);
   }
 
-  /** Applies the result of a full refresh and returns true if anything changed. */
+  /**
+   * Replaces the known registrations with those just read from the bucket, and returns true if
+   * anything changed.
+   */
   boolean take(Map<NodeId, Entry> found, Now now) {
     if (found.equals(registered)) {
       return false;

@@ -35,8 +35,8 @@ final class ArrivalEstimator {
   }
 
   /**
-   * Starts waiting for the next commands from this slot's callers. They receive their results once
-   * the slot is applied.
+   * Starts waiting for the callers whose commands are in this slot to submit their next commands.
+   * They receive their results once the slot is applied.
    */
   void stored(long storedSlot, int commands, long now) {
     if (commands < 2) {
@@ -72,7 +72,10 @@ final class ArrivalEstimator {
     waiting = 0;
   }
 
-  /** Returns when the wait ends, or {@code now} if no caller is expected. */
+  /**
+   * Returns the time until which the next batch should be delayed, or {@code now} if no further
+   * commands are expected.
+   */
   long waitUntil(long now) {
     return expected && deadlineNanos - now > 0 ? deadlineNanos : now;
   }

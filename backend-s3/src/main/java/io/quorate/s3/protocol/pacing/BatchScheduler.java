@@ -5,11 +5,11 @@ package io.quorate.s3.protocol.pacing;
 import io.quorate.s3.S3Config;
 
 /**
- * Decides when the leader sends its next batch. Every batch needs space in the window and a rate
- * limit token. A batch that is not full also waits for recently answered callers to submit again
- * ({@link ArrivalEstimator}) and, if a slot is in flight, until the linger time has passed since
- * the last batch. The first command after a pause is therefore sent immediately, and a single
- * synchronous client never lingers.
+ * Decides when the leader sends its next batch. Every batch must fit within the limit on in-flight
+ * slots and needs a token from the rate limiter. A batch that is not full also waits for recently
+ * answered callers to submit again ({@link ArrivalEstimator}) and, if a slot is in flight, until
+ * the linger time has passed since the last batch. The first command after a pause is therefore
+ * sent immediately, and a single synchronous client never waits for the linger time.
  */
 public final class BatchScheduler {
   private final long bytesInFlightMax;
@@ -75,7 +75,7 @@ public final class BatchScheduler {
     lastSentAt = now;
   }
 
-  /** Records a retry or hedge, which costs one token like any other PUT. */
+  /** Records a retried or hedged PUT, which consumes one rate limiter token like any other PUT. */
   public void onRetry(long now) {
     tokens.take(now);
   }

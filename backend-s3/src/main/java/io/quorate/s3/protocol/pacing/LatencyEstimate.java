@@ -29,9 +29,10 @@ public final class LatencyEstimate {
   }
 
   /**
-   * Returns the hedging threshold, or {@link Long#MAX_VALUE} if there are too few samples. It is
-   * the larger of p97 and twice the median, because slightly exceeding p97 means little when
-   * latencies are uniform. Hedging at this threshold adds 3 to 5% more PUTs.
+   * Returns the delay after which a duplicate (hedged) request should be sent, or {@link
+   * Long#MAX_VALUE} if there are too few samples. It is the larger of p97 and twice the median,
+   * because slightly exceeding p97 means little when latencies are uniform. Hedging at this
+   * threshold adds 3 to 5% more PUTs.
    */
   public long hedgeDelayNanos() {
     compute();

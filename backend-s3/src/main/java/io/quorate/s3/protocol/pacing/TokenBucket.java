@@ -34,7 +34,9 @@ public final class TokenBucket {
     return fullAt != Long.MIN_VALUE && fullAt - now > intervalNanos + slackNanos / 2;
   }
 
-  /** Takes a token. The bucket may be overdrawn, which delays the next token. */
+  /**
+   * Consumes a token. If none is available, the balance goes negative, which delays the next token.
+   */
   public void take(long now) {
     if (fullAt == Long.MIN_VALUE || fullAt - now < 0) {
       fullAt = now;

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Bounded-staleness reads on a follower. A read is served locally if the log in the bucket was read
- * to its end recently enough. Otherwise it waits until that has been done again.
+ * Serves bounded-staleness reads on a follower. A read is served locally if the log in the bucket
+ * was read to its end recently enough. Otherwise it waits until that has been done again.
  */
 public final class BoundedStalenessReads {
   private static final long NEVER = Long.MIN_VALUE / 2;

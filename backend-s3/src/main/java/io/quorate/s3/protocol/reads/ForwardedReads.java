@@ -15,9 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Linearizable reads on a follower. One ReadIndex request is outstanding at a time and covers all
- * reads that arrived before it was sent. A retry gets a new ID, so that a reply counts only if its
- * request was sent after those reads arrived.
+ * Serves linearizable reads on a follower by asking the leader for a read index. One ReadIndex
+ * request is outstanding at a time and covers all reads that arrived before it was sent. A retry
+ * gets a new ID, so that a reply counts only if its request was sent after those reads arrived.
  */
 public final class ForwardedReads {
 

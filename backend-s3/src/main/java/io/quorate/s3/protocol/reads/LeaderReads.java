@@ -18,8 +18,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads on the leader. Each read waits for a GET of the root manifest that was sent after the read
- * arrived; concurrent reads share one GET. Lease reads skip this check while the lease is valid.
+ * Serves reads on the leader. Each read waits for a GET of the root manifest that was sent after
+ * the read arrived; concurrent reads share one GET. Lease reads skip this check while the lease is
+ * valid.
  *
  * <p>Rule: Check the root after a read arrives. Rule: Wait for what was sent before a read. Rule:
  * Start a lease at the first attempt.

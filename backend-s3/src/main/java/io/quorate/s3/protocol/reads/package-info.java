@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Reads that see every acknowledged command without writing to the bucket.
+ * Internal: Serves consistent reads without writing to the bucket.
  *
  * <p>Starting points: {@link io.quorate.s3.protocol.reads.LeaderReads} on the leader and {@link
  * io.quorate.s3.protocol.reads.ForwardedReads} on followers.

@@ -121,8 +121,8 @@ public final class EntryPusher {
 
   private void onCredit(FollowerProgress feed, S3Message.PushCredit credit, Now now, Effects out) {
     feed.heardNanos = now.monotonicNanos();
-    // If the follower reports the same position twice while entries are in flight, a push was lost
-    // or the messages crossed. Sending an entry twice is harmless.
+    // If the follower reports the same position twice while entries are in flight, either a pushed
+    // entry was lost or the report was sent before it arrived. Sending an entry twice is harmless.
     boolean stuck = feed.known && credit.slot() == feed.matchSlot && feed.sent > feed.matchSlot;
     feed.known = true;
     feed.matchSlot = credit.slot();

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the log from the bucket with several reads in flight. An entry that extends the local hash
- * chain is committed. A seal, a missing object or an entry that does not extend the chain can be
- * interpreted only with a root that is read afterwards.
+ * chain is committed. A seal, a missing object or an entry that does not extend the chain is
+ * ambiguous, so the fetcher rereads the root manifest before interpreting it.
  *
  * <p>Rule: Link by hash and epoch. Rule: Ask the root about seals and gaps.
  */
@@ -57,7 +57,7 @@ public final class LogFetcher {
     }
   }
 
-  /** The content of a slot that does not hold the next entry. */
+  /** Classifies what was found in a slot instead of the expected next entry. */
   private enum SlotContent {
     NOTHING,
     SEAL,
@@ -105,14 +105,14 @@ public final class LogFetcher {
     return running;
   }
 
-  /** Reads up to a slot that a leader has reported as committed. */
+  /** Fetches entries from the bucket up to a slot that a leader has reported as committed. */
   public void pullTo(long slot, Now now, Effects out) {
     known = Math.max(known, slot);
     through = running ? Math.max(through, slot) : slot;
     start(now, out);
   }
 
-  /** Reads until the log ends. */
+  /** Fetches entries from the bucket until the end of the log is reached. */
   public void pullToEnd(Now now, Effects out) {
     through = Long.MAX_VALUE;
     start(now, out);
@@ -141,7 +141,10 @@ public final class LogFetcher {
     nextFetch = 0;
   }
 
-  /** Resumes after a push has extended the log or applied entries have freed buffer space. */
+  /**
+   * Resumes fetching after the leader has pushed an entry, or after applying entries has freed
+   * buffer space.
+   */
   public void onLogMoved(Now now, Effects out) {
     if (running && !deciding) {
       drain(now, out);

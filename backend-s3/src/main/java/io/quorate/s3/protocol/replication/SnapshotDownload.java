@@ -187,7 +187,7 @@ public final class SnapshotDownload {
     discarded = active;
   }
 
-  /** Continues after a part has been written to the local store. */
+  /** Continues the download after a snapshot part has been written to local storage. */
   public void onReceived(Event.SnapshotReceived received, Now now, Effects out) {
     SnapshotManifest whole = manifest;
     SnapshotLocation from = location;

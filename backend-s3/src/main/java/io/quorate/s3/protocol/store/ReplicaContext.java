@@ -52,7 +52,7 @@ public record ReplicaContext(
     return new UUID(random.nextLong(), random.nextLong());
   }
 
-  /** Returns the identity under which this incarnation owns epochs. */
+  /** Returns the ID that the root manifest records when this process is the leader. */
   public LeaderId asLeader() {
     return new LeaderId(self, incarnation);
   }

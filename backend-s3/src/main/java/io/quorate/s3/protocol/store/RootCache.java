@@ -79,7 +79,7 @@ public final class RootCache {
   }
 
   /**
-   * Validates a root and adopts it if it is newer.
+   * Validates a root manifest and caches it if it is newer than the cached one.
    *
    * @param atSend the value of {@link #floor()} when the request was sent; the response may be
    *     older than the current floor, but not older than this value

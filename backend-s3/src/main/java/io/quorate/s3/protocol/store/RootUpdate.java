@@ -10,8 +10,8 @@ import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.HardState;
 
 /**
- * One logical compare-and-set of the root manifest. All attempts carry the same bytes. After an
- * error, the outcome is determined by reading the root, never from the error itself.
+ * A compare-and-set of the root manifest, including its retries. Every retry writes the same bytes.
+ * After an error, the outcome is determined by reading the root, never from the error itself.
  *
  * <p>Rule: Give each root a new nonce. Rule: Read back a write with an unknown outcome.
  */

@@ -66,7 +66,10 @@ public final class StoreRequestTracker {
     return backoff.afterAttempt(attempt);
   }
 
-  /** Returns the delay after which to hedge this attempt, in case its response is lost. */
+  /**
+   * Returns how long to wait for a response to this attempt before sending a duplicate (hedged)
+   * request.
+   */
   public long hedgeDelayNanos(int attempt) {
     return timeoutNanos(attempt, timeoutMinNanos) / 4;
   }
@@ -244,7 +247,10 @@ public final class StoreRequestTracker {
     }
   }
 
-  /** Records and traces a problem with the bucket. Even a successful response may reveal one. */
+  /**
+   * Records a store error for status output and adds it to the trace. The error may also be invalid
+   * content in a successful response.
+   */
   void recordError(String seen, Effects out) {
     out.trace(new Trace.Noted("s3 store", seen));
     lastError = seen;

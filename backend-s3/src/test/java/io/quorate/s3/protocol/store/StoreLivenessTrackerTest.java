@@ -29,7 +29,10 @@ final class StoreLivenessTrackerTest {
     assertThat(contact.silentSince(200, 10)).isEqualTo(200);
   }
 
-  /** A gateway that has lost its store returns 503 indefinitely, and only to its own clients. */
+  /**
+   * A 503 response counts as contact with the store only for a limited time, because a gateway that
+   * cannot reach the store returns 503 indefinitely while other replicas may be unaffected.
+   */
   @Test
   void throttlingCountsAsContactForSixTimeouts() {
     contact.on(new ObjectResult.Throttled(), 120);
