@@ -4,13 +4,18 @@ package io.quorate.sim;
 
 import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.fault.Fault;
+import io.quorate.sim.fault.FaultKind;
+import io.quorate.sim.fault.FaultValidator;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.fault.Trigger;
 import io.quorate.sim.workload.WorkloadOptions;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,6 +46,8 @@ public final class SimScript {
 
   private final List<Fault> faults = new ArrayList<>();
   private final List<Integer> faultLines = new ArrayList<>();
+  private final Map<String, Setting> settings = new HashMap<>();
+  private final Consumer<String> warnings;
   private OptionalLong seed;
   private OptionalLong time;
   private String base = SimPlan.CALM;
@@ -52,7 +59,10 @@ public final class SimScript {
   private boolean errands;
   private boolean advanced;
 
-  private SimScript(OptionalLong seed, OptionalLong time) {
+  private record Setting(int line, String value) {}
+
+  private SimScript(OptionalLong seed, OptionalLong time, Consumer<String> warnings) {
+    this.warnings = warnings;
     this.seed = seed;
     this.time = time;
   }
@@ -72,8 +82,19 @@ public final class SimScript {
    * @throws IllegalArgumentException if the script is invalid; the message gives the line number
    */
   public static SimPlan parse(String text, OptionalLong seed, OptionalLong timeNanos) {
-    SimScript script = new SimScript(seed, timeNanos);
-    String[] lines = text.split("\n", -1);
+    return parse(text, seed, timeNanos, warning -> {});
+  }
+
+  /**
+   * Parses a script and reports the lines that are valid but have no effect.
+   *
+   * @param warnings receives the warnings, each of which starts with a line number
+   * @throws IllegalArgumentException if the script is invalid; the message gives the line number
+   */
+  public static SimPlan parse(
+      String text, OptionalLong seed, OptionalLong timeNanos, Consumer<String> warnings) {
+    SimScript script = new SimScript(seed, timeNanos, warnings);
+    String[] lines = text.replace('\uFEFF', ' ').split("\r\n|\r|\n", -1);
     for (int i = 0; i < lines.length; i++) {
       String line = lines[i].replaceAll("#.*", "").replace('\u00A0', ' ').trim();
       try {
@@ -90,7 +111,8 @@ public final class SimScript {
   private void read(String line, int number) {
     String[] words = line.split("\\s+", 2);
     String value = words.length == 2 ? words[1].toLowerCase(Locale.ROOT) : "";
-    switch (words[0].toLowerCase(Locale.ROOT)) {
+    String keyword = words[0].toLowerCase(Locale.ROOT);
+    switch (keyword) {
       case "seed" -> seed = OptionalLong.of(seed.orElse(seedOf(value)));
       case "time" -> time = OptionalLong.of(time.orElse(timeOf(value)));
       case "base" -> {
@@ -116,6 +138,7 @@ public final class SimScript {
       case "at", "when" -> {
         faults.add(Fault.parse(line));
         faultLines.add(number);
+        return;
       }
       default ->
           throw new IllegalArgumentException(
@@ -124,6 +147,20 @@ public final class SimScript {
                   + "\" is not a valid keyword; use seed, time, base, network, nodes, quorum,"
                   + " clients, errands, advanced, at or when");
     }
+    warnIfRepeated(keyword, new Setting(number, value));
+  }
+
+  private void warnIfRepeated(String keyword, Setting setting) {
+    Setting earlier = settings.put(keyword, setting);
+    if (earlier != null && !earlier.value().equals(setting.value())) {
+      warn(
+          setting.line(),
+          keyword + " is also set on line " + earlier.line() + ". Remove one of them");
+    }
+  }
+
+  private void warn(int line, String message) {
+    warnings.accept("line " + line + ": " + message);
   }
 
   private static boolean isYes(String name, String value) {
@@ -189,6 +226,9 @@ public final class SimScript {
     // Override the seed's choice, so that scripts older than these options behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
     checkTargets(plan);
+    for (int i = 0; i < faults.size(); i++) {
+      checkFault(faults.get(i), faultLines.get(i), nanos);
+    }
     if (quorum > plan.cluster().nodes()) {
       throw new IllegalArgumentException(
           "line "
@@ -201,13 +241,31 @@ public final class SimScript {
     return (calmNetwork ? plan.withCalmNetwork() : plan).withFaults(faults).withQuorum(quorum);
   }
 
+  private void checkFault(Fault fault, int line, long endNanos) {
+    try {
+      FaultValidator.validate(fault);
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("line " + line + ": " + e.getMessage(), e);
+    }
+    String warning = FaultValidator.warning(fault);
+    if (fault.atNanos() > endNanos) {
+      warn(
+          line,
+          "the fault at %s is skipped, because the scenario ends at %s. Increase the time"
+              .formatted(ScriptDurations.text(fault.atNanos()), ScriptDurations.text(endNanos)));
+    } else if (warning != null) {
+      warn(line, warning);
+    }
+  }
+
   /** Checks that faults refer only to replicas and clients that exist. */
   private void checkTargets(SimPlan plan) {
     for (int i = 0; i < faults.size(); i++) {
       Fault fault = faults.get(i);
       checkTrigger(fault.when(), plan, faultLines.get(i));
       int places = (fault.place().equals("-") ? 0 : 1) + (fault.other().equals("-") ? 0 : 1);
-      if (places != fault.kind().places()) {
+      boolean allKeys = fault.kind() == FaultKind.STORE_SLOW && places == 0;
+      if (places != fault.kind().places() && !allKeys) {
         throw new IllegalArgumentException(
             String.format(
                 Locale.ROOT,

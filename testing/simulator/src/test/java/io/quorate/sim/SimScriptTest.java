@@ -5,6 +5,8 @@ package io.quorate.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +89,7 @@ final class SimScriptTest {
         "at 2s drop n1 n2 by 3",
         "at 2s paxos crash n1",
         "at 2s write 7",
+        "at 2s store-deny /log/ for 1s",
         "when another leads read",
         "at 2s s3 store-lose-answer",
         "at 2s delay n1 n2 for 30ms",
@@ -157,6 +160,16 @@ final class SimScriptTest {
         "when n2 leads | line 2: \"when n2 leads\" is malformed; expected: when n2 leads [after"
             + " TIME] FAULT",
         "when n4 leads crash n1 | line 2: the trigger refers to unknown node n4; use n1 to n3",
+        "at -1s crash n1 | line 2: the start time cannot be negative, was -1s",
+        "at 1s crash n1 for -1s | line 2: the duration cannot be negative, was -1s",
+        "at 1s crash n1 for 1s for 2s | line 2: \"for\" appears twice",
+        "at 1s lose by 1001 | line 2: lose takes a rate from 0 to 1000 per thousand, was 1001",
+        "at 1s slow n1 by -5ms | line 2: slow cannot take a negative amount",
+        "at 1s isolate n1+n2 | line 2: isolate cannot take the list n1+n2",
+        "at 1s crash n1+c1 | line 2: crash applies only to replicas",
+        "at 1s store-hold creat | line 2: store-hold takes one of create, replace",
+        "at 1s drop-kind no.x | line 2: drop-kind takes a message type or a number",
+        "time 99999999999.5s | line 2: \"99999999999.5s\" is not a valid duration",
         "at 1s drop n1 | line 2: drop takes 2 target(s), but got 1",
         "at 1s cut n1 | line 2: cut takes 2 target(s), but got 1",
         "at 1s lose by 1.5 | line 2: \"1.5\" in \"at 1s lose by 1.5\" must be a whole number",
@@ -168,5 +181,52 @@ final class SimScriptTest {
     assertThatThrownBy(() -> SimScript.parse("# a comment\n" + line))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith(expectedMessage.strip());
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "at 1s partition n1,n2",
+        "at 1s partition n1, n2",
+        "\uFEFF# a comment\rat 1s partition n1+n2"
+      })
+  void acceptsCommasByteOrderMarkAndCarriageReturns(String script) {
+    assertThat(SimScript.parse(script)).isEqualTo(SimScript.parse("at 1s partition n1+n2"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "at 20s crash leader | the fault at 20s is skipped, because the scenario ends at 2s",
+        "time 3s | time is also set on line 1",
+        "at 1s crash n1 by 3 | crash takes no amount",
+        "at 1s restart n1 for 1s | restart takes no duration",
+        "at 1s slow n1 for 1s | slow has no effect without an amount",
+        "at 1s stall-disk n1 | stall-disk has no effect without a duration",
+        "at 1s cut n1 n1 | cut has no effect, because both targets are n1",
+        "at 1s partition n1+c1 | partition does not affect clients",
+        "at 1s remove leader | remove does not resolve",
+      })
+  void warnsAboutLineWithoutEffect(String line, String expected) {
+    assertThat(warnings("time 2s\n" + line))
+        .singleElement()
+        .asString()
+        .startsWith("line 2: " + expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"swarm", "store:swarm", "repaired:swarm"})
+  void generatedFaultsRoundTrip(String base) {
+    for (long seed = 1; seed <= 50; seed++) {
+      SimPlan plan = SwarmPlanGenerator.regenerate(seed, 20_000_000_000L, base);
+      assertThat(SimScript.parse(SimScript.text(plan)).faults()).isEqualTo(plan.faults());
+    }
+  }
+
+  private static List<String> warnings(String script) {
+    List<String> warnings = new ArrayList<>();
+    SimScript.parse(script, OptionalLong.empty(), OptionalLong.empty(), warnings::add);
+    return warnings;
   }
 }

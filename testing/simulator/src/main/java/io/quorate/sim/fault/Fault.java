@@ -87,7 +87,8 @@ public record Fault(
    * @throws IllegalArgumentException if the line is invalid
    */
   public static Fault parse(String line) {
-    String[] words = ScriptDurations.joined(line.trim()).split("\\s+");
+    String[] words =
+        ScriptDurations.joined(line.trim()).replaceAll(",\\s+(?!(?:for|by)\\s)", ",").split("\\s+");
     if (words[0].equalsIgnoreCase("when")) {
       return parseTriggered(words, line);
     }
@@ -156,8 +157,10 @@ public record Fault(
     long duration = 0;
     for (int i = first; i < words.length; i++) {
       if (words[i].equalsIgnoreCase("for") && i + 1 < words.length) {
+        requireUnset(duration, "for", line);
         duration = ScriptDurations.nanos(words[++i]);
       } else if (words[i].equalsIgnoreCase("by") && i + 1 < words.length) {
+        requireUnset(amount, "by", line);
         i++;
         amount = kind.takesTime() ? ScriptDurations.nanos(words[i]) : number(words[i], line);
       } else if (place.equals("-")) {
@@ -186,6 +189,12 @@ public record Fault(
     return new Fault(kind, atNanos, place, other, amount, duration, when, "");
   }
 
+  private static void requireUnset(long value, String keyword, String line) {
+    if (value != 0) {
+      throw new IllegalArgumentException("\"" + keyword + "\" appears twice in: " + line);
+    }
+  }
+
   private static long number(String word, String line) {
     try {
       return Long.parseLong(word);
@@ -195,9 +204,12 @@ public record Fault(
     }
   }
 
-  /** Converts replica and client names to lower case. Other targets are case-sensitive. */
+  /**
+   * Converts replica and client names to lower case, and accepts commas between them. Other targets
+   * are case-sensitive.
+   */
   private static String place(FaultKind kind, String word) {
-    return kind.isOfReplicas() ? word.toLowerCase(Locale.ROOT) : word;
+    return kind.isOfReplicas() ? word.toLowerCase(Locale.ROOT).replace(',', '+') : word;
   }
 
   private static FaultKind kindOf(String word, String line) {

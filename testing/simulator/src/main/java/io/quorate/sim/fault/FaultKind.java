@@ -83,7 +83,7 @@ public enum FaultKind {
   STORE_CUT("store-cut", "store-cut"),
   /**
    * Delays requests for some keys by {@code amount} nanoseconds. The target is a substring of the
-   * keys, or a key partition such as {@code p.3}.
+   * keys, or a key partition such as {@code p.3}. Without a target, all requests are delayed.
    */
   STORE_SLOW("store-slow", "store-slow"),
   /** Returns 503 for requests beyond {@code amount} per second. */
@@ -207,7 +207,11 @@ public enum FaultKind {
 
   /** Returns true if the targets are names of replicas or clients. */
   public boolean isOfReplicas() {
-    return this != DROP_KIND && this != STORE_SLOW && this != STORE_HOLD && this != WRITE;
+    return this != DROP_KIND
+        && this != STORE_SLOW
+        && this != STORE_HOLD
+        && this != STORE_DENY
+        && this != WRITE;
   }
 
   /** Returns true if the fault requires a backend with an object store. */

@@ -50,9 +50,13 @@ public final class ScriptDurations {
     if (factor != null) {
       try {
         String number = matcher.group(1);
-        return number.contains(".")
-            ? Math.round(Double.parseDouble(number) * factor)
-            : Math.multiplyExact(Long.parseLong(number), factor);
+        long nanos =
+            number.contains(".")
+                ? Math.round(Double.parseDouble(number) * factor)
+                : Math.multiplyExact(Long.parseLong(number), factor);
+        if (nanos != Long.MAX_VALUE) { // Math.round saturates on overflow.
+          return nanos;
+        }
       } catch (NumberFormatException | ArithmeticException e) {
         throw invalidDuration(text);
       }

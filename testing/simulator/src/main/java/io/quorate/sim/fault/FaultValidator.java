@@ -1,0 +1,152 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.fault;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Checks that {@link FaultInjector} can execute a scripted fault as it is written. */
+public final class FaultValidator {
+  private static final List<String> WRITE_KINDS =
+      List.of("create", "replace", "delete", "put", "any");
+
+  private FaultValidator() {}
+
+  /**
+   * Rejects impossible times, amounts and targets.
+   *
+   * @throws IllegalArgumentException if the fault cannot be executed
+   */
+  public static void validate(Fault fault) {
+    FaultKind kind = fault.kind();
+    requireNonNegative("the start time", fault.atNanos());
+    requireNonNegative("the duration", fault.forNanos());
+    if (isRate(kind) && (fault.amount() < 0 || fault.amount() > 1000)) {
+      throw invalid(fault, "takes a rate from 0 to 1000 per thousand, was " + fault.amount());
+    }
+    if (fault.amount() < 0 && !allowsNegativeAmount(kind)) {
+      throw invalid(fault, "cannot take a negative amount after \"by\"");
+    }
+    if (kind == FaultKind.STORE_HOLD && !WRITE_KINDS.contains(fault.place())) {
+      throw invalid(
+          fault,
+          "takes one of " + String.join(", ", WRITE_KINDS) + ", was \"" + fault.place() + '"');
+    }
+    if (kind == FaultKind.DROP_KIND
+        && fault.place().startsWith("no.")
+        && !fault.place().matches("no\\.[0-9]{1,9}")) {
+      throw invalid(fault, "takes a message type or a number such as no.3, was " + fault.place());
+    }
+    if (kind.isOfReplicas()) {
+      validateTarget(fault, fault.place());
+      validateTarget(fault, fault.other());
+    }
+  }
+
+  /** Returns a warning if the fault or one of its arguments has no effect, or null otherwise. */
+  public static @Nullable String warning(Fault fault) {
+    FaultKind kind = fault.kind();
+    if (fault.amount() != 0 && !kind.takesTime() && !kind.takesNumber()) {
+      return kind.word() + " takes no amount. Remove \"by\"";
+    }
+    if (fault.forNanos() != 0 && !takesDuration(kind)) {
+      return kind.word() + " takes no duration. Remove \"for\"";
+    }
+    if (fault.amount() == 0 && needsAmount(kind)) {
+      return kind.word()
+          + " has no effect without an amount, such as: by "
+          + (kind.takesTime() ? "100ms" : "100");
+    }
+    if (fault.forNanos() == 0 && needsDuration(kind)) {
+      return kind.word() + " has no effect without a duration, such as: for 500ms";
+    }
+    if (kind.places() == 2 && fault.place().equals(fault.other())) {
+      return kind.word() + " has no effect, because both targets are " + fault.place();
+    }
+    if (kind == FaultKind.PARTITION && hasClient(fault.place())) {
+      return "partition does not affect clients. Use cut-client";
+    }
+    if (changesMembers(kind) && fault.place().matches("leader|follower")) {
+      return kind.word() + " does not resolve \"" + fault.place() + "\". Use a name such as n2";
+    }
+    return null;
+  }
+
+  private static void validateTarget(Fault fault, String target) {
+    FaultKind kind = fault.kind();
+    if (target.contains("+")
+        && (affectsLinks(kind)
+            || changesMembers(kind)
+            || kind == FaultKind.STORE_CUT
+            || kind == FaultKind.HOLD_UP)) {
+      throw invalid(fault, "cannot take the list " + target + ". Write one line for each target");
+    }
+    if (hasClient(target)
+        && !affectsLinks(kind)
+        && !changesMembers(kind)
+        && kind != FaultKind.PARTITION) {
+      throw invalid(fault, "applies only to replicas, but the target is " + target);
+    }
+  }
+
+  private static boolean hasClient(String targets) {
+    return targets.matches("(.*\\+)?c[0-9]+(\\+.*)?");
+  }
+
+  private static boolean changesMembers(FaultKind kind) {
+    return kind.family().equals("members");
+  }
+
+  /** Returns true if each target is one end of a link, which may be a replica or a client. */
+  private static boolean affectsLinks(FaultKind kind) {
+    return switch (kind) {
+      case ISOLATE, MUTE, DEAFEN, FLAP, SLOW -> true;
+      case CUT, CUT_ONE_WAY, CUT_CLIENT, CLOG, DROP, DELAY -> true;
+      default -> false;
+    };
+  }
+
+  private static boolean isRate(FaultKind kind) {
+    return switch (kind) {
+      case LOSE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> true;
+      default -> false;
+    };
+  }
+
+  /** Returns true if the amount is a clock offset or a seed. */
+  private static boolean allowsNegativeAmount(FaultKind kind) {
+    return switch (kind) {
+      case STEP_CLOCK, DRIFT, ELECTION_STORM, OTHER_GROUP, CHANGE_MEMBERS -> true;
+      default -> false;
+    };
+  }
+
+  private static boolean needsAmount(FaultKind kind) {
+    return switch (kind) {
+      case SLOW, STEP_CLOCK, STORE_SLOW, STORE_THROTTLE -> true;
+      default -> isRate(kind);
+    };
+  }
+
+  private static boolean takesDuration(FaultKind kind) {
+    return switch (kind) {
+      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> true; // the time until the restart
+      default -> kind.lasts();
+    };
+  }
+
+  private static boolean needsDuration(FaultKind kind) {
+    return kind == FaultKind.FLAP || kind == FaultKind.STALL_DISK || kind == FaultKind.DELAY;
+  }
+
+  private static void requireNonNegative(String name, long nanos) {
+    if (nanos < 0) {
+      throw new IllegalArgumentException(
+          name + " cannot be negative, was " + ScriptDurations.text(nanos));
+    }
+  }
+
+  private static IllegalArgumentException invalid(Fault fault, String problem) {
+    return new IllegalArgumentException(fault.kind().word() + " " + problem);
+  }
+}
