@@ -154,8 +154,8 @@ public final class DeterminismAudit implements StateMachine {
     repeat(copies.get(), before, command, replayed, first, after, digest);
     applied++;
     if (reloadClasses && Long.bitCount(applied) == 1) {
-      // With few keys, two iteration orders may happen to match, so check repeatedly. Reloading is
-      // slow, so do it only at powers of two.
+      // With few keys, two iteration orders may match by chance, so repeat the check as the state
+      // grows. Reloading classes is slow, so do it only when the command count is a power of two.
       StateMachine other = ReloadingClassLoader.newInstanceOf(audited);
       if (other != null) {
         repeat(other, before, command, replayed, first, after, digest);
@@ -296,7 +296,10 @@ public final class DeterminismAudit implements StateMachine {
     private @Nullable List<String> first;
     private final List<Boolean> cancelled = new ArrayList<>();
 
-    /** The exceptions of rejected requests, by ordinal. */
+    /**
+     * The exception thrown by each rejected request, keyed by the request's position within the
+     * command.
+     */
     private final Map<Integer, RuntimeException> refused = new TreeMap<>();
 
     ReplayableContext(ApplyContext context) {
@@ -319,7 +322,10 @@ public final class DeterminismAudit implements StateMachine {
       return String.join("\n", Objects.requireNonNull(first)).getBytes(StandardCharsets.UTF_8);
     }
 
-    /** Records a request. The first run forwards it, and later runs get the same outcome. */
+    /**
+     * Records a timer, side effect or event request. The first run of a command forwards the
+     * request to the real context, and later runs replay the same outcome.
+     */
     private void recordRequest(String request, Runnable forward) {
       int ordinal = requests.size();
       requests.add(request);
@@ -393,7 +399,8 @@ public final class DeterminismAudit implements StateMachine {
     }
 
     /**
-     * Copies a replica's generator, so that audited and unaudited replicas get the same numbers.
+     * Copies the random number generator so that auditing does not change the sequence that the
+     * state machine sees.
      */
     private RandomGenerator begin() {
       if (seeded == null && recording == null) {
@@ -408,7 +415,8 @@ public final class DeterminismAudit implements StateMachine {
   }
 
   /**
-   * Records and replays a generator that cannot be copied, such as one from a test's own context.
+   * Records and replays the output of a random number generator that cannot be copied, such as one
+   * supplied by a test.
    */
   private static final class RecordingRandom {
     private final RandomGenerator source;

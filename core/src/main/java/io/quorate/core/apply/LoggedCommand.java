@@ -13,7 +13,7 @@ import io.quorate.core.session.VersionRecords;
 import java.util.Locale;
 
 /**
- * A command in the log, for messages and tools.
+ * A decoded command record from the log, used in error messages and by command-line tools.
  *
  * @param session the session id, or 0 if the command has no session
  * @param payload the command's bytes, which must not be modified

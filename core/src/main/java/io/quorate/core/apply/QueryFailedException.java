@@ -15,7 +15,7 @@ public final class QueryFailedException extends RuntimeException {
     this.refusal = refusal;
   }
 
-  /** Returns the response for the caller. */
+  /** Returns the error response to send to the client that issued the query. */
   public Refusal refusal() {
     return refusal;
   }

@@ -10,7 +10,10 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Hashes the outcomes of one entry's commands, and adds them to the history. */
+/**
+ * Hashes the results of the commands in one entry and adds the hashes to the {@code ResultHistory},
+ * so that replicas can compare them.
+ */
 final class ResultHasher {
   /**
    * The outcome hashed for every failed command. Exception messages are not hashed, because they

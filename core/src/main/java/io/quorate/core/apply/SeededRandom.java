@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.random.RandomGenerator;
 
 /**
- * A xoshiro256++ generator. It is implemented here because replicas on different JDKs must get the
- * same numbers. The Gaussian and exponential methods are inherited from the JDK.
+ * A xoshiro256++ random number generator. It is implemented here because replicas on different JDKs
+ * must get the same numbers. The Gaussian and exponential methods are inherited from the JDK.
  */
 public final class SeededRandom implements RandomGenerator {
   private long s0;
@@ -33,12 +33,15 @@ public final class SeededRandom implements RandomGenerator {
     return hash;
   }
 
-  /** Returns the generator for the command with this index in this group. */
+  /** Returns the random number generator for the command at the given index of the group's log. */
   public static SeededRandom of(GroupId group, long index) {
     return of(seedOf(group), index);
   }
 
-  /** Returns the generator for a command, given its group's seed. */
+  /**
+   * Returns the random number generator for the command at the given index, derived from the
+   * group's seed.
+   */
   static SeededRandom of(long groupSeed, long index) {
     return new SeededRandom(mix(groupSeed ^ mix(index)));
   }

@@ -84,7 +84,7 @@ final class StateMachineInvoker {
   }
 
   /**
-   * Migrates the state to the version of the context.
+   * Migrates the state to the state machine version that the context specifies.
    *
    * @throws FatalApplyException if the code is too old, or the migration throws
    */

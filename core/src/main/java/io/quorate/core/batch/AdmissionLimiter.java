@@ -9,7 +9,7 @@ public final class AdmissionLimiter {
   private final long bytesMax;
   private final AtomicLong bytes = new AtomicLong();
 
-  /** Admits up to {@code bytesMax} bytes at a time. */
+  /** Creates a limiter that allows up to {@code bytesMax} bytes of commands in flight. */
   public AdmissionLimiter(long bytesMax) {
     this.bytesMax = bytesMax;
   }
@@ -37,7 +37,7 @@ public final class AdmissionLimiter {
     return bytes.get();
   }
 
-  /** Returns the limit. */
+  /** Returns the maximum number of bytes that may be in flight. */
   public long bytesMax() {
     return bytesMax;
   }

@@ -96,12 +96,12 @@ public final class Batch implements Proposal {
     return tags[ordinal];
   }
 
-  /** Sends the refusal to all callers. */
+  /** Rejects every command in this batch with the given error. */
   public void refuseAll(Refusal why) {
     refuseFrom(0, why);
   }
 
-  /** Sends the refusal to the callers of all commands starting at ordinal {@code first}. */
+  /** Rejects the commands at position {@code first} and later with the given error. */
   public void refuseFrom(int first, Refusal why) {
     ReplySink last = null;
     for (int ordinal = first; ordinal < count(); ordinal++) {

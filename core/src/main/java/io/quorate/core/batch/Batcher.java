@@ -67,7 +67,10 @@ public final class Batcher {
     return fits;
   }
 
-  /** Rejects all commands of a removed batch, and releases their reserved bytes. */
+  /**
+   * Rejects all commands of a batch returned by {@code cut()}, and releases the bytes that were
+   * reserved for them.
+   */
   public void refuse(Batch batch, Refusal why) {
     batch.refuseAll(why);
     admission.release(batch.sizeBytes());
@@ -102,7 +105,10 @@ public final class Batcher {
     commands++;
   }
 
-  /** Like {@link #tryAppend}, but in a batch of its own ahead of all waiting commands. */
+  /**
+   * Adds an internal command like {@link #tryAppend}, but places it in its own batch ahead of all
+   * waiting commands.
+   */
   public synchronized boolean tryPrepend(
       CommandKind kind, byte[] payload, @Nullable ReplySink sink, long tag) {
     int bytes = Slab.RECORD_HEADER_BYTES + payload.length;

@@ -41,7 +41,8 @@ final class RecentCommandCache {
         return true;
       }
       if (sequence <= through) {
-        // A lower sequence number is not a known duplicate. Another leader may have admitted it.
+        // A sequence number below the cached range is not necessarily a duplicate, because the
+        // cache covers only the commands that this leader admitted.
         return sequence < rows[row + FROM];
       }
     }

@@ -17,7 +17,9 @@ import io.quorate.api.error.TooManySessions;
 import io.quorate.core.protocol.Refusal;
 import java.time.Duration;
 
-/** Converts refusals to API exceptions. */
+/**
+ * Converts the error responses of replicas ({@code Refusal}) to the exceptions of the public API.
+ */
 final class ClientErrors {
   private static final Duration RETRY_AFTER = Duration.ofMillis(10);
 
@@ -64,7 +66,8 @@ final class ClientErrors {
     return switch (refusal.code()) {
       case COMMAND_FAILED -> new CommandFailed(text);
       case RESULT_DROPPED -> new ResultDropped(text);
-      // The replica's text is not used: earlier releases claim that the command was answered.
+      // Do not use the replica's error message, because earlier releases wrongly state that the
+      // command was answered.
       case STALE_SEQUENCE ->
           unknown(
               "the session has advanced past this command, which was either applied or "

@@ -40,8 +40,8 @@ public record ClientOptions(
   public static final Executor DIRECT = Runnable::run;
 
   /**
-   * The defaults: 30 s per call, 2 s per attempt, a backoff of 2 to 200 ms, and a window of 1,024
-   * commands.
+   * The default options: a timeout of 30 s per call and 2 s per attempt, a backoff of 2 to 200 ms,
+   * and at most 1,024 commands in flight per session.
    */
   public static final ClientOptions DEFAULT =
       new ClientOptions(
@@ -72,7 +72,10 @@ public record ClientOptions(
     this(timeout, attemptTimeout, retryMin, retryMax, windowMax, callbacks, null);
   }
 
-  /** Checks that the window fits in a session's ring buffer. */
+  /**
+   * Validates that {@code windowMax} is between 1 and 1,024, the capacity of a session's ring
+   * buffer.
+   */
   public ClientOptions {
     if (windowMax < 1 || windowMax > 1024) {
       throw new IllegalArgumentException("windowMax must be 1 to 1024, was " + windowMax);

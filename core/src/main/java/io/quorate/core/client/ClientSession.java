@@ -221,7 +221,8 @@ final class ClientSession implements Session {
   }
 
   /**
-   * Sends a command after its ticket is stored, or abandons its sequence number if storing failed.
+   * Sends a command once the caller has stored its retry ticket. If the caller failed to store the
+   * ticket, the command's sequence number is skipped.
    */
   private void release(SessionCall call, boolean wanted) {
     synchronized (this) {
@@ -272,7 +273,10 @@ final class ClientSession implements Session {
     return current;
   }
 
-  /** Sends as many calls as the window allows. Returns the attempt to flush, or null. */
+  /**
+   * Sends as many waiting commands as the send window allows. Returns the attempt whose gateway the
+   * caller must flush, or null if nothing was sent.
+   */
   private @Nullable Attempt sendWaiting(long nowNanos) {
     Attempt sentTo = null;
     SessionCall call;
@@ -302,7 +306,8 @@ final class ClientSession implements Session {
           to,
           sequence);
     } catch (RuntimeException | Error e) {
-      // For example, out of memory. The sequence number is already assigned, so retry the command.
+      // Sending failed locally, for example because the JVM is out of memory. The command already
+      // has a sequence number, so it must be retried.
       onRefused(
           to, sequence, Refusal.of(RefusalCode.INDETERMINATE, "failed to send the request: " + e));
     }
@@ -451,7 +456,10 @@ final class ClientSession implements Session {
     }
   }
 
-  /** Handles resends, timeouts and keep-alives. Returns the time of the next turn. */
+  /**
+   * Handles resends, timeouts and keep-alives. Returns the time at which this method must be called
+   * again.
+   */
   long turn(Now now) {
     long nanos = now.monotonicNanos();
     List<SessionCall> late = new ArrayList<>();

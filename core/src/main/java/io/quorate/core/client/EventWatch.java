@@ -63,7 +63,7 @@ final class EventWatch implements Watch {
   private long firstIndex = Long.MAX_VALUE;
   private String unsupported = "";
 
-  /** One request to one replica. */
+  /** A single long-poll request for events, which also receives the replica's response. */
   private final class PollRequest implements ReplySink {
     private final long deadlineNanos;
     private volatile byte @Nullable [] answer;

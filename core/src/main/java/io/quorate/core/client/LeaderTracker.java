@@ -30,8 +30,8 @@ final class LeaderTracker {
   }
 
   /**
-   * Switches from an unresponsive replica to the reported leader. Returns true if the route
-   * changed.
+   * Switches from an unresponsive replica to the reported leader. Returns true if the presumed
+   * leader changed.
    */
   synchronized boolean switchLeader(NodeId silent, NodeId leader) {
     if (!current.equals(silent) || !directory.nodes().contains(leader)) {
@@ -45,7 +45,10 @@ final class LeaderTracker {
     return directory.gateway(node);
   }
 
-  /** Like {@link #failOver(NodeId, NodeId)}, given a refusal from the replica or its connection. */
+  /**
+   * Switches to another replica like {@link #failOver(NodeId, NodeId)}, taking the leader hint from
+   * an error response.
+   */
   boolean failOver(NodeId contacted, Refusal refusal) {
     if (refusal.code() == RefusalCode.NOT_READY) {
       directory.unreachable(contacted);

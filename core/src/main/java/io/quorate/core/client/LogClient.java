@@ -482,7 +482,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     return Math.min(next, expireCalls(now, ended));
   }
 
-  /** Runs a session's turn, isolating the other sessions from its failures. */
+  /** Runs a session's timers. An exception aborts only that session. */
   private static long turn(ClientSession session, Now now) {
     try {
       return session.turn(now);

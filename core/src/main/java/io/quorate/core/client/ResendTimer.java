@@ -45,8 +45,8 @@ final class ResendTimer {
   }
 
   /**
-   * Updates the timer before a call is added. Returns true if the client must be woken, because its
-   * next scheduled turn is too late for the call.
+   * Updates the timer before a call is added. Returns true if the client's timer task must be
+   * woken, because it would otherwise run too late for this call.
    */
   boolean onSubmit(long nowNanos, long deadlineNanos) {
     boolean idle = window.size() == 0;
@@ -56,7 +56,10 @@ final class ResendTimer {
     return turnDueNanos > deadlineNanos || (idle && turnDueNanos > nowNanos + pollNanos());
   }
 
-  /** Returns true if the leader has been silent long enough to ask the other replicas. */
+  /**
+   * Returns true if the leader has been unresponsive for so long that the client should ask the
+   * other replicas whether there is a new leader.
+   */
   boolean isQuiet(long nowNanos) {
     return awaitsAnswer() && nowNanos - progressNanos >= quietNanos;
   }
@@ -81,14 +84,17 @@ final class ResendTimer {
     return due;
   }
 
-  /** Returns the time of the session's next turn, which is no later than {@code latestNanos}. */
+  /**
+   * Returns when the session's timers must run next, which is no later than {@code latestNanos}.
+   */
   long nextTurn(long nowNanos, boolean hadCalls, long latestNanos) {
     long due = Math.min(latestNanos, resendNanos);
     if (hadCalls && !isScheduled()) {
       due = Math.min(due, progressNanos + timeoutNanos());
       due = Math.min(due, Math.max(progressNanos, nowNanos) + quietNanos);
     }
-    // Polling continues for a while after the last answer, so the next call need not wake a thread.
+    // Keep polling for a while after the last response, so that the next call does not have to wake
+    // the timer thread.
     if (hadCalls || nowNanos - progressNanos < attemptNanos) {
       due = Math.min(due, nowNanos + pollNanos());
     }

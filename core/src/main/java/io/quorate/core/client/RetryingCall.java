@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * A call without a session, such as a read, an idempotent command, or a request to open a session,
  * which its nonce makes idempotent. It is retried until it is answered or times out.
  *
- * <p>Each attempt uses its number as the tag. A result from an abandoned attempt is accepted, but a
- * refusal from one causes no retry.
+ * <p>Each request is tagged with its attempt number. A result from an abandoned attempt is
+ * accepted, but a refusal from one causes no retry.
  *
  * @param <T> the result type
  */
@@ -33,7 +33,10 @@ final class RetryingCall<T> implements ReplySink {
     COMMAND,
     /** A command that must not be resent once it may have been logged. */
     COMMAND_ONCE,
-    /** A command of a session that an earlier process may have sent. */
+    /**
+     * A session command that is resubmitted from a retry ticket. An earlier process may already
+     * have sent it.
+     */
     TICKET_RETRY,
     /** A read that is routed to the leader. */
     READ,

@@ -10,7 +10,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The unanswered commands of a session by sequence number. Guarded by the session's lock.
+ * Holds a session's in-flight commands in a ring buffer, indexed by sequence number. Guarded by the
+ * session's lock.
  *
  * <p>Invariants: {@code low ≤ next ≤ low + capacity}; every number in {@code [low, next)} has a
  * call in the ring, answered or not; the call at {@code low} is not answered. The caller's input
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 final class SendWindow {
   /**
    * The maximum number of bytes in flight, which only a single large command may exceed. A replica
-   * would queue or reject further commands, and each rejection resends all later commands.
+   * would queue or reject further commands, and each rejection makes the client resend all later
+   * commands.
    */
   static final long SENT_BYTES_MAX = 8L << 20;
 
@@ -80,7 +82,8 @@ final class SendWindow {
     for (unsent = Math.max(unsent, low); unsent < next; unsent++) {
       SessionCall call = at(unsent);
       if (call.held || call.isGap()) {
-        // The replica would reject calls after a gap until all calls before the gap are answered.
+        // After a skipped sequence number, the replica rejects further commands until all earlier
+        // ones have been answered.
         return null;
       }
       if (!call.answered) {

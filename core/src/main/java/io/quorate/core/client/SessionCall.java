@@ -10,7 +10,8 @@ import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One command of a session, and what is known of its outcome. Guarded by the session's lock.
+ * Tracks a single session command and what the client knows about its outcome. Guarded by the
+ * session's lock.
  *
  * <p>A refusal describes one attempt, not the command. A command ends as {@code NOT_APPLIED} only
  * if every attempt was refused and no ticket exists. That check and the decision never to send it
@@ -38,10 +39,16 @@ final class SessionCall {
   /** Whether the call has timed out for the caller while the session still retries the command. */
   boolean late;
 
-  /** Whether this command and all later ones are held until the caller has stored the ticket. */
+  /**
+   * Whether this command and all later ones are held until the caller has stored the command's
+   * retry ticket.
+   */
   boolean held;
 
-  /** Whether a ticket was issued, which lets another client submit the command at any time. */
+  /**
+   * Whether a retry ticket was issued for this command. Another client can use the ticket to submit
+   * the command at any time.
+   */
   boolean ticketed;
 
   /** Whether the session stopped retrying the command without learning its outcome. */
@@ -71,7 +78,9 @@ final class SessionCall {
     return openSends > 0 || ticketed;
   }
 
-  /** Returns the error for a refusal that ends the call. */
+  /**
+   * Returns the exception with which to fail this call after a replica has permanently rejected it.
+   */
   ConsensusException errorOf(Refusal refusal) {
     if (!mayApply()) {
       return ClientErrors.ofCommand(refusal);

@@ -1,7 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: The client library: finds the leader, retries safely, keeps sessions in order.
+ * Internal: The client library, which finds the leader, retries requests when that is safe, and
+ * preserves the order of each session's commands.
  *
  * <p>Starting point: {@link io.quorate.core.client.LogClient}.
  */

@@ -96,7 +96,7 @@ public final class EntryLog {
   /**
    * Ignores the commit marker that {@link #restore} found. The protocol calls this at every start
    * until it has recovered from a lost tail: the loss may have undone a truncation, so the marker
-   * may describe other entries than those in this log. See {@link DurableState#headCertain}.
+   * may describe entries other than those in this log. See {@link DurableState#headCertain}.
    */
   public void ignoreCommitMarker() {
     committedBefore = 0;
@@ -389,7 +389,10 @@ public final class EntryLog {
     return false;
   }
 
-  /** Sends a message once all changes of the current step are durable. */
+  /**
+   * Queues a message that will be sent once all changes of the current step have been synced to
+   * disk.
+   */
   public void release(Outgoing message) {
     releases.add(message);
   }
@@ -400,8 +403,9 @@ public final class EntryLog {
   }
 
   /**
-   * Writes the buffered changes, together with the messages that wait for them. If there are none
-   * and the disk is idle, writes the commit marker when it is due.
+   * Writes the buffered changes to disk. Messages passed to {@code release()} are sent once that
+   * write is synced. If nothing is buffered and the disk is idle, writes only the commit marker, if
+   * it is due.
    *
    * @param hardState the protocol's hard state, or null if it is unchanged
    */
@@ -464,7 +468,10 @@ public final class EntryLog {
     return writes.oldestNanos();
   }
 
-  /** Shrinks the in-memory window. Entries stay until they are durable and committed. */
+  /**
+   * Evicts old entries from the in-memory cache. An entry is never evicted before it is both
+   * durable and committed.
+   */
   public void evict() {
     tail.evict(Math.min(durable, commit));
   }

@@ -17,7 +17,7 @@ import java.util.List;
  * @param events the events in order; empty if none arrived in time
  */
 public record EventPage(boolean gone, Origin next, List<Event> events) {
-  /** No more events are added once a page reaches this size. */
+  /** The page size in bytes at which no further events are added. */
   static final int BYTES_MAX = 256 << 10;
 
   private static final int POSITION_BYTES = Long.BYTES + Integer.BYTES;

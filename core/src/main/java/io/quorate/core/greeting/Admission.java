@@ -6,11 +6,14 @@ package io.quorate.core.greeting;
  * The part of a handshake that states whether the sender considers the receiver a member.
  *
  * @param slot the slot of the last membership change that the sender knows to be committed, or 0
- * @param line the sender's lineage: 0 for the original group, and a distinct number after each
- *     forced recovery
+ * @param line the sender's lineage, which identifies the branch of the group's history that it
+ *     belongs to: 0 for the original group, and a new random number after each forced recovery
  */
 public record Admission(long slot, Word word, long line) {
-  /** The value for an earlier release that does not support membership changes. */
+  /**
+   * The value assumed for a peer that runs an earlier release without support for membership
+   * changes.
+   */
   public static final Admission UNTOLD = new Admission(0, Word.UNTOLD, 0);
 
   /** The receiver's membership status, according to the sender. */

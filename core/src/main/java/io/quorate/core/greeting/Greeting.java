@@ -26,7 +26,7 @@ public record Greeting(
     Admission admission,
     GroupIdentity identity,
     StateMachineInfo stateMachine) {
-  /** The handshake of a sender without any stored history. */
+  /** The handshake of a replica that has no stored record of its own startups or of its peers. */
   public static final Greeting NOTHING = new Greeting(Starts.NONE, false, 0, null);
 
   /** Creates a handshake that does not describe the state machine. */

@@ -5,7 +5,8 @@ package io.quorate.core.greeting;
 /**
  * A replica's stored record of a peer.
  *
- * @param last the peer's start at the last handshake
+ * @param last identifies the run of the peer's process with which this replica last completed a
+ *     handshake
  * @param acknowledgedSlot the highest committed slot that the peer is known to have stored
  */
 public record Met(Start last, long acknowledgedSlot) {}

@@ -6,14 +6,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The start history stored in a replica's data directory.
+ * The history of a replica's startups, stored in its data directory. Peers use it to detect that
+ * the directory was replaced by an older copy.
  *
  * @param generation 0 for the original directory; it increases when a lost disk is replaced
  * @param first the start number that belongs to the first id
  * @param ids the ids of the most recent starts, oldest first; empty if none is known
  */
 public record Starts(long generation, long first, List<Long> ids) {
-  /** The number of start ids that are kept. Older starts are assumed to match. */
+  /**
+   * The maximum number of startup ids in the history. If a peer reports an older startup, it is
+   * assumed to be valid.
+   */
   public static final int KEPT_MAX = 256;
 
   /** The empty history. */
@@ -24,17 +28,17 @@ public record Starts(long generation, long first, List<Long> ids) {
     ids = List.copyOf(ids);
   }
 
-  /** Returns true if no start is recorded. */
+  /** Returns true if no startup has been recorded. */
   public boolean isEmpty() {
     return ids.isEmpty();
   }
 
-  /** Returns the latest start. The history must not be empty. */
+  /** Returns the most recent startup. The history must not be empty. */
   public Start last() {
     return new Start(generation, first + ids.size() - 1, ids.getLast());
   }
 
-  /** Returns a copy with another start appended. */
+  /** Returns a copy of this history with a new startup appended. */
   public Starts with(long id) {
     List<Long> longer = new ArrayList<>(ids);
     longer.add(id);
@@ -47,15 +51,18 @@ public record Starts(long generation, long first, List<Long> ids) {
     return new Starts(later, first, ids);
   }
 
-  /** Returns true if exactly this start is listed, which proves that it is the same directory. */
+  /**
+   * Returns true if this history contains the given startup, which proves that both come from the
+   * same data directory.
+   */
   public boolean contain(Start met) {
     long at = met.number() - first;
     return met.generation() == generation && at >= 0 && include(met);
   }
 
   /**
-   * Returns true if this history is consistent with a start that a peer has seen: the start is
-   * listed, is too old to be listed, or belongs to an earlier generation.
+   * Returns true if this history is consistent with a startup that a peer has recorded: that
+   * startup is listed, is too old to be listed, or belongs to an earlier generation.
    */
   public boolean include(Start met) {
     if (met.generation() != generation) {

@@ -141,7 +141,10 @@ public final class Configuration {
     return count > of.size() / 2;
   }
 
-  /** Returns the largest value that a quorum has reached, given the value of each voter. */
+  /**
+   * Returns the highest value that a commit quorum of voters has reached or exceeded, such as the
+   * highest slot that a quorum has stored.
+   */
   public long quorumReached(ToLongFunction<NodeId> valueOf) {
     long reached = majorityReached(next, valueOf);
     return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;

@@ -11,7 +11,7 @@ import java.util.HexFormat;
  * @param value 0 if the id is not known; otherwise at least {@link #MIN}
  */
 public record GroupIdentity(long value) {
-  /** The smallest valid id. The low 62 bits of an id are random. */
+  /** The smallest valid group id. Every id has this bit set, and its low 62 bits are random. */
   public static final long MIN = 1L << 62;
 
   /** The placeholder for a group that has no id yet, or whose replica does not report the id. */

@@ -144,7 +144,7 @@ public final class MembershipChangeRules {
     return null;
   }
 
-  /** Returns the first configuration of a change. */
+  /** Returns the configuration that the leader appends to start the given membership change. */
   public static Configuration firstStep(Configuration current, MemberChange change) {
     return switch (change) {
       case MemberChange.Add add ->
@@ -189,7 +189,9 @@ public final class MembershipChangeRules {
       NodeId gone = member.inPlaceOf();
       if (member.part() == Part.JOINING && caughtUp.test(member.node())) {
         if (gone != null && isLastToStay(current, gone, outgoing)) {
-          continue; // Defer this promotion, because one current voter must remain to lead the step.
+          // Defer this promotion, because at least one current voter must remain a voter so that it
+          // can lead the group through joint consensus.
+          continue;
         }
         entering.add(member.node());
         if (gone != null && current.isVoter(gone)) {
@@ -203,8 +205,8 @@ public final class MembershipChangeRules {
     if (entering.isEmpty() && (allGo || outgoing.isEmpty())) {
       return null;
     }
-    // A step needs a leader that remains a voter. If all voters are leaving, they are removed after
-    // the new members are promoted.
+    // Joint consensus needs a leader that is a voter in both configurations. If all current voters
+    // are leaving, they are therefore removed only after the new members have been promoted.
     Part going = allGo ? Part.LEAVING : Part.OUTGOING;
     return current.map(member ->
         entering.contains(member.node())

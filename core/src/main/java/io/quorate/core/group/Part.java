@@ -12,9 +12,14 @@ public enum Part {
   JOINING(false, false, "joining"),
   /** A voter that is about to be removed. */
   LEAVING(true, true, "leaving"),
-  /** Votes only in the new configuration during joint consensus. */
+  /**
+   * A member that is being promoted. During joint consensus, it votes only in the new
+   * configuration.
+   */
   ENTERING(true, false, "joining"),
-  /** Votes only in the old configuration during joint consensus. */
+  /**
+   * A member that is being removed. During joint consensus, it votes only in the old configuration.
+   */
   OUTGOING(false, true, "leaving");
 
   private final boolean next;

@@ -16,7 +16,7 @@ import java.util.function.IntFunction;
  */
 public final class ByteReader<E extends Exception> {
   /**
-   * How a format reports malformed input.
+   * The exception type and messages with which a reader reports malformed input.
    *
    * @param truncated the message if the input ends inside a field
    * @param trailing the message for a number of bytes after the last field

@@ -7,7 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.UUID;
 
-/** Appends fields to a growing array. Numbers are little-endian. See {@link ByteReader}. */
+/**
+ * Serializes fields into a byte array that grows as needed. Numbers are little-endian. See {@link
+ * ByteReader}.
+ */
 public final class ByteWriter {
   private byte[] bytes;
   private int length;

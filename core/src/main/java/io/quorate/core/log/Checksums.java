@@ -8,7 +8,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.zip.CRC32C;
 
-/** The checksums and hashes of Quorate's formats. */
+/** Utility methods for the checksums and hashes used in Quorate's disk and wire formats. */
 public final class Checksums {
   private Checksums() {}
 

@@ -4,7 +4,9 @@ package io.quorate.core.log;
 
 import io.quorate.core.check.InvariantViolation;
 
-/** The type of a command record in a slab. The numbers are part of the disk and wire formats. */
+/**
+ * The type of a command record in a log entry. The numbers are part of the disk and wire formats.
+ */
 public enum CommandKind {
   /** A user's command within a session. */
   SESSION(1),
@@ -22,9 +24,9 @@ public enum CommandKind {
    */
   EXPIRE_SESSIONS(6),
   /**
-   * Records confirmed results of earlier commands; see {@code core.verify.ResultRecord}. Earlier
-   * releases used this kind for the leader's digest. Old and new releases ignore each other's
-   * payloads.
+   * Records result hashes of earlier commands that a majority has confirmed; see {@code
+   * core.verify.ResultRecord}. Earlier releases used this kind for the leader's digest. Old and new
+   * releases ignore each other's payloads.
    */
   DIGEST(7),
   /** Makes every replica take a snapshot after this entry. Proposed by the leader. */
@@ -36,8 +38,8 @@ public enum CommandKind {
   /** The outcome of a side effect, or an operator's action on one. */
   EFFECT(10),
   /**
-   * A user's command that is rejected outside one epoch. The sequence number field holds that
-   * epoch.
+   * A user's command that is applied only if it was logged in a specific epoch. The sequence number
+   * field holds that epoch.
    */
   UNDER_EPOCH(11);
 

@@ -92,8 +92,8 @@ public record DurableState(
    * Returns false if synced writes to the log may have been lost.
    *
    * <p>The log is then in some earlier state, while {@link #hardState}, {@link #committed} and
-   * {@link #snapshot} may be the newest. That state need not be a prefix of the lost log: if a
-   * truncation was among the lost writes, the truncated entries are back, and the log may be as
+   * {@link #snapshot} may be up to date. That state need not be a prefix of the lost log: if a
+   * truncation was among the lost writes, the truncated entries reappear, and the log may be as
    * long as before or longer. Only the entries that the snapshot covers are known to be committed.
    *
    * <p>A protocol must not apply {@link #committed}, or any part of its hard state that describes

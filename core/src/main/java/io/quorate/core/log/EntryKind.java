@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The type of an entry's body. The numbers are part of the disk and wire formats. */
 public enum EntryKind {
-  /** A slab of commands; see {@link Slab}. */
+  /** A batch of encoded commands; see {@link Slab}. */
   COMMANDS(1),
   /**
    * The first entry of a new leader, like Raft's no-op. It sets the consensus time and renews all

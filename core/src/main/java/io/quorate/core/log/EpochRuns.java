@@ -20,7 +20,7 @@ public final class EpochRuns {
   private long baseEpoch;
   private long lastSlot;
 
-  /** Creates the runs of an empty log that starts after {@code base}. */
+  /** Creates an instance for an empty log that starts after {@code base}. */
   public EpochRuns(LogBase base) {
     reset(base);
   }

@@ -89,12 +89,15 @@ public final class FaultySlots {
     return repairing.containsKey(slot);
   }
 
-  /** Marks a slot as being repaired by a write whose token is not yet known. */
+  /**
+   * Marks a slot as being repaired. The token of the write that repairs it is assigned later, by
+   * {@code written()}.
+   */
   public void mend(long slot) {
     repairing.put(slot, Long.MAX_VALUE);
   }
 
-  /** Assigns the write token to all repairs that have none. */
+  /** Associates all newly queued repairs with the write that has this token. */
   public void written(long token) {
     if (repairing.isEmpty()) {
       return;
@@ -106,7 +109,10 @@ public final class FaultySlots {
     }
   }
 
-  /** Completes the repairs written up to {@code token}. Returns true if there were any. */
+  /**
+   * Marks the repairs in all writes up to {@code token} as durable, so that their slots are no
+   * longer faulty. Returns true if there were any.
+   */
   public boolean persisted(long token) {
     if (repairing.isEmpty()) {
       return false;

@@ -24,8 +24,8 @@ public final class PendingRepairs {
   }
 
   /**
-   * Queues a replacement for the next write. Returns false if it is not an intact copy of a damaged
-   * entry, or if that entry is already being repaired.
+   * Queues an intact copy of a damaged entry to be stored by the next write. Returns false if the
+   * copy is corrupt or matches no damaged entry, or if that entry is already being repaired.
    */
   public boolean enqueue(Entry entry) {
     FaultySlot damaged = faulty.at(entry.slot());
@@ -55,7 +55,10 @@ public final class PendingRepairs {
     return !waiting.isEmpty();
   }
 
-  /** Removes and returns the replacements for the next write. */
+  /**
+   * Removes and returns the queued replacement entries, so that they can be included in the next
+   * write.
+   */
   public List<Entry> take() {
     if (waiting.isEmpty()) {
       return List.of();

@@ -3,7 +3,7 @@
 package io.quorate.core.log;
 
 /**
- * Chooses where indexes and epochs continue after a restore or a forced change of members.
+ * Chooses the first index and epoch that a group uses after a restore or a forced recovery.
  *
  * <p>Indexes, epochs and session ids (which are indexes) are fencing tokens. The group that was
  * lost has issued tokens that the surviving data does not contain, and so may other groups that
@@ -20,7 +20,10 @@ public final class RecoveryNumbering {
   /** The number of indexes and epochs reserved for each second of wall clock time. */
   public static final long PER_SECOND = 1_000_000;
 
-  /** The last second since 1970 whose indexes and epochs are below 2^53. */
+  /**
+   * The latest recovery time, in seconds since 1970, for which the resulting indexes and epochs
+   * stay below 2^53.
+   */
   public static final long SECOND_MAX = (1L << 53) / PER_SECOND - 1;
 
   private static final long MARGIN_SECONDS_MAX = 86_400;
@@ -46,13 +49,17 @@ public final class RecoveryNumbering {
     if (clock > reached) {
       return clock * PER_SECOND;
     }
-    // The clock is behind the data, so the age of the data is unknown. The margin grows with the
-    // error: a small skew must not put the group far ahead of the next recovery.
+    // The wall clock is earlier than the data's timestamp, so the age of the data is unknown. Add a
+    // safety margin that grows with the difference, so that a small clock skew does not push the
+    // numbers beyond those that the next recovery would choose.
     long margin = Math.max(1, Math.min(reached - clock, MARGIN_SECONDS_MAX));
     return (reached + margin) * PER_SECOND;
   }
 
-  /** Returns true if the gap between two consecutive indexes matches a disaster recovery. */
+  /**
+   * Returns true if the gap between two consecutive indexes can be explained by the renumbering of
+   * a disaster recovery.
+   */
   public static boolean isJump(long lastIndex, long nextIndex) {
     long floor = nextIndex - 1;
     return floor > lastIndex && floor % PER_SECOND == 0;

@@ -29,7 +29,10 @@ public final class Slab {
 
   private Slab() {}
 
-  /** Builds a slab, leaving space for the entry header at the start. Not thread-safe. */
+  /**
+   * Encodes commands into a buffer, leaving space for the entry header at the start. Not
+   * thread-safe.
+   */
   public static final class Writer {
     private byte[] bytes;
     private int length = Entry.HEADER_BYTES;
@@ -75,8 +78,8 @@ public final class Slab {
     }
 
     /**
-     * Returns the slab, preceded by space for the entry header. The writer must not be used
-     * afterwards.
+     * Returns the encoded commands, preceded by space for the entry header. The writer must not be
+     * used afterwards.
      */
     public byte[] frame() {
       return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);

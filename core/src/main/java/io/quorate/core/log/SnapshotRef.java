@@ -35,7 +35,7 @@ public record SnapshotRef(
     return new LogBase(slot, epoch, hash);
   }
 
-  /** Returns this snapshot with the length and the hash of its finished stream. */
+  /** Returns a copy of this reference with the size and SHA-256 hash of the completed snapshot. */
   public SnapshotRef completed(long sizeBytes, byte[] sha256) {
     return new SnapshotRef(
         id, slot, epoch, hash, lastIndex, timeFloorNanos, configuration, sizeBytes, sha256);

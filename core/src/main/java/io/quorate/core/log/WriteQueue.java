@@ -7,7 +7,10 @@ import java.util.ArrayDeque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks the writes in flight, in order, with the last slot that each makes durable. */
+/**
+ * Tracks the disk writes in flight in submission order, along with the last slot that each write
+ * makes durable.
+ */
 public final class WriteQueue {
   /** The idle time after which the commit marker is persisted in a separate write. */
   private static final long COMMIT_MARKER_DELAY_NANOS = 50_000_000;

@@ -44,7 +44,10 @@ public final class BackupHealth {
     return status == null ? "" : status.trouble;
   }
 
-  /** Adds the age of the newest successful backup and the number of failures since, if known. */
+  /**
+   * Adds two metrics to the map, if they are known: the age of the newest successful backup and the
+   * number of failed attempts since that backup.
+   */
   public synchronized void count(SortedMap<String, Long> counters, long wallNanos) {
     Status current = status;
     if (current != null) {

@@ -15,10 +15,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Records a replica's recent role changes, and counts leader losses by reason. Thread-safe. */
 public final class RoleHistory {
-  /** How many changes are kept. */
+  /** The maximum number of role changes kept in the history. */
   public static final int CHANGES_MAX = 16;
 
-  /** The maximum number of distinct reasons. Further ones share one counter. */
+  /**
+   * The maximum number of distinct reasons for losing a leader that are counted separately. All
+   * further reasons share one counter.
+   */
   static final int REASONS_MAX = 24;
 
   /** The label for reasons beyond {@link #REASONS_MAX}. */
@@ -84,7 +87,10 @@ public final class RoleHistory {
         && Objects.equals(one.leader(), other.leader());
   }
 
-  /** Reduces a reason to a label by masking words with digits and dropping the details. */
+  /**
+   * Converts the reason for a role change to a low-cardinality metric label, by masking words that
+   * contain digits and dropping the details after the colon.
+   */
   private static String kind(String reason) {
     int details = reason.indexOf(": ");
     String sentence = details < 0 ? reason : reason.substring(0, details);

@@ -15,13 +15,13 @@ import java.util.List;
  * @param more whether further effects follow
  */
 public record EffectPage(List<WaitingEffect> effects, long timeNanos, boolean more) {
-  /** No more effects are added once a page exceeds this size. */
+  /** The page size in bytes above which no further effects are added. */
   private static final int BYTES_MAX = 256 << 10;
 
   private static final int EFFECTS_MAX = 1000;
 
   /**
-   * A request for the effects after an origin.
+   * A request for the page of pending side effects that follows the given effect id.
    *
    * @param deadOnly whether to return only dead letters
    */

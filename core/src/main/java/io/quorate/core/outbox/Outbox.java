@@ -80,8 +80,8 @@ public final class Outbox {
   }
 
   /**
-   * Fires a timer. Returns the remaining nanoseconds if it is not yet due, or an empty array if it
-   * fired or no longer exists.
+   * Fires a timer. Returns the encoded number of remaining nanoseconds if it is not yet due, or an
+   * empty array if it fired or no longer exists.
    */
   private byte[] fire(Firing firing, long timeNanos, Commands commands) {
     Timer timer = timers.find(firing);
@@ -98,7 +98,10 @@ public final class Outbox {
     return NOTHING;
   }
 
-  /** Applies a settlement. Returns one byte: 1 if it changed an effect, otherwise 0. */
+  /**
+   * Applies the outcome of a side effect, or an operator's action on it. Returns one byte: 1 if the
+   * effect changed, otherwise 0.
+   */
   private byte[] settle(Settlement settlement, long timeNanos, Commands commands) {
     WaitingEffect effect = effects.get(settlement.origin());
     WaitingEffect next = effect == null ? null : next(effect, settlement, timeNanos);
@@ -139,8 +142,8 @@ public final class Outbox {
   }
 
   /**
-   * Returns true if this is the effect's next unrecorded attempt. Two leaders may report the same
-   * attempt.
+   * Returns true if {@code attempt} is the next attempt whose outcome has not been recorded. This
+   * filters out duplicates, since two leaders may report the same attempt.
    */
   private static boolean isNext(WaitingEffect effect, int attempt) {
     return !effect.dead() && attempt == effect.failures() + 1;

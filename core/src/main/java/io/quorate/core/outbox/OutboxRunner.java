@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs side effects on the leader. It finds the due effects with a linearizable read on its own
- * replica, which confirms the leadership and shows that all entries up to the takeover are applied.
- * The outcome of each attempt is logged, and this replica does not retry the effect until that
- * outcome is applied.
+ * replica, which confirms the leadership and shows that all entries from earlier leaders have been
+ * applied. The outcome of each attempt is logged, and this replica does not retry the effect until
+ * that outcome is applied.
  *
  * <p>A deposed leader may still have a call in flight that cannot be cancelled. The idempotency key
  * and the fencing token let receivers handle that.
@@ -49,10 +49,15 @@ public final class OutboxRunner implements Actor {
     /** Signals that an attempt to execute an effect has finished. */
     record AttemptEnded(Origin origin, long epoch, Settlement settlement) implements Completion {}
 
-    /** The outcome of an attempt was applied, or must be resubmitted. */
+    /**
+     * Signals that the command recording an attempt's outcome was either applied or must be
+     * resubmitted.
+     */
     record OutcomeLogged(Origin origin, long epoch, boolean applied) implements Completion {}
 
-    /** The read completed. The answer is null if it failed. */
+    /**
+     * Signals that the query for due effects has completed. The answer is null if the query failed.
+     */
     record QueryCompleted(long epoch, @Nullable DueEffectsQuery answer) implements Completion {}
   }
 
@@ -314,7 +319,7 @@ public final class OutboxRunner implements Actor {
     }
   }
 
-  /** A callback that is told whether a call succeeded. */
+  /** A callback that is notified whether a call succeeded. */
   private interface Listener {
     void ended(boolean withResult);
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * it. An outdated settlement changes nothing.
  */
 public sealed interface Settlement {
-  /** The encoded size of {@link Done}, excluding the answer. */
+  /** The encoded size of {@link Done}, excluding the state machine command that it may carry. */
   int DONE_BYTES = 17;
 
   /** Returns the id of the effect. */

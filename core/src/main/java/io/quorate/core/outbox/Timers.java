@@ -43,14 +43,17 @@ public final class Timers {
     return cancelled != null && byTime.remove(cancelled);
   }
 
-  /** Returns the timer for a firing, or null if it was replaced, cancelled or already fired. */
+  /**
+   * Returns the timer that a fire command refers to, or null if it was replaced, cancelled or
+   * already fired.
+   */
   @Nullable Timer find(Firing firing) {
     Timer like = new Timer("", firing.origin(), firing.dueNanos(), new byte[0]);
     Timer found = byTime.ceiling(like);
     return found != null && Timer.ORDER.compare(found, like) == 0 ? found : null;
   }
 
-  /** Returns firings for up to {@code limit} due timers, in order. */
+  /** Returns the fire commands for up to {@code limit} timers that are due, earliest first. */
   public List<Firing> due(long timeNanos, int limit) {
     List<Firing> due = new ArrayList<>();
     for (Timer timer : byTime) {

@@ -55,8 +55,9 @@ public record WaitingEffect(
   }
 
   /**
-   * Returns the key with which receivers detect duplicates. It includes the time, because an
-   * earlier group of the same name may have used the same indexes.
+   * Returns the idempotency key that external systems use to detect duplicate attempts. It includes
+   * the time at which the effect was emitted, because an earlier group of the same name may have
+   * used the same indexes.
    */
   public String idempotencyKey(GroupId group) {
     return group + "/" + origin + "-" + Long.toString(emittedNanos, Character.MAX_RADIX);

@@ -48,7 +48,7 @@ public final class WaitingEffects {
     }
   }
 
-  /** Returns the effect with this origin, or null if it is completed or unknown. */
+  /** Returns the effect with the given id, or null if it has completed or is unknown. */
   public @Nullable WaitingEffect get(Origin origin) {
     return all.get(origin);
   }
@@ -180,7 +180,8 @@ public final class WaitingEffects {
   }
 
   /**
-   * Returns the effects after an origin, in order. The result is valid only until the next change.
+   * Returns the effects that were emitted after the one with the given id, in order. The result is
+   * valid only until the next change.
    */
   Iterable<WaitingEffect> after(Origin origin, boolean deadOnly) {
     Collection<WaitingEffect> later = all.tailMap(origin, false).values();

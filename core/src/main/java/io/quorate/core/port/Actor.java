@@ -5,8 +5,8 @@ package io.quorate.core.port;
 import io.quorate.core.protocol.Now;
 
 /**
- * A stateful task that runs in turns, never on two threads at once. Threads drive it in production,
- * and the event queue drives it in the simulator.
+ * A stateful task that does its work in short invocations, called turns, and never runs on two
+ * threads at once. Threads drive it in production, and the event queue drives it in the simulator.
  */
 public interface Actor {
 

@@ -4,18 +4,21 @@ package io.quorate.core.port;
 
 import java.time.Duration;
 
-/** Schedules actors. Apart from the adapters, only the host creates threads. */
+/** Runs actors on threads. Apart from the I/O adapters, no other component creates threads. */
 public interface ActorHost {
 
   /** Controls a running actor. */
   interface Handle extends AutoCloseable {
-    /** Requests a turn. Thread-safe, and cheap if a turn is already pending. */
+    /**
+     * Schedules the actor to run. This method is thread-safe, and cheap if the actor is already
+     * scheduled.
+     */
     void wake();
 
     /**
-     * Like {@link #wake}, but may run the turn on the calling thread to avoid a thread handoff.
-     * Call it only from a thread that is about to wait, holds no lock and can afford the duration
-     * of a turn.
+     * Schedules the actor like {@link #wake}, but may run it on the calling thread to avoid a
+     * thread handoff. Call it only from a thread that is about to wait, holds no lock and can be
+     * delayed for as long as the actor runs.
      */
     default void wakeHere() {
       wake();

@@ -33,10 +33,13 @@ public interface Backend {
       int batchCommandsMax,
       long snapshotEverySlots,
       boolean checkpointsInLog) {
-    /** No special requirements. */
+    /** The requirements of a protocol that uses the runtime's defaults. */
     public static final Needs NONE = new Needs(false, 0, 0, Long.MAX_VALUE, false);
 
-    /** Requires only that checkpoints are marked in the log. */
+    /**
+     * The requirements of a protocol whose replicas all take snapshots at slots that the leader
+     * marks in the log.
+     */
     public static final Needs CHECKPOINTS = new Needs(false, 0, 0, Long.MAX_VALUE, true);
   }
 
@@ -65,7 +68,10 @@ public interface Backend {
               + "trusted. Choose another survivor, or restore a backup");
     }
 
-    /** Creates an exception whose message gives the reason and an alternative. */
+    /**
+     * Creates an exception. The message should explain why recovery is impossible and what the
+     * operator can do instead.
+     */
     public CannotRecover(String message) {
       super(message);
     }
@@ -73,7 +79,8 @@ public interface Backend {
 
   /**
    * Returns the initial hard state for a replica whose disk was lost. It distinguishes the replica
-   * from a new one, because the replica may have made promises that it no longer remembers.
+   * from a new one, because the replica may have cast votes or acknowledged entries that it no
+   * longer remembers.
    *
    * @param members the number of members in the group
    * @throws CannotRecover if the protocol cannot recover such a replica
@@ -94,7 +101,8 @@ public interface Backend {
   }
 
   /**
-   * The state with which a replica continues after all other members are abandoned.
+   * The state with which a replica restarts as the only member of its group after a forced
+   * recovery.
    *
    * @param configuration the entry to append, which makes the replica the only member
    * @param hardState the hard state to write with that entry
@@ -114,9 +122,9 @@ public interface Backend {
   }
 
   /**
-   * Like {@link #alone(NodeId, DurableState)}, but the group continues in epochs above {@code
-   * epoch}, which the lost members may have reached. The default ignores {@code epoch}: override it
-   * if epochs are to be fencing tokens across a forced recovery.
+   * Creates a single-member group like {@link #alone(NodeId, DurableState)}, but the group
+   * continues in epochs above {@code epoch}, which the lost members may have reached. The default
+   * ignores {@code epoch}: override it if epochs are to be fencing tokens across a forced recovery.
    */
   default Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     return alone(self, found);
@@ -132,7 +140,7 @@ public interface Backend {
     return List.of();
   }
 
-  /** Creates the core of one replica. */
+  /** Creates the protocol state machine for one replica. */
   ReplicaCore core(Seat seat);
 
   /** Returns the thread-safe codec for the protocol's messages. */

@@ -7,6 +7,6 @@ import io.quorate.core.protocol.Now;
 /** The local monotonic clock and wall clock. */
 public interface Clock {
 
-  /** Reads both clocks. */
+  /** Returns the current readings of the monotonic clock and the wall clock. */
   Now now();
 }

@@ -10,7 +10,7 @@ package io.quorate.core.port;
  */
 public record DiskRoom(Level level, String text) {
 
-  /** Determines which writes are allowed. */
+  /** The amount of free space, which determines the kinds of writes that are allowed. */
   public enum Level {
     /** All writes are allowed. */
     ENOUGH,

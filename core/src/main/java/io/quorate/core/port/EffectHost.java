@@ -25,7 +25,10 @@ public interface EffectHost {
 
   /** Receives the outcome of an attempt once, on any thread. */
   interface Listener {
-    /** Reports success. The answer is a state machine command, or null. */
+    /**
+     * Reports that the effect succeeded. {@code answer} is a command to apply to the state machine,
+     * or null if there is none.
+     */
     void done(byte @Nullable [] answer);
 
     /** Reports a failure. If {@code permanent} is true, the effect must not be retried. */
@@ -41,6 +44,6 @@ public interface EffectHost {
   /** Returns the options of each effect type that has a handler. The result never changes. */
   Map<String, EffectOptions> types();
 
-  /** Begins an attempt. */
+  /** Starts an attempt to execute a side effect, and reports its outcome to the listener. */
   Running begin(String type, byte[] payload, Attempt attempt, Listener listener);
 }

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 public interface Gateway {
 
   /**
-   * Receives responses, each with the tag of its call. It runs on replica or transport threads and
-   * must not block. The responses of one batch arrive together, followed by {@link #flush}.
+   * Receives responses, each identified by the tag that the caller passed with the request. It runs
+   * on replica or transport threads and must not block. The responses of one batch arrive together,
+   * followed by {@link #flush}.
    */
   interface ReplySink {
     /**
@@ -70,7 +71,10 @@ public interface Gateway {
   /** Queries the state machine. */
   void read(ReadConsistency consistency, byte[] query, ReplySink sink, long tag);
 
-  /** The subject of a request that the runtime answers instead of the state machine. */
+  /**
+   * The types of request that the runtime answers itself instead of passing them to the state
+   * machine.
+   */
   enum Subject {
     /** Pending side effects; see {@code core.outbox.EffectPage}. */
     EFFECTS(1),
@@ -105,7 +109,10 @@ public interface Gateway {
     }
   }
 
-  /** Sends a request about the given subject. */
+  /**
+   * Sends a request that the runtime answers itself, such as a query for events or for the
+   * membership.
+   */
   default void ask(Subject subject, byte[] question, ReplySink sink, long tag) {
     sink.refused(
         tag,

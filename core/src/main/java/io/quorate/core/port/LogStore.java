@@ -20,12 +20,18 @@ public interface LogStore extends AutoCloseable {
   final class StorageFault extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception whose message gives the failed file or operation, and the fix. */
+    /**
+     * Creates an exception. The message should name the file or operation that failed and explain
+     * how to fix the problem.
+     */
     public StorageFault(String message) {
       super(message);
     }
 
-    /** Creates an exception whose message gives the failed file or operation, and the fix. */
+    /**
+     * Creates an exception. The message should name the file or operation that failed and explain
+     * how to fix the problem.
+     */
     public StorageFault(String message, Throwable cause) {
       super(message, cause);
     }
@@ -38,20 +44,26 @@ public interface LogStore extends AutoCloseable {
   final class NoSpace extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** Creates an exception whose message gives the failed write and the fix. */
+    /**
+     * Creates an exception. The message should name the write that failed and explain how to fix
+     * the problem.
+     */
     public NoSpace(String message) {
       super(message);
     }
 
-    /** Creates an exception whose message gives the failed write and the fix. */
+    /**
+     * Creates an exception. The message should name the write that failed and explain how to fix
+     * the problem.
+     */
     public NoSpace(String message, Throwable cause) {
       super(message, cause);
     }
   }
 
   /**
-   * Thrown if a read finds damaged entries whose identity is still known, so that they can be
-   * repaired from peers.
+   * Thrown if a read finds damaged entries whose slot, epoch and hash are still known, so that they
+   * can be repaired from peers.
    */
   final class DamagedEntries extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -60,7 +72,8 @@ public interface LogStore extends AutoCloseable {
     private final transient List<FaultySlot> slots;
 
     /**
-     * Creates an exception whose message gives the damage and the manual fix.
+     * Creates an exception. The message should describe the damage and explain how to repair it
+     * manually.
      *
      * @param before the intact entries that were read before the damage
      * @param slots consecutive damaged slots, starting with the first one that the read found

@@ -6,7 +6,8 @@ package io.quorate.core.port;
 public interface ReplicaDoor extends Gateway {
 
   /**
-   * Like {@link #flush}, but may do non-blocking follow-up work on the calling transport thread.
+   * Flushes buffered requests like {@link #flush}, but may also process them on the calling
+   * transport thread if that does not block.
    */
   default void flushHere() {
     flush();

@@ -24,8 +24,8 @@ public interface SnapshotStore extends AutoCloseable {
   List<SnapshotRef> list();
 
   /**
-   * Like {@link #list}, but may skip verifying the content. Startup uses this to avoid reading all
-   * snapshots, since it reads the newest one anyway.
+   * Lists the snapshots like {@link #list}, but may skip verifying the content. Startup uses this
+   * to avoid reading all snapshots, since it reads the newest one anyway.
    */
   default List<SnapshotRef> found() {
     return list();
@@ -81,7 +81,7 @@ public interface SnapshotStore extends AutoCloseable {
    */
   void prune(int keep, List<SnapshotRef> pinned);
 
-  /** Like {@link #prune(int, List)}, with no pinned snapshots. */
+  /** Deletes old snapshots like {@link #prune(int, List)}, without pinning any. */
   default void prune(int keep) {
     prune(keep, List.of());
   }

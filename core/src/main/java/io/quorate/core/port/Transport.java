@@ -47,8 +47,8 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Like {@link #meet(NodeId, Greeting)}, but for an inbound connection. The peer's name is
-     * unverified, because the connection need not come from that member's address.
+     * Checks a handshake like {@link #meet(NodeId, Greeting)}, but for an inbound connection. The
+     * peer's name is unverified, because the connection need not come from that member's address.
      */
     default @Nullable String meetCaller(NodeId from, Greeting theirs) {
       return meet(from, theirs);

@@ -3,7 +3,7 @@
 /**
  * SPI: The runtime's interfaces to the network, disk, clock and threads.
  *
- * <p>Each port has a contract test suite in {@code sim.contract} that every adapter must pass.
+ * <p>Each interface has a contract test suite in {@code sim.contract} that every adapter must pass.
  */
 @NullMarked
 package io.quorate.core.port;

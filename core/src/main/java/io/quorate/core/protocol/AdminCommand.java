@@ -19,8 +19,8 @@ public sealed interface AdminCommand {
   record ChangeMembers(ChangeRequest request) implements AdminCommand {}
 
   /**
-   * Announces a clean shutdown, so that peers can stop looking for this replica. Only the replica's
-   * own process sends it.
+   * Announces a clean shutdown, so that peers can stop trying to contact this replica. Only the
+   * replica's own process sends it.
    */
   record Leave() implements AdminCommand {}
 

@@ -11,8 +11,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the protocol outputs of a {@link ReplicaCore}, so that the hot path needs no lists. The
- * runtime executes them only after the step returns.
+ * Receives the actions that a {@link ReplicaCore} requests, such as sends and writes. Passing them
+ * to this interface avoids allocating a list of outputs on the hot path. The runtime executes them
+ * only after the step returns.
  *
  * <p>A message passed to {@link #send} may be sent at any time. A message that must wait until a
  * write is durable is passed to {@link #persist} together with that write.
@@ -23,8 +24,9 @@ public interface Effects {
   void send(Outgoing message);
 
   /**
-   * Makes a change durable, then sends {@code releases} and reports {@link Event.Persisted}. Writes
-   * take effect in order; several may share one sync. A failed write halts the replica.
+   * Makes a change durable, then sends the messages in {@code releases} and reports {@link
+   * Event.Persisted}. Writes take effect in order; several may share one sync. A failed write halts
+   * the replica.
    */
   void persist(DurableWrite write, List<Outgoing> releases);
 
@@ -56,15 +58,18 @@ public interface Effects {
   void notCommitted(long fromSlot, Refusal why);
 
   /**
-   * Reports that the proposal became this entry. Its callers are answered when the entry is
-   * applied.
+   * Reports that a proposal was appended to the log as the given entry. The clients that submitted
+   * its commands receive their results when the entry is applied.
    */
   void proposed(Proposal proposal, Entry entry);
 
   /** Rejects a proposal that was definitely not appended to the log. */
   void reject(Proposal proposal, Refusal why);
 
-  /** Allows the reads to be served from any state that has applied {@code slot}. */
+  /**
+   * Allows the batch of reads with this id to be served once the state machine has applied {@code
+   * slot}.
+   */
   void answer(long readId, long slot);
 
   /**
@@ -83,8 +88,8 @@ public interface Effects {
   void role(RoleChange change);
 
   /**
-   * Reports that this replica is yielding to a candidate that will probably lead soon. This is only
-   * a routing hint for callers, valid until the next {@link #role}. Safety does not depend on it.
+   * Reports that this replica expects the given candidate to become the leader soon. This is only a
+   * routing hint for callers, valid until the next {@link #role}. Safety does not depend on it.
    */
   default void expectLeader(NodeId candidate) {}
 

@@ -9,7 +9,10 @@ import io.quorate.core.log.FaultySlot;
 import io.quorate.core.log.SnapshotRef;
 import java.util.List;
 
-/** A protocol input, passed to a replica's core. */
+/**
+ * An input to a replica's protocol state machine, such as a message, a timeout or the completion of
+ * an I/O operation.
+ */
 public sealed interface Event {
 
   /** The deadline returned by {@link ReplicaCore#deadlineNanos()} has been reached. */
@@ -24,7 +27,7 @@ public sealed interface Event {
   /**
    * The connection to a peer was lost. The kernel reports this immediately if the peer's process
    * dies. It is only a hint: connections to healthy peers also break, and a machine that loses
-   * power closes none.
+   * power does not close its connections.
    */
   record Disconnected(NodeId peer) implements Event {}
 

@@ -3,8 +3,8 @@
 package io.quorate.core.protocol;
 
 /**
- * The clock readings for one turn of an actor. The clocks are read once, after all inputs of the
- * turn have arrived.
+ * The clock readings for one iteration of an event loop. The clocks are read once, after all inputs
+ * of that iteration have been collected.
  *
  * @param monotonicNanos the time for timeouts and leases; it never decreases, and is not comparable
  *     between processes

@@ -14,6 +14,6 @@ public interface Proposal {
   /** Returns the size of the encoded commands. */
   int sizeBytes();
 
-  /** Seals the batch as the entry at {@code slot}. May be called only once. */
+  /** Encodes the batch as the log entry at {@code slot}. May be called only once. */
   Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent);
 }

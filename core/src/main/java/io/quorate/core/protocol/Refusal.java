@@ -18,7 +18,7 @@ public record Refusal(RefusalCode code, @Nullable NodeId leader, String text) {
     return new Refusal(code, null, text);
   }
 
-  /** Returns the refusal of a replica that is not the leader. */
+  /** Returns the error response that a replica sends if it is not the leader. */
   public static Refusal notLeader(@Nullable NodeId leader) {
     return new Refusal(
         RefusalCode.NOT_LEADER,

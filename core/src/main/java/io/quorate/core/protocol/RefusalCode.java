@@ -6,22 +6,24 @@ import io.quorate.api.error.ConsensusException.Outcome;
 
 /** The reason why a command or read has no result. Each code implies an outcome for the command. */
 public enum RefusalCode {
-  /** The state machine threw. */
+  /** The state machine threw an exception. */
   COMMAND_FAILED(1, Outcome.APPLIED),
   /** The command was applied earlier, but its result is no longer cached. */
   RESULT_DROPPED(2, Outcome.APPLIED),
   /**
-   * A later command acknowledged the sequence number. The command was applied or skipped: the
-   * session table does not record which.
+   * The client has already acknowledged this sequence number in a later command. The command was
+   * either applied or skipped, but the session table does not record which.
    */
   STALE_SEQUENCE(3, Outcome.INDETERMINATE),
   /** This replica is not the leader. */
   NOT_LEADER(4, Outcome.NOT_APPLIED),
-  /** A limit was hit before anything was logged. */
+  /**
+   * The request was rejected because a resource limit was reached. Nothing was appended to the log.
+   */
   OVERLOADED(5, Outcome.NOT_APPLIED),
   /** The request exceeds the configured size limit. */
   TOO_LARGE(6, Outcome.NOT_APPLIED),
-  /** A predecessor in the same ordered session is missing. */
+  /** An earlier command of the same ordered session has not been applied yet. */
   OUT_OF_ORDER(7, Outcome.NOT_APPLIED),
   /** The sequence number is too far ahead of the client's last acknowledgement. */
   WINDOW_FULL(8, Outcome.NOT_APPLIED),
@@ -33,7 +35,7 @@ public enum RefusalCode {
   NOT_READY(11, Outcome.NOT_APPLIED),
   /** The configuration or the backend does not support the request. */
   UNSUPPORTED(12, Outcome.NOT_APPLIED),
-  /** The replica halted on a fault. */
+  /** The replica has halted because of a fatal error. */
   HALTED(13, Outcome.NOT_APPLIED),
   /** The replica or the client is closing; the command was not logged. */
   CLOSED(14, Outcome.NOT_APPLIED),

@@ -39,8 +39,8 @@ public interface ReplicaCore {
   boolean saturated(boolean full, Now now);
 
   /**
-   * Returns the problem and the fix if the leader cannot commit because remote storage is full,
-   * such as the disks of too many followers. Otherwise returns an empty string. The runtime rejects
+   * Returns an error message if the leader cannot commit because remote storage is full, such as
+   * the disks of too many followers. Otherwise returns an empty string. The runtime rejects
    * commands while it is not empty.
    */
   default String withoutRoom() {

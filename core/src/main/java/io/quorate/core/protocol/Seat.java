@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The identity and initial membership with which a core is created.
+ * The parameters with which a {@code ReplicaCore} is created: the replica's identity and the
+ * initial membership.
  *
  * @param members the members in ascending order, used until the log has a configuration; empty if
  *     this replica joins an existing group

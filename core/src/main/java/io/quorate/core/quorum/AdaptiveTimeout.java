@@ -73,8 +73,9 @@ public final class AdaptiveTimeout {
   }
 
   /**
-   * Returns true if the timer due at {@code dueNanos} fired too late to indicate a peer failure.
-   * The expected messages may have arrived and still be unread.
+   * Returns true if the timer that was due at {@code dueNanos} fired so late that this process was
+   * probably paused. The timeout then does not indicate a peer failure, because the expected
+   * messages may have arrived and still be unread.
    */
   public boolean isTimerLate(long dueNanos, Now now) {
     return now.monotonicNanos() - dueNanos > intervalNanos / 2;

@@ -31,7 +31,8 @@ final class CatchUpRetention {
    * @param newest the slot of the leader's newest snapshot
    */
   long pinned(long match, long newest) {
-    // Only a new snapshot is close enough to the end of the log to measure the lag.
+    // Measure the follower's lag only when there is a new snapshot, because only then is the
+    // snapshot's slot close to the end of the log.
     if (sent != NONE && newest > lastCheckedSlot) {
       lastCheckedSlot = newest;
       lagMax = Math.min(lagMax, 2 * (newest - sent));

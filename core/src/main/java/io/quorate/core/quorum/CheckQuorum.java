@@ -6,7 +6,7 @@ import io.quorate.core.protocol.Now;
 
 /**
  * Detects that a leader has lost its quorum, so that it steps down instead of keeping callers
- * waiting. Each leadership has its own instance.
+ * waiting. A leader creates a new instance for each epoch.
  */
 final class CheckQuorum {
   private final AdaptiveTimeout timeout;

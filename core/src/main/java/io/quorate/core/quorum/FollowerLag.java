@@ -4,10 +4,16 @@ package io.quorate.core.quorum;
 
 /** Decides whether the leader should wait for one follower. See {@link FollowerPacer}. */
 final class FollowerLag {
-  /** The lag at which waiting starts. It is well below the log that is retained by default. */
+  /**
+   * The follower lag, in bytes, at which the leader starts to delay proposals. It is well below the
+   * amount of log that is retained by default.
+   */
   private static final long START_BYTES = 16L << 20;
 
-  /** A follower whose lag grows by this much although the leader waits is too slow. */
+  /**
+   * If a follower's lag grows by this many bytes even though the leader is delaying proposals, the
+   * leader stops waiting for that follower.
+   */
   private static final long GROWTH_BYTES_MAX = 64L << 20;
 
   private static final long BACKOFF_BYTES_MAX = 4L << 30;

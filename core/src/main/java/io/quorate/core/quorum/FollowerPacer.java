@@ -7,11 +7,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Slows a heavily loaded leader down for voters that lag. Commits need only the fastest quorum, so
- * nothing else keeps the other voters within the retained log.
+ * Throttles a heavily loaded leader so that lagging voters can catch up. A commit needs only the
+ * fastest quorum, so the other voters could otherwise fall behind the start of the retained log.
  *
- * <p>The leader earns credit while it replicates a heavy load, and spends it while it only waits.
- * It therefore keeps about half of its throughput, and does not delay a light load.
+ * <p>The leader accumulates a time budget while it replicates under heavy load, and uses up that
+ * budget while it is idle waiting for a voter. It therefore keeps about half of its throughput, and
+ * does not delay a light load.
  *
  * <p>Rule: Slow down for a voter that lags.
  */
@@ -23,7 +24,10 @@ final class FollowerPacer {
   private final FollowerTracker<?> followers;
   private final long creditNanosMax;
 
-  /** The value of {@link #committedBytes} at some recent slots. Lag is measured between them. */
+  /**
+   * The value of {@link #committedBytes} at a sample of recent slots, used to convert a follower's
+   * lag from slots to bytes.
+   */
   private final TreeMap<Long, Long> samples = new TreeMap<>();
 
   private long committedBytes;
@@ -51,8 +55,9 @@ final class FollowerPacer {
   }
 
   /**
-   * Accounts for the time since the last call, and returns true if proposals should wait. A wait
-   * needs no timer: the next heartbeat ends it at the latest, and the excess is charged as debt.
+   * Updates the time budget for waiting, and returns true if proposals should be delayed. No timer
+   * is needed to end the delay: it ends at the next heartbeat at the latest, and any overrun is
+   * deducted from the future budget.
    */
   boolean shouldWait(long uncommittedBytes, Now now) {
     long elapsedNanos = now.monotonicNanos() - updatedNanos;

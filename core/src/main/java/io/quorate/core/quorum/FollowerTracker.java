@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * @param <F> the protocol's record of a follower
  */
 public final class FollowerTracker<F extends Follower> implements MembershipChange.LeaderContext {
-  /** A snapshot transfer is abandoned after this many timeouts without a message. */
+  /**
+   * The number of timeout periods without a message from a follower after which its snapshot
+   * transfer is abandoned.
+   */
   private static final int SNAPSHOT_TIMEOUTS = 8;
 
   private final LeaderProtocol protocol;
@@ -211,7 +214,9 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
     return commonSlot(follower -> isAlive(follower, now));
   }
 
-  /** Returns the last committed slot that every included follower has. */
+  /**
+   * Returns the highest committed slot that is stored on every follower that matches the predicate.
+   */
   public long commonSlot(Predicate<F> included) {
     long common = log.commit();
     for (F follower : followers) {
@@ -223,8 +228,8 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
   }
 
   /**
-   * Returns the last slot that may be compacted while the included followers receive snapshots or
-   * catch up after them.
+   * Returns the last slot that can be compacted without removing entries that a follower needs
+   * during or after a snapshot transfer. Only followers that match the predicate are considered.
    *
    * @param newest the slot of the leader's newest snapshot
    */

@@ -41,12 +41,15 @@ public final class HeartbeatScheduler {
     return deadlineNanos;
   }
 
-  /** Returns the number of the last round that was started. */
+  /** Returns the sequence number of the most recently started heartbeat round. */
   public long round() {
     return rounds.round();
   }
 
-  /** Returns the age of the last confirmed round, or {@link Long#MAX_VALUE} if it is unknown. */
+  /**
+   * Returns the time since the start of the last heartbeat round that a quorum acknowledged, or
+   * {@link Long#MAX_VALUE} if it is unknown.
+   */
   public long quorumAgeNanos(Now now) {
     return rounds.confirmedAgeNanos(now.monotonicNanos());
   }

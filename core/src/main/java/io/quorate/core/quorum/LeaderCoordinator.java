@@ -15,9 +15,9 @@ import io.quorate.core.protocol.RefusalCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The work of a leader that is the same in every protocol: back-pressure, membership changes and
- * leadership transfer, with {@link HeartbeatScheduler} and {@link FollowerTracker}. A protocol
- * creates one instance for each epoch that it leads, and is called back through {@link
+ * Implements the leader logic that all quorum protocols share: back-pressure, membership changes
+ * and leadership transfer. It also owns the {@link HeartbeatScheduler} and {@link FollowerTracker}.
+ * A protocol creates one instance for each epoch that it leads, and is called back through {@link
  * LeaderProtocol}.
  *
  * <p>Invariant: no batch or configuration is proposed during a leadership transfer.
@@ -80,7 +80,8 @@ public final class LeaderCoordinator<F extends Follower> {
 
   /** Returns true if the runtime should hold proposals back. */
   boolean saturated(Now now) {
-    // The pacer comes first, because it must also see the time during which the pipeline is full.
+    // Call the pacer first, so that it also accounts for the time during which the pipeline is
+    // full.
     return pacer.shouldWait(uncommittedBytes, now)
         || transfer.isRunning()
         || !protocol.mayAppend()
@@ -110,7 +111,10 @@ public final class LeaderCoordinator<F extends Follower> {
     uncommittedBytes += entry.sizeBytes();
   }
 
-  /** Commits the log up to a slot that the protocol has found to be safe. */
+  /**
+   * Advances the commit slot. The protocol must already have verified that the entries up to that
+   * slot are committed.
+   */
   public void commitTo(long slot, Effects out) {
     long bytes = uncommittedBytesThrough(slot);
     uncommittedBytes -= bytes;
@@ -144,7 +148,7 @@ public final class LeaderCoordinator<F extends Follower> {
     return !transfer.isRunning() && rounds.isServable() && protocol.mayAppend();
   }
 
-  /** Answers the operator if the requested membership change is committed. */
+  /** Completes the pending admin request if its membership change has been committed. */
   public void answerMemberChange(Effects out) {
     members.answer(out);
   }
@@ -176,7 +180,10 @@ public final class LeaderCoordinator<F extends Follower> {
     }
   }
 
-  /** Transfers leadership because this replica needs a snapshot, which only a leader sends. */
+  /**
+   * Transfers leadership because this replica needs a snapshot, and only a follower can receive
+   * one.
+   */
   public void yieldTo(NodeId successor, Now now, Effects out) {
     if (!transfer.isRunning() && followers.find(successor) != null) {
       startTransfer(successor, LeadershipTransfer.AUTOMATIC, now, out);

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * The protocol-specific operations of a leader. {@link LeaderCoordinator} decides when they run.
  */
 public interface LeaderProtocol {
-  /** Returns the largest value that a commit quorum has reached, given the value of each voter. */
+  /**
+   * Returns the highest value that a commit quorum of voters has reached or exceeded, such as the
+   * highest slot that a quorum has stored.
+   */
   long quorumReached(ToLongFunction<NodeId> valueOf);
 
   /** Appends a batch, reports it with {@link Effects#proposed}, and sends it to the followers. */
@@ -33,7 +36,10 @@ public interface LeaderProtocol {
    */
   void sendHeartbeats(long pauseNanos, Now now, Effects out);
 
-  /** Notifies a follower that its read may be served from any state that has applied the slot. */
+  /**
+   * Replies to a follower's forwarded read with the slot that the follower must apply before
+   * serving it.
+   */
   void answerRead(NodeId follower, long requestId, long slot, Effects out);
 
   /**
@@ -41,7 +47,7 @@ public interface LeaderProtocol {
    */
   List<NodeId> successors();
 
-  /** Asks a successor that has the whole log to take over. */
+  /** Asks a follower whose log is fully caught up to become the leader. */
   void transferTo(NodeId successor, Effects out);
 
   /** Returns false while the protocol forbids new entries. */

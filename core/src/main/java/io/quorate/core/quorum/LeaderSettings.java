@@ -3,7 +3,7 @@
 package io.quorate.core.quorum;
 
 /**
- * The settings that every protocol's leader has.
+ * The leader settings that are common to all quorum protocols.
  *
  * @param heartbeatNanos the interval between heartbeats
  * @param timeoutNanos the time after which a silent follower counts as dead, and after which a

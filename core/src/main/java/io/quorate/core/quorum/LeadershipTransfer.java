@@ -49,7 +49,10 @@ final class LeadershipTransfer {
     return target != null;
   }
 
-  /** Returns the refusal for proposals during a transfer, or null if none is in progress. */
+  /**
+   * Returns the error with which proposals are rejected during a leadership transfer, or null if no
+   * transfer is in progress.
+   */
   @Nullable Refusal refusal() {
     NodeId next = target;
     return next == null
@@ -145,7 +148,9 @@ final class LeadershipTransfer {
     return requestId == AUTOMATIC;
   }
 
-  /** Ends the transfer and answers any waiting operator when the leader steps down. */
+  /**
+   * Ends the transfer when the leader steps down, and completes the admin request if there is one.
+   */
   void end(Effects out) {
     if (target != null && requestId >= 0) {
       out.adminDone(

@@ -24,7 +24,10 @@ public final class LogCompactor {
     this.log = log;
   }
 
-  /** Compacts through a slot. Returns false if {@link #load} must read its hash first. */
+  /**
+   * Compacts the log up to and including the given slot. Returns false if the slot's hash is not in
+   * memory, in which case {@link #load} must read it first.
+   */
   public boolean tryCompact(long cut, SnapshotRef snapshot) {
     ChainHash hash = cut == snapshot.slot() ? snapshot.hash() : log.hashAt(cut);
     if (hash != null) {

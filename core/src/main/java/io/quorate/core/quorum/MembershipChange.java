@@ -46,7 +46,7 @@ final class MembershipChange {
   private long pendingRequestId = NO_REQUEST;
 
   /**
-   * Creates an instance for one leadership.
+   * Creates an instance for a newly elected leader.
    *
    * @param lagMax how many slots a healthy follower may lag under load
    */
@@ -83,7 +83,10 @@ final class MembershipChange {
     return objection == null ? null : Refusal.of(RefusalCode.UNSUPPORTED, objection);
   }
 
-  /** Returns the first configuration of a change. The operator is answered once it is committed. */
+  /**
+   * Starts a membership change and returns the first configuration to append. The admin request
+   * completes once that configuration is committed.
+   */
   Configuration begin(long requestId, ChangeRequest wanted) {
     pendingRequestId = requestId;
     return MembershipChangeRules.firstStep(leader.configurations().current(), wanted.change());
@@ -115,7 +118,7 @@ final class MembershipChange {
         && leader.lastSlot() - match <= lagMax;
   }
 
-  /** Answers the operator if the change is committed. */
+  /** Completes the pending admin request if its membership change has been committed. */
   void answer(Effects out) {
     if (pendingRequestId != NO_REQUEST && isCommitted()) {
       out.adminDone(pendingRequestId, null);

@@ -11,13 +11,19 @@ import java.time.Duration;
  * Timeouts do not run during a pause, and any activity ends it.
  *
  * <p>A pause delays the detection of a leader whose machine has failed. A crashed process is still
- * detected through its closed connections. Each leadership has its own instance.
+ * detected through its closed connections. A leader creates a new instance for each epoch.
  */
 public final class QuiescenceTracker {
-  /** The default, which disables pauses. */
+  /**
+   * The default extra heartbeat delay, zero, which keeps the normal heartbeat rate while the group
+   * is idle.
+   */
   public static final Duration NONE = Duration.ZERO;
 
-  /** The longest pause that consensus time and client timeouts tolerate. */
+  /**
+   * The maximum extra delay between the heartbeats of an idle group. A longer one would interfere
+   * with consensus time and client timeouts.
+   */
   public static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   private static final int QUIET_INTERVALS = 20;
@@ -29,7 +35,7 @@ public final class QuiescenceTracker {
   private long pausedUntilNanos;
 
   /**
-   * Creates an instance for a new leadership, which counts as activity.
+   * Creates an instance for a newly elected leader. The election counts as activity.
    *
    * @param pauseNanos the pause to announce, or 0 to disable pauses
    * @param intervalNanos the heartbeat interval of an active group
@@ -42,7 +48,7 @@ public final class QuiescenceTracker {
     this.pausedUntilNanos = now.monotonicNanos();
   }
 
-  /** Records activity and ends the current pause. */
+  /** Records activity in the group, which restores the normal heartbeat interval. */
   public void end(Now now) {
     lastActivityNanos = now.monotonicNanos();
     pausedUntilNanos = Math.min(pausedUntilNanos, now.monotonicNanos());

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Confirms reads with the heartbeat rounds of one leader in one epoch (Raft dissertation §6.4). A
  * round that a majority acknowledges proves that this replica was still the leader when the round
  * started. All reads that had arrived by then are served at the commit slot of that time. Only one
- * round carries reads at a time. Rule: Confirm leadership after a read arrives.
+ * batch of reads awaits confirmation at a time. Rule: Confirm leadership after a read arrives.
  *
  * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round started.
  */
@@ -26,7 +26,8 @@ final class ReadIndexTracker {
   /** Sends the protocol's reply to a forwarded read. */
   interface ReplySender {
     /**
-     * Notifies a follower that its read may be served from any state that has applied {@code slot}.
+     * Replies to a follower's forwarded read with the slot that the follower must apply before
+     * serving it.
      */
     void answer(NodeId requester, long requestId, long slot, Effects out);
   }
@@ -56,7 +57,7 @@ final class ReadIndexTracker {
     this.leaseNanos = leaseNanos;
   }
 
-  /** Returns the number of the last round that was started. */
+  /** Returns the sequence number of the most recently started heartbeat round. */
   long round() {
     return round;
   }
@@ -111,7 +112,10 @@ final class ReadIndexTracker {
     servable = true;
   }
 
-  /** Begins a round; the caller sends heartbeats with its number. */
+  /**
+   * Starts a new heartbeat round. The caller must then send heartbeats that carry the round's
+   * number.
+   */
   void begin(long commit, long nowNanos) {
     round++;
     sentNanos[(int) (round % HISTORY_SIZE)] = nowNanos;
@@ -160,8 +164,8 @@ final class ReadIndexTracker {
   }
 
   /**
-   * Answers a read without a new round. For bounded staleness, the answer expires when the last
-   * confirmed round becomes too old.
+   * Answers a read without waiting for a new heartbeat round. For bounded staleness, the answer
+   * expires when the last confirmed round becomes too old.
    */
   private void answerNow(
       long readId, ReadConsistency consistency, long slot, long nowNanos, Effects out) {

@@ -32,7 +32,10 @@ public interface ReplicaLog {
   /** Returns the current term, view or ballot. */
   long epoch();
 
-  /** Writes the changes of this step, together with the messages that wait for them. */
+  /**
+   * Writes the changes of this step to disk. Messages passed to {@code release()} are sent once
+   * that write is synced.
+   */
   void flush(Now now, Effects out);
 
   /** Returns the in-memory tail of the log. */
@@ -80,7 +83,7 @@ public interface ReplicaLog {
     return entries().faulty();
   }
 
-  /** Returns true if the members are unknown because their entry is damaged. */
+  /** Returns true if the current membership is unknown because a configuration entry is damaged. */
   default boolean membersUnread() {
     return entries().membersUnread();
   }
@@ -130,7 +133,10 @@ public interface ReplicaLog {
     entries().compactThrough(cut);
   }
 
-  /** Sends a message once all changes of this step are durable. */
+  /**
+   * Queues a message that will be sent once all changes of the current step have been synced to
+   * disk.
+   */
   default void release(Outgoing message) {
     entries().release(message);
   }
@@ -153,7 +159,10 @@ public interface ReplicaLog {
     return oldest != Long.MAX_VALUE && now.monotonicNanos() - oldest >= timeoutNanos;
   }
 
-  /** Returns consecutive entries from the window. Only the first may exceed the size limit. */
+  /**
+   * Returns consecutive entries from the in-memory tail of the log. Only the first entry may exceed
+   * the size limit.
+   */
   default List<Entry> read(long from, long through, int bytesMax) {
     List<Entry> found = new ArrayList<>(1);
     long bytes = 0;
@@ -168,7 +177,7 @@ public interface ReplicaLog {
     return found;
   }
 
-  /** Seals a batch as the next entry of the current epoch, without appending it. */
+  /** Encodes a batch as the next entry of the current epoch, without appending it. */
   default Entry seal(Proposal proposal, long timeNanos) {
     Entry entry =
         proposal.seal(last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash());

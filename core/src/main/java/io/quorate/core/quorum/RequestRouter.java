@@ -68,7 +68,10 @@ public final class RequestRouter {
     }
   }
 
-  /** Resumes regular heartbeats on an idle leader, unless the input only completes earlier work. */
+  /**
+   * Restores the normal heartbeat interval on an idle leader, unless the input is only an
+   * acknowledgement or the completion of earlier work.
+   */
   public void wake(Event event, Predicate<ProtocolMessage> isAcknowledgement, Now now) {
     if (leader == null) {
       return;
@@ -87,7 +90,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Proposes or rejects a batch. */
+  /** Proposes a batch of commands if this replica is the leader, and rejects it otherwise. */
   public void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
     if (leader == null) {
       out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
@@ -120,7 +123,7 @@ public final class RequestRouter {
     }
   }
 
-  /** Starts or refuses an operator's command. */
+  /** Starts executing an admin request, or rejects it. */
   public void onAdmin(Event.Admin admin, Now now, Effects out) {
     long id = admin.requestId();
     switch (admin.command()) {
@@ -166,12 +169,15 @@ public final class RequestRouter {
     }
   }
 
-  /** Implements {@code ReplicaCore.saturated}. */
+  /** Returns true if this replica is the leader and new proposals should be delayed. */
   public boolean saturated(Now now) {
     return leader != null && leader.saturated(now);
   }
 
-  /** Implements {@code ReplicaCore.withoutRoom}. */
+  /**
+   * Returns an error message if this replica is the leader and cannot commit because too many disks
+   * are full, or an empty string otherwise.
+   */
   public String diskFullReason() {
     return leader == null ? "" : leader.followers().diskFullReason();
   }

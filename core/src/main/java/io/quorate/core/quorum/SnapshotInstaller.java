@@ -11,7 +11,7 @@ import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Trace;
 import java.util.function.BiConsumer;
 
-/** Receives a snapshot from the leader and restarts the log after it (Raft paper §7). */
+/** Receives a snapshot from the leader and resets the log to start after it (Raft paper §7). */
 public final class SnapshotInstaller {
   /**
    * A log that can be reset from a snapshot alone. VSR does not use this interface, because it also
@@ -22,8 +22,8 @@ public final class SnapshotInstaller {
     boolean contradicts(long slot, long epoch);
 
     /**
-     * Restarts the log after a snapshot. Keeps the entries if they include the snapshot's last
-     * entry.
+     * Resets the log to start after a snapshot. Existing entries are kept if they include the
+     * snapshot's last entry.
      */
     void resetToSnapshot(SnapshotRef snapshot);
   }

@@ -89,7 +89,10 @@ public abstract class VolatileState {
     freshNanos = Math.max(freshNanos, nanos);
   }
 
-  /** Returns an upper bound for the age of this replica's commit slot. */
+  /**
+   * Returns an upper bound on the time since this replica's commit slot was last known to be up to
+   * date.
+   */
   final long staleNanos(long nowNanos) {
     return nowNanos - freshNanos;
   }

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the log of the last surviving replica into the log of a single-member group. The whole
- * log is committed, and indexes and epochs continue above the {@linkplain RecoveryNumbering floor}.
+ * log is committed, and indexes and epochs continue above a {@linkplain RecoveryNumbering floor}
+ * derived from the current time.
  *
  * <p>The entries after the last known commit are kept, because they may have been acknowledged. But
  * the lost majority may also have replaced them, and given their indexes to other commands. So the
@@ -202,18 +203,19 @@ public final class ForcedRecovery {
         found.committed());
   }
 
-  /** Returns the end of the survivor's log before the recovery. */
+  /** Returns the end of the surviving replica's log before the recovery. */
   public LogHead head() {
     return head;
   }
 
-  /** Returns the number above which indexes and epochs continue. */
+  /** Returns the lower bound for the indexes and epochs that the recovered group will use. */
   public long floor() {
     return floor;
   }
 
   /**
-   * Makes the survivor the only member. If this is interrupted, it can be planned and run again.
+   * Makes the surviving replica the only member of its group. An interrupted recovery can safely be
+   * planned and executed again.
    *
    * @param lineage a random non-zero id of the recovered group, used to fence former members
    */

@@ -22,7 +22,7 @@ import java.util.List;
 
 /**
  * The initial state of a group that is restored from a backup: the backup's snapshot under the new
- * group's name, without the old members, and with the last index moved up to the floor.
+ * group's name, without the old members, and with the last index advanced to {@code floor}.
  *
  * @param group the name of the new group
  * @param restore the restore number, which is the same for all members

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Disaster recovery: how a group continues from a backup, or from the log of its last
- * survivor. The command line and the simulator run the same classes.
+ * Internal: Disaster recovery, which recreates a group from a backup or from the log of its last
+ * surviving replica. The command-line tool and the simulator use the same classes.
  *
  * <p>Starting point: {@link io.quorate.core.log.RecoveryNumbering}.
  */

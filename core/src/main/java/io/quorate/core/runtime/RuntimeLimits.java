@@ -46,8 +46,8 @@ public record RuntimeLimits(
   private static final Duration ONE_HOUR = Duration.ofHours(1);
 
   /**
-   * The defaults: 1 MiB commands and batches, 64 MiB in flight, a snapshot every 256 MiB, two
-   * snapshots kept, and no scrubbing.
+   * The default limits: commands and batches of up to 1 MiB, 64 MiB of commands in flight, a
+   * snapshot after every 256 MiB of log, two retained snapshots, and no log scrubbing.
    */
   public static final RuntimeLimits DEFAULT =
       new RuntimeLimits(

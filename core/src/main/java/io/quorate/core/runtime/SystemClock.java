@@ -6,7 +6,7 @@ import io.quorate.core.port.Clock;
 import io.quorate.core.protocol.Now;
 import java.time.Instant;
 
-/** The machine's clocks. */
+/** A clock that reads the system's monotonic time and wall-clock time. */
 public final class SystemClock implements Clock {
   @Override
   public Now now() {

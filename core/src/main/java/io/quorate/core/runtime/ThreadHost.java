@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * may host a thousand mostly idle replicas, and even a busy replica has mostly idle actors.
  */
 public final class ThreadHost implements ActorHost {
-  /** Limits inline turns, so that the calling thread can return to its own work. */
+  /**
+   * The maximum number of times an actor runs on a caller's thread before it moves to its dedicated
+   * thread, so that the caller can return to its own work.
+   */
   private static final int INLINE_TURNS_MAX = 2;
 
   /**
@@ -55,7 +58,10 @@ public final class ThreadHost implements ActorHost {
     return turner;
   }
 
-  /** A shared timer thread that restarts actor threads for distant deadlines. */
+  /**
+   * A shared timer that starts a new thread for an actor whose previous thread exited while waiting
+   * for a distant deadline.
+   */
   private static final class WakeupTimer {
     private static final ScheduledThreadPoolExecutor INSTANCE =
         new ScheduledThreadPoolExecutor(
@@ -113,13 +119,16 @@ public final class ThreadHost implements ActorHost {
     @SuppressWarnings("UnusedVariable") // Accessed through STATE.
     private volatile int state = OWNED; // The dedicated thread is the first owner.
 
-    /** The deadline of the next turn. The owner writes it before releasing ownership. */
+    /**
+     * The time at which the actor must run next. The thread that owns the actor writes this field
+     * before releasing ownership.
+     */
     private volatile long dueNanos;
 
     /** When the dedicated thread will wake up, regardless of later changes to {@code dueNanos}. */
     private volatile long asleepUntilNanos = Long.MIN_VALUE;
 
-    /** Whether ownership has been handed to the dedicated thread. */
+    /** Whether the exclusive right to run the actor has been passed to its dedicated thread. */
     private volatile boolean handed = true;
 
     private volatile boolean closed;
@@ -128,8 +137,8 @@ public final class ThreadHost implements ActorHost {
     private volatile boolean retired;
 
     /**
-     * The start time of the last turn. The owner writes it, and the dedicated thread reads it as a
-     * hint.
+     * The time at which the actor last started running. The thread that owns the actor writes this
+     * field, and the dedicated thread reads it to decide whether to exit.
      */
     private long lastTurnNanos;
 
@@ -282,7 +291,7 @@ public final class ThreadHost implements ActorHost {
     private boolean tryRetire(long untilNanos) {
       setAlarm(untilNanos);
       retired = true;
-      // If this thread was paused, the alarm may have fired before the flag was set.
+      // If this thread was paused, the wakeup timer may have fired before the retired flag was set.
       boolean wanted = hasWork(untilNanos) || clock.now().monotonicNanos() >= untilNanos;
       return !(wanted && RETIRED.compareAndSet(this, true, false));
     }

@@ -12,15 +12,16 @@ import java.util.List;
  * it was restored from. Every release replicates sessions and keeps them in snapshots, so a group
  * can adopt an id while old replicas are members. See {@code docs/adr/0015-group-id.md}.
  *
- * <p>A row stores the id as its expiry, which is then at least 146 years. The current id has a
- * fixed nonce, so the first proposal wins and later ones change nothing.
+ * <p>A row stores the id in its session timeout field. Every id corresponds to at least 146 years,
+ * so the row never expires. The current id has a fixed nonce, so the first proposal wins and later
+ * ones change nothing.
  *
  * @param current the id of this group
  * @param ids the current id and the earlier ones
  * @param sessions the session numbers that these rows occupy
  */
 public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, List<Long> sessions) {
-  /** The rows of a group that has no id yet. */
+  /** The value for a group that has not been assigned an id yet. */
   public static final GroupIdRecords NONE =
       new GroupIdRecords(GroupIdentity.UNKNOWN, List.of(), List.of());
 

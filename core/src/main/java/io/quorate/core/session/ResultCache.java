@@ -53,7 +53,7 @@ final class ResultCache {
   private long keptBytes;
 
   /**
-   * Creates an empty window.
+   * Creates an empty cache.
    *
    * @param highest the highest sequence number executed so far
    */

@@ -4,7 +4,7 @@ package io.quorate.core.session;
 
 import io.quorate.api.SessionOptions;
 
-/** One row of the {@link SessionTable}. */
+/** The replicated state of one client session, stored as a row of the {@link SessionTable}. */
 final class Session {
   final long id;
   final long openedEpoch;
@@ -13,7 +13,10 @@ final class Session {
   final long ttlNanos;
   final ResultCache window;
 
-  /** The table generation in which this row is writable. Rows of older generations are frozen. */
+  /**
+   * The generation of the session table in which this row may be modified in place. Rows from older
+   * generations are shared with a snapshot and must be copied first.
+   */
   final int generation;
 
   /** The consensus time of the last activity. It never decreases. */

@@ -60,7 +60,8 @@ final class SessionMap {
     int mask = ids.length - 1;
     int at = (hole + 1) & mask;
     while (ids[at] != 0) {
-      // A row can move into the hole unless its hash position is after the hole.
+      // An entry can be moved into the vacated position unless its ideal position comes after that
+      // one.
       int fromHome = (at - hash(ids[at])) & mask;
       int fromHole = (at - hole) & mask;
       if (fromHome >= fromHole) {

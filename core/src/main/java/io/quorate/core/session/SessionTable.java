@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SessionTable {
 
-  /** The decision for a session command. */
+  /** Specifies how a session command must be handled. */
   public enum Verdict {
     /** The command is new. The caller must execute it and record the result. */
     EXECUTE,
@@ -69,7 +69,10 @@ public final class SessionTable {
   private final SessionMap sessions = new SessionMap();
   private final TreeMap<Nonce, Long> byNonce = new TreeMap<>();
 
-  /** The time of the last leader's takeover. Earlier inactivity does not count. */
+  /**
+   * The consensus time at which the latest leader took over. Inactivity before this time does not
+   * count towards session timeouts.
+   */
   private long graceNanos = Long.MIN_VALUE;
 
   /** A lower bound for all session deadlines. It is not part of the replicated state. */

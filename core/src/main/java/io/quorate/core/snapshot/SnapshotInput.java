@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
 public final class SnapshotInput {
   private static final int HEADER_BYTES_MAX = 64 << 20;
 
-  /** The number of unread blocks from which skipping is cheaper than reading. */
+  /**
+   * The minimum number of unread blocks for which seeking past them is cheaper than reading them.
+   */
   private static final int SKIP_BLOCKS_MIN = 16;
 
   private final @Nullable SnapshotTail tail;
@@ -105,7 +107,7 @@ public final class SnapshotInput {
     return begun;
   }
 
-  /** Makes sure that the snapshot is complete and that nothing follows. */
+  /** Verifies that the snapshot is complete and has no trailing bytes. */
   public void finish() throws IOException {
     Check.that(open == null, "section %s is still open", sections);
     int number = Bytes.getInt(exactly(4), 0);
@@ -162,7 +164,8 @@ public final class SnapshotInput {
     @Override
     public void close() throws IOException {
       if (tail != null && sections == SnapshotSection.STATE.number()) {
-        // Reading on also reports damage again if the state machine has caught the exception.
+        // Reading further also reports corruption again if the state machine swallowed the first
+        // exception.
         for (int i = 0; i < SKIP_BLOCKS_MIN && !ended; i++) {
           nextBlock();
         }

@@ -104,7 +104,9 @@ public final class SnapshotOutput {
     out.flush();
   }
 
-  /** Returns the size of a section with its number, block headers and end. */
+  /**
+   * Returns the encoded size of a section, including its section number, block headers and trailer.
+   */
   static long sectionBytes(long contentBytes) {
     long blocks = (contentBytes + BLOCK_BYTES_MAX - 1) / BLOCK_BYTES_MAX;
     return 4 + 8 * blocks + contentBytes + 16;

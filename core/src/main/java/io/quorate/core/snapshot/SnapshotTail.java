@@ -8,22 +8,26 @@ import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds what follows the state in a stored snapshot without reading the state. A section ends with
- * the length of its content and only its last block is partial, so its start can be computed.
+ * Locates the data that follows the state machine's section of a stored snapshot, without reading
+ * that section. A section ends with the length of its content and only its last block is partial,
+ * so its start can be computed.
  */
 public final class SnapshotTail {
   private static final int CHUNK_BYTES = 1 << 20;
 
   /** Random access to a stored snapshot. */
   public interface Chunks {
-    /** Returns verified bytes from the offset on, or an empty array if there are none. */
+    /**
+     * Returns checksum-verified bytes starting at the given offset, or an empty array if there are
+     * none.
+     */
     byte[] read(long offset, int bytesMax);
   }
 
   private final long sizeBytes;
   private final Chunks chunks;
 
-  /** Creates the tail of a snapshot whose whole stream has {@code sizeBytes}. */
+  /** Creates a reader for the end of a snapshot whose total size is {@code sizeBytes}. */
   public SnapshotTail(long sizeBytes, Chunks chunks) {
     this.sizeBytes = sizeBytes;
     this.chunks = chunks;

@@ -29,14 +29,16 @@ public final class Backoff {
     this.ceilingNanos = minNanos;
   }
 
-  /** Counts a failure, and returns a delay between the minimum and the ceiling. */
+  /**
+   * Records a failure, and returns a random delay between the minimum and the current upper bound.
+   */
   public long next() {
     return minNanos + random.nextLong(Math.max(1, countFailure() - minNanos + 1));
   }
 
   /**
-   * Like {@link #next}, but keeps the delay short while an election may be running, so that the new
-   * leader is found quickly.
+   * Returns the next delay like {@link #next}, but keeps it short while an election may be running,
+   * so that the new leader is found quickly.
    */
   public long nextDuringElection() {
     long delay = next();
@@ -79,7 +81,7 @@ public final class Backoff {
     ceilingNanos = minNanos;
   }
 
-  /** Doubles the ceiling, and returns its previous value. */
+  /** Doubles the upper bound of the delay, and returns its previous value. */
   private long countFailure() {
     long ceiling = ceilingNanos;
     failures++;

@@ -5,7 +5,7 @@ package io.quorate.core.verify;
 import io.quorate.api.NodeId;
 import java.util.stream.Collectors;
 
-/** The messages for an operator whose replica has diverged. */
+/** Builds the error messages that report a diverged state machine to the operator. */
 public final class DivergenceMessages {
   private DivergenceMessages() {}
 

@@ -28,7 +28,10 @@ public final class MajorityCheck {
   /** The state of the current round. */
   public sealed interface Verdict {}
 
-  /** No round is open: a majority agrees up to {@link #confirmedIndex()}. */
+  /**
+   * No verification round is in progress, and a majority has the same results up to {@link
+   * #confirmedIndex()}.
+   */
   public record Confirmed() implements Verdict {}
 
   /** The round is waiting for responses that may complete a majority. */
@@ -76,7 +79,7 @@ public final class MajorityCheck {
     this.send = send;
   }
 
-  /** Returns the index up to which this replica's results are known to be right. */
+  /** Returns the index up to which this replica's results are confirmed to be correct. */
   public long confirmedIndex() {
     return confirmedIndex;
   }
@@ -86,7 +89,9 @@ public final class MajorityCheck {
     return confirmed;
   }
 
-  /** Returns the last index that was confirmed together with at least one peer. */
+  /**
+   * Returns the last index at which at least one other replica confirmed this replica's results.
+   */
   public long witnessedIndex() {
     return witnessedIndex;
   }
@@ -105,7 +110,7 @@ public final class MajorityCheck {
         history, Objects.requireNonNull(target), version, verdict.difference());
   }
 
-  /** Returns true while a round is open. */
+  /** Returns true while a verification round is in progress. */
   public boolean inRound() {
     return target != null;
   }
@@ -266,8 +271,8 @@ public final class MajorityCheck {
         differences.add(difference);
       }
     }
-    // Count a peer that has only part of the range once no more responses are expected. Such a peer
-    // can overrule a disagreeing peer only within the part that it has.
+    // Once no more responses are expected, also count peers that have hashes for only part of the
+    // range. Such a peer can outvote a disagreeing peer only within the part that it has.
     boolean countAbstentions = !awaited;
     if (voters.quorumHolds(
         node -> node.equals(self) || agrees(node, countAbstentions, differences))) {

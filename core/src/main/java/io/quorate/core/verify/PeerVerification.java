@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
 final class PeerVerification {
   private static final long RETRY_NANOS = 250_000_000;
 
-  /** The response timeout, after which leadership and snapshots no longer wait for the peer. */
+  /**
+   * How long to wait for the peer's response. After that, this replica may serve as the leader or
+   * save a snapshot without it.
+   */
   static final long TIMEOUT_NANOS = 2_000_000_000;
 
   enum State {

@@ -37,7 +37,10 @@ public final class ReplayCheck {
     return record != null;
   }
 
-  /** Returns the difference that the replay has shown so far, or null if there is none. */
+  /**
+   * Returns the first mismatch between the replayed and the saved results, or null if none has been
+   * found.
+   */
   public @Nullable Divergence difference() {
     return difference;
   }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rolling hash of the results that this process has computed. The hash is a sum, so any range
- * of commands can be compared, and snapshots need not contain it. Recent sums are kept for every
- * command and older ones more sparsely, in 1.1 MiB at most. Thread-safe.
+ * of commands can be compared, and snapshots need not contain it. The hash value is kept for every
+ * recent command and for a sample of older ones, which takes at most 1.1 MiB. Thread-safe.
  */
 public final class ResultHistory {
   /** The number of recent commands for which every rolling hash value is kept. */
@@ -121,7 +121,7 @@ public final class ResultHistory {
     return origin;
   }
 
-  /** Returns the index of the oldest snapshot that is still pinned. */
+  /** Returns the index of the oldest snapshot whose rolling hash value is still retained. */
   synchronized long oldestPin() {
     return pins.firstKey();
   }

@@ -16,7 +16,7 @@ final class RollingHashBuffer {
   private long newest;
 
   /**
-   * Creates a ring that keeps every 2^shift-th sum.
+   * Creates a buffer that keeps the hash value at every index that is a multiple of 2^shift.
    *
    * @param capacity a power of two, at least 16
    */
@@ -57,7 +57,7 @@ final class RollingHashBuffer {
     return align(index) == index && index <= newest && age(index) < Math.min(added, sums.length);
   }
 
-  /** Returns the sum at an index that this ring {@linkplain #has has}. */
+  /** Returns the hash value at an index that this buffer {@linkplain #has contains}. */
   int get(long index) {
     return sums[(int) ((added - 1 - age(index)) & (sums.length - 1))];
   }

@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that this replica and its peers have announced. A peer's version counts only while
- * it is connected, because a stopped peer may return with older code. Thread-safe.
+ * Tracks the state machine versions that this replica and its peers have announced. A peer's
+ * version counts only while it is connected, because a stopped peer may restart with an older
+ * version. Thread-safe.
  */
 public final class PeerVersions {
   private static final int UNKNOWN = 0;

@@ -29,7 +29,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests versions, and commands that are skipped, crash, or cannot be decoded. */
+/**
+ * Tests state machine version upgrades, and the handling of commands that are skipped, crash the
+ * state machine or cannot be decoded.
+ */
 final class ApplierVersionTest {
   private static final GroupId GROUP = GroupId.of("orders");
   private static final SessionLimits LIMITS = new SessionLimits(8, 8, 10_000, 100);

@@ -296,7 +296,7 @@ final class DeterminismAuditTest {
     assertDetected(LocalDigestMachine::new, "digest");
   }
 
-  @Test // Otherwise audited replicas would stop comparing their states.
+  @Test // The audit must forward digest(), or audited replicas would stop comparing their states.
   void delegatesDigest() {
     LocalDigestMachine machine = new LocalDigestMachine();
     machine.times = 7;

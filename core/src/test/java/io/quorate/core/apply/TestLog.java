@@ -39,7 +39,7 @@ final class TestLog {
     return add(CommandKind.SESSION, session, sequence, acknowledged, payload);
   }
 
-  /** Seals the commands added since the last entry. */
+  /** Encodes the commands added since the last entry as a new entry. */
   Entry seal() {
     Entry entry =
         Entry.seal(

@@ -28,7 +28,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** {@code APPLIED} and {@code NOT_APPLIED} are reported only if they are certain. */
+/**
+ * Tests that the client reports {@code APPLIED} or {@code NOT_APPLIED} only if that outcome is
+ * certain.
+ */
 class CommandOutcomeTest {
   private static final byte[] COMMAND = "a".getBytes(UTF_8);
   private static final Duration TIMEOUT = Duration.ofSeconds(4);
@@ -145,7 +148,10 @@ class CommandOutcomeTest {
     assertThat(call.exceptionNow()).isInstanceOf(CommandTooLarge.class);
   }
 
-  /** A repeated ticket makes the group skip the earlier commands of its session. */
+  /**
+   * Resubmitting a ticket can make the group skip earlier commands of the session, so a stale
+   * sequence number does not prove that a command was applied.
+   */
   @Test
   void aStaleSequenceNumberDoesNotProveThatTheCommandWasApplied() {
     CompletableFuture<Receipt> call = open().submit(COMMAND);

@@ -264,7 +264,9 @@ class LogClientTest {
     assertThatThrownBy(waits::join).hasCauseInstanceOf(Closed.class);
   }
 
-  @Test // Otherwise the client would keep the unused session alive forever.
+  // If the caller cancels the open request, the client must close the session. Otherwise it would
+  // keep the unused session alive forever.
+  @Test
   void sessionIsClosedIfOpenWasCancelled() {
     CompletableFuture<Session> session = client.openSession();
     ReceivedRequest opening = replicas.at("n1").takeOne();

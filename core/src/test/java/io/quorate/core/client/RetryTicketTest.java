@@ -11,7 +11,10 @@ import io.quorate.core.session.OpenSession;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Users store tickets, so later releases must be able to read them. */
+/**
+ * Tests the retry ticket format. Applications persist tickets, so later releases must be able to
+ * read them.
+ */
 class RetryTicketTest {
   private static final RetryTicket TICKET =
       new RetryTicket(

@@ -79,7 +79,9 @@ class WatchRequestQueueTest {
     assertThat(answers).endsWith("2: [12], 12.1");
   }
 
-  @Test // Otherwise an idle watch could get EventsGone without having missed an event.
+  // An empty response must still advance the watch position. Otherwise an idle watch could get
+  // EventsGone without having missed an event.
+  @Test
   void emptyResponseAdvancesPastAppliedIndex() {
     ask(1, 5, 100);
     applied = 30;

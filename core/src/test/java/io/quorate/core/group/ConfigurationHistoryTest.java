@@ -25,7 +25,10 @@ final class ConfigurationHistoryTest {
         EntryKind.CONFIGURATION, slot, 1, slot, 0, ChainHash.ROOT, configuration.encode());
   }
 
-  /** Otherwise a replica that started with a damaged entry would keep using the old membership. */
+  /**
+   * A repaired configuration entry must take effect. Otherwise a replica that started with a
+   * damaged entry would keep using the old membership.
+   */
   @Test
   void repairedConfigurationTakesEffect() {
     history.putBack(entry(5, TWO));

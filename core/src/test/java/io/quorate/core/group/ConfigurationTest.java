@@ -59,7 +59,10 @@ class ConfigurationTest {
     assertThat(MembershipChangeRules.leaveJoint(joint).voters()).containsExactly(N1, N2, N4);
   }
 
-  /** Otherwise leadership would be transferred endlessly between voters that are being removed. */
+  /**
+   * Each step of a membership change must keep at least one current voter. Otherwise leadership
+   * would be transferred endlessly between voters that are being removed.
+   */
   @Test
   void oneVoterRemainsToLeadEachStep() {
     Configuration two = Configuration.ofVoters(List.of(N1, N2));

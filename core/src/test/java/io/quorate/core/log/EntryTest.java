@@ -16,7 +16,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class EntryTest {
-  /** Computed by an independent program from the tables of {@link Entry} and {@link Slab}. */
+  /**
+   * The expected encoding, computed by an independent program from the formats documented in {@link
+   * Entry} and {@link Slab}.
+   */
   private static final String GOLDEN =
       "01010000450000000c0000000000000005000000000000006400000000000000"
           + "020000000000000000002a36fe9c9717e47125968b3b71049fbc4802d1e40a71"

@@ -60,7 +60,10 @@ final class AdaptiveTimeoutTest {
     assertThat(timeout.maxNanos(at(1))).isEqualTo(3_000 * MS);
   }
 
-  /** Both leaders and followers are slow just after startup. */
+  /**
+   * The timeout must tolerate late heartbeats just after startup, when both leaders and followers
+   * are slow.
+   */
   @Test
   void toleratesLateHeartbeatsAtStartup() {
     assertThat(timeout.minNanos(at(0))).isEqualTo(150 * MS);
@@ -69,7 +72,10 @@ final class AdaptiveTimeoutTest {
     assertThat(timeout.minNanos(at(60_000))).isEqualTo(150 * MS);
   }
 
-  /** Otherwise detecting a partitioned leader would take up to 1 s longer in the first minute. */
+  /**
+   * Delays measured during startup must be discarded. Otherwise detecting a partitioned leader
+   * would take up to 1 s longer in the first minute.
+   */
   @Test
   void startupDelaysAreDiscardedAfterWarmup() {
     timeout.recordHeartbeat(MS, at(0));

@@ -122,7 +122,9 @@ class MembershipChangeTest {
     assertThat(refusal(new MemberChange.Remove(N4), null)).isNull();
   }
 
-  /** A change is a compare-and-set on the configuration. */
+  /**
+   * A membership change is rejected if the configuration has changed since the requester read it.
+   */
   @Test
   void rejectsChangeBasedOnStaleConfiguration() {
     assertThat(refusal(REPLACE, THREE)).isNull();

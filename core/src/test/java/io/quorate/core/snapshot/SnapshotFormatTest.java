@@ -21,7 +21,10 @@ import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 
 class SnapshotFormatTest {
-  /** Computed by an independent program from the table of {@link SnapshotOutput}. */
+  /**
+   * The expected encoding, computed by an independent program from the format documented in {@link
+   * SnapshotOutput}.
+   */
   private static final String GOLDEN =
       "51554f52534e4150010000004e000000020000000c0000000000000005000000"
           + "0000000001000000000000000200000000000000650000000000000002002a36"

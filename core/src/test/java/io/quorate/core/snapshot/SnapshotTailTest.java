@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks that skipping the state neither misplaces the next section nor hides damage. */
+/**
+ * Checks that a reader that skips the state machine's section still finds the next section and
+ * still detects corruption.
+ */
 class SnapshotTailTest {
   private long chunkBytes;
 
@@ -52,7 +55,10 @@ class SnapshotTailTest {
     assertThatThrownBy(state::close).isInstanceOf(CorruptSnapshot.class);
   }
 
-  /** Finishes the snapshot, and returns the length of its timers and effects. */
+  /**
+   * Skips the state section, reads the rest of the snapshot, and returns the size of its timers and
+   * effects section.
+   */
   private static int skipState(SnapshotInput snapshot) throws IOException {
     snapshot.section(SnapshotSection.STATE).close();
     int length = 0;

@@ -10,7 +10,7 @@ import java.util.Random;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-/** Uses the client's default backoff of 2 to 200 ms. */
+/** Tests exponential backoff with the client's default range of 2 to 200 ms. */
 final class BackoffTest {
   private static final long MS = 1_000_000;
 

@@ -46,7 +46,9 @@ final class MajorityCheckTest {
     check.connected(node, true);
   }
 
-  /** Exchanges enough messages to narrow any difference down. */
+  /**
+   * Exchanges verification messages until any mismatch has been located as precisely as possible.
+   */
   private Verdict exchange() {
     Verdict verdict = check.evaluate(VOTERS, false, 0);
     for (int i = 0; i < 5 && !(verdict instanceof Outvoted); i++) {

@@ -8,7 +8,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 
-/** One run of a log, in which the test chooses the hash of each result. */
+/** Builds a result history from entries whose result hashes are chosen by the test. */
 public final class ResultHistoryFixture {
   public final ResultHistory history = new ResultHistory();
 
@@ -35,14 +35,14 @@ public final class ResultHistoryFixture {
     return entry;
   }
 
-  /** Applies an entry after which the state has a digest. */
+  /** Applies an entry and records the given state digest after it. */
   Entry applyWithDigest(int digest, int... hashes) {
     Entry entry = next(1, hashes.length);
     history.append(entry, hashes, new Digest(entry.slot(), entry.lastIndex(), digest));
     return entry;
   }
 
-  /** Returns the record of everything applied so far, by version 1 of the code. */
+  /** Returns the result record for all entries applied so far, with state machine version 1. */
   public ResultRecord record() {
     return ResultRecord.of(history, history.last(), 1);
   }

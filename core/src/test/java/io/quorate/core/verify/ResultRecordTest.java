@@ -32,7 +32,10 @@ final class ResultRecordTest {
     }
   }
 
-  /** Earlier releases read a payload of up to 76 bytes as a digest, and ignore a longer one. */
+  /**
+   * An encoded record must be longer than 76 bytes, because earlier releases interpret a payload of
+   * up to that size as a digest and ignore longer ones.
+   */
   @Test
   void isTooLongToBeMistakenForADigest() {
     assertThat(new ResultRecord(1, END, List.of()).encode()).hasSizeGreaterThan(76);

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Detects that a replica has lost state since a peer last saw it, because its directory is an older
- * copy or is on the wrong disk. Such a replica could deny entries that it acknowledged, or vote
- * twice, so it must be excluded. Both sides of a handshake run this check in both directions and
- * get the same results.
+ * copy or is on the wrong disk. Such a replica could report acknowledged entries as missing or vote
+ * twice, so it must be excluded from quorums. Both sides of a handshake run this check in both
+ * directions and get the same results.
  */
 final class DataLossDetector {
   private DataLossDetector() {}
@@ -44,8 +44,8 @@ final class DataLossDetector {
   }
 
   /**
-   * Returns true if the replica is recovering from a lost disk, but a wrong clock gave it too low a
-   * generation.
+   * Returns true if the replica is recovering from a lost disk, but the generation number of its
+   * new data directory is too low because it was derived from an incorrect clock.
    */
   static boolean needsNewGeneration(Greeting handshake, Start last) {
     return handshake.recovering()

@@ -41,14 +41,14 @@ record HandshakeValidator(
    */
   record Excluded(MembersRecord record) implements Verdict {}
 
-  /** The connection is accepted once the record is stored. */
+  /** The peer is accepted. The caller must first persist the updated membership record. */
   record Accepted(MembersRecord record) implements Verdict {}
 
   Verdict verdict() {
     String lostHere = DataLossDetector.detectLoss(ours, theirs.receiver());
     if (stored.memberState().isOtherLineage(theirs.admission())) {
-      // A replica that restarted with an empty directory has also lost its lineage. Exclude it
-      // instead of only rejecting the peer.
+      // If this replica restarted with an empty data directory, it has also forgotten any forced
+      // recovery. In that case, exclude this replica instead of only rejecting the peer.
       return lostHere != null && stored.memberState().lineage() == 0 && mayHaveBootstrappedAgain()
           ? lostData(lostHere)
           : new Rejected(otherLineageMessage());
@@ -83,8 +83,8 @@ record HandshakeValidator(
 
   /**
    * Returns true if the peer belongs to another group. A peer whose data directory this replica has
-   * seen before belongs to this group, regardless of its id. The ids then differ because old copies
-   * were restored, which later checks report.
+   * seen before belongs to this group, regardless of its id. In that case the ids differ because a
+   * data directory was restored from an old copy, which a later check reports.
    */
   private boolean isOfOtherGroup() {
     return ours.identity().conflictsWith(theirs.identity()) && !knowsPeerDirectory();
@@ -105,8 +105,9 @@ record HandshakeValidator(
   }
 
   /**
-   * Returns the error message for a peer of another lineage. The message suggests moving a data
-   * directory away only if it is certain which replica is outdated.
+   * Returns the error message for a peer whose history has diverged from this replica's because of
+   * a forced recovery. The message suggests moving a data directory away only if it is certain
+   * which replica is outdated.
    */
   private String otherLineageMessage() {
     if (isOfOtherGroup()) {
@@ -205,7 +206,10 @@ record HandshakeValidator(
                 + Membership.SEE_DOCS));
   }
 
-  /** Returns the record with everything that an accepted peer has reported. */
+  /**
+   * Returns this replica's membership record, updated with the information in the accepted peer's
+   * handshake.
+   */
   private MembersRecord updatedRecord() {
     MembersRecord changed = stored.with(stored.memberState().admitted(theirs.admission()));
     Met ofThis = theirs.receiver();

@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Persists a replica's knowledge of its group, and checks peer handshakes against it. Each side of
- * a handshake reports the last start that it saw of the other. A replica that has no record of that
- * start has lost data, and is excluded until it is recovered.
+ * a handshake reports the most recent startup of the other side that it knows of. A replica that
+ * has no record of that startup has lost data, and is excluded from quorums until it is recovered.
  *
- * <p>This class is thread-safe. Methods that learn something new block until it is durable. If that
- * write fails, they continue anyway, because a full disk must not prevent replicas from connecting.
+ * <p>This class is thread-safe. Methods that update the record block until the update is durable.
+ * If that write fails, they continue anyway, because a full disk must not prevent replicas from
+ * connecting.
  */
 public final class Membership {
   static final String SEE_DOCS = "; see 'Lost or damaged files' in docs/operating/recovery.md";
@@ -117,7 +118,7 @@ public final class Membership {
   }
 
   /**
-   * Writes the record for a replica whose disk was lost.
+   * Writes a new members file for a replica whose disk was lost.
    *
    * @param wallSeconds the current time, which gives the record a later generation than the lost
    *     one
@@ -149,7 +150,10 @@ public final class Membership {
     return MembershipState.initial(Configuration.ofVoters(members));
   }
 
-  /** Returns the message for configured members that differ from the group's actual members. */
+  /**
+   * Returns the error message to report when the configured members differ from the group's actual
+   * members.
+   */
   public static String mismatchMessage(String source, List<NodeId> group, List<NodeId> configured) {
     return "the group has the members "
         + names(group)
@@ -199,7 +203,10 @@ public final class Membership {
     return record.memberState().isJoinSlotUnknown();
   }
 
-  /** Returns the members whose last handshake came from a release without membership changes. */
+  /**
+   * Returns the members that, according to their last handshake, run a release that does not
+   * support membership changes.
+   */
   public synchronized List<NodeId> olderReleases() {
     return olderReleases.stream().filter(configuration()::has).toList();
   }
@@ -227,7 +234,10 @@ public final class Membership {
     return record.identity();
   }
 
-  /** Returns the id to propose if the log has none: the stored one, or else a random one. */
+  /**
+   * Returns the group id to propose if the log does not contain one yet. This is the locally stored
+   * id if there is one, and a random id otherwise.
+   */
   public GroupIdentity proposedIdentity() {
     return identity().isKnown() ? identity() : GroupIdentity.of(startId);
   }
@@ -275,8 +285,8 @@ public final class Membership {
       if (record.starts().isEmpty()) {
         throw e;
       }
-      // Continue under the previous start's id. This detects fewer rollbacks, but reports no false
-      // ones.
+      // The new startup could not be recorded, so keep using the id of the previous one. Peers may
+      // then miss a rollback of this directory, but will never report one wrongly.
     }
   }
 
@@ -311,8 +321,8 @@ public final class Membership {
   }
 
   /**
-   * Same as {@link #onOutboundHandshake}, for a peer that opened the connection from an unknown
-   * address.
+   * Checks a handshake like {@link #onOutboundHandshake}, but for a connection that the peer
+   * opened, whose source address is not verified.
    */
   public @Nullable String onInboundHandshake(NodeId from, Greeting theirs) {
     return check(from, theirs, false);
@@ -397,7 +407,7 @@ public final class Membership {
       try {
         place.replace(changed.encode());
       } catch (StorageFault e) {
-        return; // The next change retries the write.
+        return; // Ignore the failure. The record is written again on its next change.
       }
     }
   }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  *     -1 if not yet added, -2 if removed, or {@link #JOIN_SLOT_UNKNOWN} if its disk was lost
  * @param expectedAfter the slot of the last change at the time this replica learned that it is
  *     being added, or -1
- * @param lineage the group's lineage; see {@link Admission#line}
+ * @param lineage 0 for the original group, or the random number assigned by its latest forced
+ *     recovery; see {@link Admission#line}
  */
 record MembershipState(
     long slot, Configuration committed, long since, long expectedAfter, long lineage) {
@@ -24,8 +25,8 @@ record MembershipState(
   private static final long REMOVED_MARKER = -2;
 
   /**
-   * The join slot of a member that does not know when it joined. The member cannot detect its own
-   * removal until it learns the actual slot.
+   * The placeholder used when a member does not know the slot at which it joined. The member cannot
+   * detect its own removal until it learns the actual slot.
    */
   private static final long JOIN_SLOT_UNKNOWN = Long.MAX_VALUE;
 
@@ -61,14 +62,18 @@ record MembershipState(
   }
 
   /**
-   * Returns the state after a forced recovery, which starts a new lineage with this replica alone.
+   * Returns the state after a forced recovery, in which this replica is the only member and has a
+   * new lineage number.
    */
   MembershipState afterForcedRecovery(long at, Configuration only, long newLine) {
     return new MembershipState(
         at, only, since == JOIN_SLOT_UNKNOWN ? 0 : since, expectedAfter, newLine);
   }
 
-  /** Returns true if the peer belongs to another lineage of this group. */
+  /**
+   * Returns true if the peer's lineage number differs from this replica's, which means that a
+   * forced recovery has separated them.
+   */
   boolean isOtherLineage(Admission admission) {
     return isMember()
         && since != JOIN_SLOT_UNKNOWN
@@ -98,7 +103,7 @@ record MembershipState(
     };
   }
 
-  /** The conclusion when a peer reports that this replica is not a member. */
+  /** The possible explanations for a peer's report that this replica is not a member. */
   enum NonMemberOutcome {
     /** The peer has not yet learned that this replica was added. */
     AHEAD,
@@ -108,7 +113,10 @@ record MembershipState(
     REMOVED
   }
 
-  /** Resolves the disagreement in favor of the replica that knows the later change. */
+  /**
+   * Interprets a peer's report that this replica is not a member. Whichever of the two knows the
+   * more recent membership change is right.
+   */
   NonMemberOutcome resolveNonMemberClaim(Admission admission) {
     if (!isMember()) {
       return NonMemberOutcome.WAITS;

@@ -20,9 +20,10 @@ import java.util.TreeMap;
 
 /**
  * Writes the members files of a group that is restored from a backup. Each file lists a synthetic
- * first start for every member, derived from the backup and the restore number. A replica whose
- * directory did not come from the same restore lacks that start and is excluded. A majority
- * therefore cannot continue without the restored state while a restored member can reach it.
+ * first startup for every member, derived from the backup and the restore number. A replica whose
+ * directory did not come from the same restore has no record of that startup and is excluded from
+ * quorums. A majority therefore cannot continue without the restored state while a restored member
+ * can reach it.
  */
 public final class RestoredMembershipWriter {
   private RestoredMembershipWriter() {}

@@ -106,7 +106,7 @@ public final class ApplyGuard {
     verifier.replay().afterSnapshot();
   }
 
-  /** Reports the apply loop's progress at the end of a turn. */
+  /** Reports the apply loop's progress at the end of each iteration. */
   void progressed() {
     if (applier.version() != versionReported) {
       LOG.info("state machine version {} is active (was {})", applier.version(), versionReported);

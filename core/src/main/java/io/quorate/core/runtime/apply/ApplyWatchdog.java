@@ -40,7 +40,10 @@ public final class ApplyWatchdog {
     this.timeout = timeout;
   }
 
-  /** Called by the apply loop at the start of a turn. */
+  /**
+   * Records the thread that runs the state machine. The apply loop calls this at the start of each
+   * iteration.
+   */
   void attach() {
     thread = Thread.currentThread();
   }

@@ -101,7 +101,7 @@ public final class EntryApplier {
     return true;
   }
 
-  /** Publishes the progress of a turn to the other threads. */
+  /** Makes the apply loop's latest progress visible to the other threads. */
   void publish(LoopQueue loop) {
     if (applier.appliedSlot() != progress.appliedSlot()) {
       long effectsBefore = progress.effectChanges();

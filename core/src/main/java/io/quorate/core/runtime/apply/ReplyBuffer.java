@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Sends the apply loop's replies, and flushes each sink once per turn. Confined to that loop. */
+/**
+ * Sends the apply loop's replies to clients, and flushes each reply sink once per loop iteration.
+ * Confined to the apply loop.
+ */
 public final class ReplyBuffer implements Applier.ReplyHandler {
   private static final int SINKS_MAX = 64;
 
@@ -71,7 +74,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     batcher.admission().release(applied.sizeBytes());
   }
 
-  /** Refuses the rest of a batch in which the state machine failed. */
+  /** Fails the remaining commands of the current batch after a fatal error in the state machine. */
   void abort(Refusal why) {
     if (batch != null) {
       batch.refuseFrom(answered, why);

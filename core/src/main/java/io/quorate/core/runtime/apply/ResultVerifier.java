@@ -29,8 +29,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the {@link MajorityCheck} of one replica and acts on the outcome. The replica halts if a
- * majority has different results, and is suspended while a mismatch is unresolved. Leadership and
- * snapshots wait until the state is verified. All methods except {@link #turn} are thread-safe.
+ * majority has different results, and is suspended while a mismatch is unresolved. A replica
+ * neither serves as the leader nor saves a snapshot until its state is verified. All methods except
+ * {@link #turn} are thread-safe.
  */
 public final class ResultVerifier implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(ResultVerifier.class);
@@ -187,7 +188,10 @@ public final class ResultVerifier implements Actor {
     return false;
   }
 
-  /** Like {@link #allows}, for a new leader whose own entries start after this index. */
+  /**
+   * Returns true if the state at this index is verified, like {@link #allows}. A new leader calls
+   * this with the last index that precedes its own entries.
+   */
   boolean allowsLeading(long index) {
     inheritedIndex = index;
     return allows(index);
@@ -271,8 +275,8 @@ public final class ResultVerifier implements Actor {
       unverifiedSinceNanos = NEVER;
       check.startRound();
     }
-    // With an object store, any replica can run the group alone, and stopped replicas stay
-    // registered.
+    // With an object store, count only reachable replicas, because any replica can run the group
+    // alone and stopped replicas stay registered.
     act(
         check.evaluate(
             membersRegister ? check.reachable() : voters.get(),

@@ -24,7 +24,10 @@ public final class SnapshotManager {
   private static final long PAUSE_MIN_NANOS = 2_000_000_000;
   private static final long PAUSE_MAX_NANOS = 120_000_000_000L;
 
-  /** The least amount of log that justifies a snapshot on a full disk. */
+  /**
+   * The minimum number of log bytes that a snapshot must free to be worth taking when the disk is
+   * full.
+   */
   private static final long MIN_RECLAIM_BYTES = 256 << 10;
 
   private final Applier applier;

@@ -139,7 +139,8 @@ public final class SnapshotWriter implements Actor {
       SnapshotRef draft = capture.draft("");
       boolean lowSpace = !disk.hasSpace();
       for (SnapshotRef unverified : store.unverified()) {
-        // A snapshot must be intact before it is reused, or becomes the only one that is kept.
+        // Verify an existing snapshot before reusing it, or before deleting all the others to free
+        // space.
         if (lowSpace || unverified.slot() == draft.slot()) {
           verify(unverified);
         }
@@ -165,7 +166,7 @@ public final class SnapshotWriter implements Actor {
     try (InputStream in = store.open(snapshot)) {
       byte[] buffer = new byte[1 << 16];
       while (in.read(buffer) >= 0) {
-        // The stream checks what it returns.
+        // Reading is sufficient, because the stream verifies its checksums.
       }
     } catch (IOException e) {
       LOG.warn("cannot verify {}: {}", snapshot, e.getMessage());

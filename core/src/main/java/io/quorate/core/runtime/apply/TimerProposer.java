@@ -21,7 +21,8 @@ import java.util.function.Supplier;
 
 /**
  * Proposes the firing of due timers on the leader. When the proposal is applied, every replica
- * makes the same decision from consensus time. Confined to the apply loop, except for refusals.
+ * makes the same decision from consensus time. Confined to the apply loop, except for the {@code
+ * refused} callback.
  */
 public final class TimerProposer implements ReplySink {
   private static final int PROPOSALS_MAX = 4096;
@@ -35,8 +36,8 @@ public final class TimerProposer implements ReplySink {
   private final ApplyQueue apply;
 
   /**
-   * The number of unanswered proposals. Until it is zero, it is unknown which timers still need
-   * firing.
+   * The number of fire commands in flight. No more are proposed until it is zero, because it is not
+   * yet known which timers still need to fire.
    */
   private final AtomicInteger inFlight = new AtomicInteger();
 
@@ -64,7 +65,10 @@ public final class TimerProposer implements ReplySink {
     this.apply = apply;
   }
 
-  /** Proposes the timers that are due, and returns the time of the next call. */
+  /**
+   * Proposes a fire command for each timer that is due, and returns when this method must be called
+   * again.
+   */
   long turn(Now now) {
     Timers timers = applier.outbox().timers();
     if (timers.size() == 0 || inFlight.get() > 0 || role.get().role() != Role.LEADER) {

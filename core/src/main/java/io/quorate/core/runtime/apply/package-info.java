@@ -2,7 +2,7 @@
 
 /**
  * Internal: The apply loop, which runs the state machine, and the two background threads that it
- * feeds: the result verifier and the snapshot writer.
+ * passes work to: the result verifier and the snapshot writer.
  */
 @NullMarked
 package io.quorate.core.runtime.apply;

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs one leader task while its replica is the leader. Each leadership starts with a linearizable
- * read on the local replica. Its success confirms the leadership and shows that all entries up to
- * the takeover are applied.
+ * Runs one leader task while its replica is the leader. Before starting the task, the runner
+ * performs a linearizable read on the local replica. Its success confirms the leadership and shows
+ * that all entries from earlier leaders have been applied.
  */
 final class LeaderTaskRunner implements Consumer<RoleChange> {
   private static final long RETRY_MILLIS = 100;

@@ -13,7 +13,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A {@link Lead} and the threads that run its tasks. */
+/**
+ * Implements {@link Lead} for one period of leadership, and tracks the threads that run its tasks.
+ */
 final class LeaderTerm implements Lead {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
 

@@ -43,7 +43,10 @@ public final class VirtualThreadEffectHost implements EffectHost {
     return new Call(type, registered.handler(), payload, attempt, listener).start();
   }
 
-  /** One attempt. Only the first of completion, timeout and cancellation takes effect. */
+  /**
+   * A single call to an effect handler. Only the first of completion, timeout and cancellation
+   * takes effect.
+   */
   private static final class Call implements Running {
     private final String type;
     private final EffectHandler handler;

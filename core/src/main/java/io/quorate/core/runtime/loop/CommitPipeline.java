@@ -63,7 +63,10 @@ public final class CommitPipeline {
     return fed < committed;
   }
 
-  /** Reports the waiting commands to the core and, unless paused, submits as many as it accepts. */
+  /**
+   * Reports the number of waiting commands to the protocol and, unless proposals are paused,
+   * submits as many batches as the protocol accepts.
+   */
   void propose(boolean paused, ReplicaCore core, Now now, Effects out) {
     core.gathered(batcher.commands());
     while (!paused && !core.saturated(batcher.hasFull(), now)) {

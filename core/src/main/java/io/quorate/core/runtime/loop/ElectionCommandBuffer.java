@@ -18,8 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ElectionCommandBuffer {
   /**
-   * The maximum wait, which exceeds the election time after a process crash. After that, the others
-   * may have a leader that this replica cannot reach.
+   * The maximum time for which commands are held during an election. It is longer than an election
+   * after a process crash takes. If it expires, the other replicas may have elected a leader that
+   * this replica cannot reach.
    */
   static final long MAX_WAIT_NANOS = 100_000_000;
 
@@ -67,7 +68,7 @@ final class ElectionCommandBuffer {
     return open;
   }
 
-  /** Returns when the wait ends. */
+  /** Returns the time at which this replica stops holding commands for the current election. */
   long deadlineNanos() {
     return open ? untilNanos : Long.MAX_VALUE;
   }

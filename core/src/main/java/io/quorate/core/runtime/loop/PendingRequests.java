@@ -75,7 +75,10 @@ public final class PendingRequests {
     }
   }
 
-  /** Submits reads, one round per consistency level. Returns true if more are queued. */
+  /**
+   * Submits the queued reads to the protocol, in one batch per consistency level. Returns true if
+   * more reads are queued.
+   */
   boolean stepReads(boolean held, ReplicaCore core, Now now, Effects out) {
     if (readsGathered == 0 && heldReads.isEmpty()) {
       return false;
@@ -107,7 +110,10 @@ public final class PendingRequests {
     groups.computeIfAbsent(call.consistency(), mode -> new ArrayList<>()).add(call);
   }
 
-  /** Lets the reads be served from the state at {@code slot}, until the given time. */
+  /**
+   * Allows a batch of reads to be served once {@code slot} is applied, provided that happens before
+   * {@code freshUntilNanos}.
+   */
   void answerReads(long readId, long slot, long freshUntilNanos) {
     List<PendingReadRequest> group = reads.remove(readId);
     if (group != null) { // Skip reads that have already timed out.

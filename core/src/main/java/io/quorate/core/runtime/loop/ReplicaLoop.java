@@ -22,9 +22,9 @@ import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.time.ConsensusClock;
 
 /**
- * The event loop that drives the protocol core. Each turn passes the queued inputs to the core, and
- * then flushes the outputs as one write and one frame per peer. Inputs accumulate between turns, so
- * batches grow with the load.
+ * The event loop that drives the protocol core. Each iteration (turn) passes the queued inputs to
+ * the core, and then flushes the outputs as one write and one frame per peer. Inputs accumulate
+ * between turns, so batches grow with the load.
  */
 public final class ReplicaLoop implements Actor {
   private static final int MESSAGES_PER_TURN_MAX = 256;
@@ -104,9 +104,9 @@ public final class ReplicaLoop implements Actor {
   }
 
   /**
-   * Collects the input of a turn before the clock is read. Later input would get too early a
-   * timestamp, so a leadership confirmation would seem fresher than it is, and a lease promise
-   * would end too soon.
+   * Collects the inputs of the next iteration before the clock is read. An input that arrived after
+   * the clock was read would get too early a timestamp. A leadership confirmation would then seem
+   * more recent than it is, and a follower would stop honoring the leader's lease too soon.
    */
   @Override
   public void gather() {
@@ -208,7 +208,10 @@ public final class ReplicaLoop implements Actor {
     }
   }
 
-  /** Refuses all waiting calls. Runs in every turn after a halt, since calls can arrive late. */
+  /**
+   * Rejects all waiting calls. This runs in every iteration after the replica has halted, because
+   * new calls can still arrive.
+   */
   public void refuseEverything() {
     commits.refuseAll(halt.refusal());
     calls.refuseAll(halt.refusal());

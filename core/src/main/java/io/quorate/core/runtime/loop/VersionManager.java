@@ -22,9 +22,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's handling of state machine versions: it activates a version that all voters support,
- * and keeps commands out of the log that the active version cannot apply. {@link #turn} is confined
- * to the replica loop; the other methods are thread-safe.
+ * Manages state machine versions on the leader. It activates a version once all voters support it,
+ * and rejects commands that the active version cannot apply. {@link #turn} is confined to the
+ * replica loop; the other methods are thread-safe.
  */
 public final class VersionManager {
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -80,7 +80,8 @@ public final class VersionManager {
   }
 
   /**
-   * Proposes a version if one is due. Must be called before a new leader proposes any command.
+   * Proposes activating a new state machine version if one is ready. Must be called before a new
+   * leader proposes any command.
    *
    * @return the time of the next call
    */
@@ -92,7 +93,8 @@ public final class VersionManager {
       ledEpoch = role.epoch();
       notBeforeNanos = nowNanos + startDelayNanos;
       initialVersion = 0;
-      // A new group has nothing to roll back to, so it starts with the version of its code.
+      // A new group has no earlier version to downgrade to, so it starts with the highest version
+      // that its state machine supports.
       if (hasNoCommands(log) && propose(version, null, 0)) {
         initialVersion = version;
         notBeforeNanos = nowNanos + RETRY_NANOS;

@@ -80,8 +80,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Assembles, starts and stops one replica: a pure protocol core, and the actors that carry out its
- * decisions. The {@link ActorHost} chooses the threads that run them.
+ * Assembles, starts and stops a replica, which consists of the protocol state machine and the
+ * actors that perform I/O and apply entries for it. The {@link ActorHost} chooses the threads that
+ * run them.
  */
 public final class Replica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
@@ -367,8 +368,8 @@ public final class Replica implements AutoCloseable {
   }
 
   /**
-   * Verifies the latest results and saves them, so that the next start can compare its whole
-   * replay. Call this before an orderly shutdown.
+   * Verifies the latest results and saves them, so that after a restart all replayed commands can
+   * be checked against them. Call this before an orderly shutdown.
    *
    * @param done called on any thread once the results are saved; not called if the peers or the log
    *     do not respond

@@ -65,12 +65,15 @@ final class ReplicaHealth {
     this.startedNanos = clock.now().monotonicNanos();
   }
 
-  /** Returns the refusal of a halted replica, or null if it is running. */
+  /** Returns the error to send to clients if the replica has halted, or null if it is running. */
   @Nullable Refusal halted() {
     return halt.halted() ? halt.refusal() : null;
   }
 
-  /** Returns the refusal of a halted or suspended replica, or null if it can serve clients. */
+  /**
+   * Returns the error to send to clients if the replica is halted or suspended, or null if it can
+   * serve them.
+   */
   @Nullable Refusal unavailable() {
     if (halt.halted()) {
       return halt.refusal();

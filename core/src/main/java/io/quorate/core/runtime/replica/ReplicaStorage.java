@@ -50,7 +50,8 @@ public record ReplicaStorage(
       SnapshotRef snapshot = complete.get(i);
       try (InputStream in = snapshots.open(snapshot)) {
         applier.restore(snapshot, new SnapshotInput(in, tailOf(snapshot)));
-        // A store that cannot defer verifies in list(). A running replica must not wait for that.
+        // A store that does not support deferred verification verifies its snapshots in list().
+        // Call it now, so that the replica does not block on it later.
         LOG.debug("restored {} ({} snapshots available)", snapshot, snapshots.list().size());
         return snapshot;
       } catch (SnapshotMismatchException e) {
@@ -69,7 +70,10 @@ public record ReplicaStorage(
     return null;
   }
 
-  /** Returns null, so that nothing is skipped, unless the snapshot will be verified later. */
+  /**
+   * Returns a reader that lets the restore skip unread state, if the snapshot will be verified in
+   * the background. Otherwise returns null, so that the whole snapshot is read and verified now.
+   */
   private @Nullable SnapshotTail tailOf(SnapshotRef snapshot) {
     if (!snapshots.unverified().contains(snapshot)) {
       return null;

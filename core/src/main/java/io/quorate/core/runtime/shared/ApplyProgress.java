@@ -7,7 +7,7 @@ import io.quorate.core.outbox.OutboxSummary;
 
 /**
  * The progress of the state machine, which the apply loop publishes to other threads after each
- * turn.
+ * iteration.
  */
 public final class ApplyProgress {
   private volatile long appliedSlot;

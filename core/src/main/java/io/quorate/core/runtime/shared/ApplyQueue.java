@@ -56,7 +56,10 @@ public final class ApplyQueue {
       }
     }
 
-    /** Submits or refuses a command whose validation is not thread-safe. */
+    /**
+     * A task that validates and submits a command on the apply loop. It is used when the state
+     * machine's validation is not thread-safe.
+     */
     record Submit(Runnable action) implements Request {}
 
     record TakeSnapshot(ReplySink sink, long tag) implements Request {}

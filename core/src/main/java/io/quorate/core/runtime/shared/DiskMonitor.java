@@ -131,7 +131,10 @@ public final class DiskMonitor {
     return small && logIsLocal && !isExhausted() ? null : Refusal.of(RefusalCode.OVERLOADED, why);
   }
 
-  /** Returns the refusal for waiting commands, or null if there is enough space. */
+  /**
+   * Returns the error with which waiting commands are rejected while the disk is full, or null if
+   * there is enough space.
+   */
   public @Nullable Refusal refusal() {
     String why = fullReason();
     return why.isEmpty() ? null : Refusal.of(RefusalCode.OVERLOADED, why);

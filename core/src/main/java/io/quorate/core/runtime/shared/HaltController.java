@@ -24,7 +24,7 @@ public final class HaltController {
   private final BiConsumer<Role, String> ended;
 
   /**
-   * Creates the switch of a running replica.
+   * Creates the controller for a replica that has not halted.
    *
    * @param ended called once with the final role and the reason
    */
@@ -55,7 +55,10 @@ public final class HaltController {
         + reason();
   }
 
-  /** Returns the refusal for calls that were not started. Valid only once halted. */
+  /**
+   * Returns the error for calls that the replica had not started to process. Valid only after the
+   * replica has halted.
+   */
   public Refusal refusal() {
     return Refusal.of(RefusalCode.HALTED, message());
   }

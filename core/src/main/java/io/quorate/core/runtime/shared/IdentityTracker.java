@@ -32,7 +32,10 @@ public final class IdentityTracker implements ReplySink {
     this.candidate = members.proposedIdentity();
   }
 
-  /** Records the group id rows after an entry or snapshot is applied. May block on disk I/O. */
+  /**
+   * Records the group ids in the session table after an entry or snapshot has been applied. May
+   * block on disk I/O.
+   */
   @SuppressWarnings("ReferenceEquality") // The instance changes only when the rows change.
   public void applied(GroupIdRecords latest) {
     if (latest != rows) {
@@ -78,8 +81,8 @@ public final class IdentityTracker implements ReplySink {
   }
 
   private synchronized void propose() {
-    // Prefer the stored id to the candidate, so that the group keeps its id if a client closed the
-    // reserved session.
+    // Propose the locally stored id rather than a new one, so that the group keeps its id even if a
+    // client has closed the reserved session that held it.
     byte[] payload = GroupIdRecords.proposal(members.proposedIdentity());
     if (!inFlight) {
       // Set the flag first, because another thread may reject the proposal immediately.

@@ -28,7 +28,10 @@ public final class LoopQueue {
   /** Peer messages and disconnections, in order. */
   public final MessagePassingQueue<Event> messages;
 
-  /** Completions from local components. The core's outstanding requests bound their number. */
+  /**
+   * Completion events from local components. The queue needs no limit, because its size is bounded
+   * by the outstanding requests of the protocol.
+   */
   public final MpscUnboundedAtomicArrayQueue<Event> reports =
       new MpscUnboundedAtomicArrayQueue<>(256);
 
@@ -75,8 +78,8 @@ public final class LoopQueue {
   }
 
   /**
-   * Like {@link #report}, but may run the loop on the calling thread, which should be otherwise
-   * idle.
+   * Queues a completion event like {@link #report}, but may run the loop on the calling thread,
+   * which should be otherwise idle.
    */
   public void reportInline(Event event) {
     reports.add(event);
@@ -98,12 +101,12 @@ public final class LoopQueue {
     return taken;
   }
 
-  /** Requests a turn of the replica loop. */
+  /** Wakes the replica loop. */
   public void wake() {
     waker.wake();
   }
 
-  /** Runs a turn on the calling thread, unless another thread is running one. */
+  /** Runs the replica loop on the calling thread, unless another thread is already running it. */
   public void wakeHere() {
     waker.wakeHere();
   }

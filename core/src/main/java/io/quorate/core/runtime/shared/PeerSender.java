@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Batches the messages of one turn by peer. Not thread-safe. */
+/** Buffers outgoing messages and sends them in one batch per peer. Not thread-safe. */
 public final class PeerSender {
   private final Transport transport;
   private final ConsensusMetrics metrics;

@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
 public final class Waker {
   private volatile ActorHost.@Nullable Handle handle;
 
-  /** Connects the started actor, and wakes it for the work that was queued before. */
+  /**
+   * Sets the actor's handle once it has started, and wakes the actor to process any work that was
+   * queued earlier.
+   */
   public void attach(ActorHost.Handle started) {
     handle = started;
     started.wake();

@@ -115,8 +115,9 @@ public final class LogReader implements Actor {
   }
 
   /**
-   * Reads a chunk. Damage that startup skipped is reported like a pruned snapshot, so the protocol
-   * moves on to the replacement. Halting would repeat after every restart.
+   * Reads a snapshot chunk. If the read finds corruption in a snapshot that was not verified at
+   * startup, the snapshot is reported as deleted, so that the protocol switches to a new one.
+   * Halting instead would make the replica fail again after every restart.
    */
   private byte[] chunkOf(SnapshotRef snapshot, long offset, int bytesMax) {
     try {

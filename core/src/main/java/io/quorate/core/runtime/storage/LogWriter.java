@@ -28,7 +28,8 @@ import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
  */
 public final class LogWriter implements Actor {
   /**
-   * The size limit per sync. A larger group would delay its first acknowledgement for little gain.
+   * The maximum number of bytes per group commit. A larger group would delay the acknowledgement of
+   * its first write and gain little throughput.
    */
   private static final long GROUP_BYTES_MAX = 4L << 20;
 
@@ -51,7 +52,7 @@ public final class LogWriter implements Actor {
   private final Clock clock;
   public final Waker waker = new Waker();
 
-  // The next group to write. It is kept for a retry if the disk is full.
+  // The writes of the next group commit. They are kept for a retry if the disk is full.
   private final List<DurableWrite> group = new ArrayList<>();
   private long bytes;
   private long token;
@@ -135,7 +136,7 @@ public final class LogWriter implements Actor {
     apply.wake(); // Wake the apply loop, which may take a snapshot to free space.
   }
 
-  /** Moves queued writes into the next group, up to the size limit. */
+  /** Moves queued writes into the next group commit, up to the size limit. */
   private void takeGroup() {
     bytes = 0;
     repaired = 0;

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the snapshots that startup did not read completely, newest first, and has a damaged one
- * replaced. It is throttled to avoid slowing other work.
+ * Verifies the snapshots that startup did not read completely, newest first, and requests a new
+ * snapshot if one is damaged. It is throttled to avoid slowing other work.
  */
 public final class SnapshotScrubber implements Actor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrubber.class);

@@ -19,7 +19,10 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Handshakes between replicas of two groups that use the same names. */
+/**
+ * Tests handshakes between replicas that belong to different groups with the same group and node
+ * names.
+ */
 final class CrossGroupHandshakeTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final NodeId N2 = NodeId.of("n2");

@@ -13,7 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The watchdog takes its samples from inside {@code apply}, so no thread has to block. */
+/**
+ * Tests the detection of a stuck state machine. The tests run the watchdog from inside {@code
+ * apply}, so that no thread has to block.
+ */
 final class ApplyWatchdogTest {
   private static final long SECOND = 1_000_000_000;
 

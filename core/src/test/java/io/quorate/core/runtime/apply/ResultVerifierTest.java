@@ -129,7 +129,7 @@ final class ResultVerifierTest {
     assertThat(verifier.allowsLeading(2)).isFalse();
     verifier.turn(new Now(0, 0));
     applier.history().append(log.apply(0), new int[1], Digest.NONE);
-    // A peer that agrees on a later command does not vouch for the earlier ones.
+    // A peer that confirms the result of a later command does not thereby confirm the earlier ones.
     NodeId peer = NodeId.of("n2");
     verifier.connected(peer, true);
     assertThat(verifier.allows(3)).isFalse();

@@ -27,7 +27,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A restarted S3 replica connects to itself if the store still names it as the leader. */
+/**
+ * Tests a replica that connects to itself, which a restarted S3 replica does if the store still
+ * names it as the leader.
+ */
 final class SelfConnectionTest {
   private static final NodeId SELF = NodeId.of("n1");
 

@@ -17,7 +17,10 @@ import org.junit.jupiter.api.Test;
 
 final class IdentityTrackerTest {
 
-  /** A leader of an earlier release lets a client close the session that holds the id. */
+  /**
+   * A leader on an earlier release lets a client close the reserved session that holds the group
+   * id. The same id must then be proposed again.
+   */
   @Test
   void proposesTheSameIdAgainAfterItsRowWasClosed() {
     GroupIdentity id = GroupIdentity.of(100);
