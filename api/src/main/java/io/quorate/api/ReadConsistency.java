@@ -11,8 +11,8 @@ import java.time.Duration;
 public sealed interface ReadConsistency {
 
   /**
-   * Sees every command acknowledged before the read began. Contacts the group and does not depend
-   * on clocks.
+   * The read reflects every command that was acknowledged before it began. It contacts the group
+   * and does not depend on clocks.
    */
   ReadConsistency LINEARIZABLE = new Linearizable();
 
@@ -24,17 +24,18 @@ public sealed interface ReadConsistency {
   ReadConsistency LEASE = new Lease();
 
   /**
-   * Returns a level that reads local state if the replica has heard from the leader within {@code
-   * maxStaleness}. The read sees every command acknowledged at least that long before it began.
+   * Returns a consistency level that reads local state if the replica has heard from the leader
+   * within {@code maxStaleness}. The read sees every command acknowledged at least that long before
+   * it began.
    */
   static ReadConsistency bounded(Duration maxStaleness) {
     return new Bounded(maxStaleness);
   }
 
   /**
-   * Returns a level that reads local state once command {@code minIndex} has been applied, or
-   * immediately if {@code minIndex} is 0. Pass the index of your last {@link Receipt} to read your
-   * own writes on any replica.
+   * Returns a consistency level that reads local state once command {@code minIndex} has been
+   * applied, or immediately if {@code minIndex} is 0. Pass the index of your last {@link Receipt}
+   * to read your own writes on any replica.
    */
   static ReadConsistency local(long minIndex) {
     return new Local(minIndex);

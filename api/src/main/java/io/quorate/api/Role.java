@@ -4,14 +4,20 @@ package io.quorate.api;
 
 /** The current role of a replica. Each protocol's states map to these values. */
 public enum Role {
-  /** Orders commands (Raft leader, VR primary, S3 leader). */
+  /** The replica is the leader and orders commands (Raft leader, VR primary, S3 leader). */
   LEADER,
-  /** Follows a leader, or looks for one. */
+  /** The replica follows a leader, or is waiting to learn of one. */
   FOLLOWER,
-  /** Tries to become the leader (Raft candidate, VR view change, S3 takeover). */
+  /** The replica is trying to become the leader (Raft candidate, VR view change, S3 takeover). */
   CANDIDATE,
-  /** Recovering or repairing its log, and excluded from quorums until the log can be trusted. */
+  /**
+   * The replica is recovering or repairing its log. It is excluded from quorums until the log can
+   * be trusted.
+   */
   RECOVERING,
-  /** Stopped permanently because it is unsafe to continue. The status gives the reason. */
+  /**
+   * The replica has stopped permanently because it is unsafe to continue. Its status gives the
+   * reason.
+   */
   HALTED
 }

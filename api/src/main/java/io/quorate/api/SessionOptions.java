@@ -17,14 +17,17 @@ public record SessionOptions(Order order, Duration expireAfter) {
   public enum Order {
     /** Commands are applied in the order of the {@code submit} calls, even if some are retried. */
     SUBMISSION,
-    /** Commands are applied in any order; a lost one does not hold up the others. */
+    /** Commands may be applied in any order, so a lost command does not delay the others. */
     NONE
   }
 
   /** Selects the group's {@code sessions.expire-after} setting, which defaults to one hour. */
   public static final Duration GROUP_EXPIRY = Duration.ZERO;
 
-  /** Submission order and the group's default expiry. */
+  /**
+   * The default options: commands are applied in submission order, and the group's default expiry
+   * is used.
+   */
   public static final SessionOptions DEFAULT = new SessionOptions(Order.SUBMISSION, GROUP_EXPIRY);
 
   /** Rejects an expiry below one second, which is too short for keep-alives to be reliable. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/** The data directories of one run, including those of its forks. */
+/** Manages the temporary data directories of a benchmark run, including those of forked JVMs. */
 public final class TempDirectories {
   private static final String PROPERTY = "quorate.bench.run";
   private static final int DELETE_ATTEMPTS = 50;
@@ -35,7 +35,7 @@ public final class TempDirectories {
     return Files.createTempDirectory(parent(), PREFIX);
   }
 
-  /** Returns the JVM option that makes a fork part of this run. */
+  /** Returns the JVM option that passes this run's directory prefix to a forked JVM. */
   public static String forkOption() {
     return "-D" + PROPERTY + "=" + PREFIX;
   }

@@ -104,7 +104,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     return null;
   }
 
-  /** Stops a replica as a crash would. */
+  /** Stops a replica abruptly to simulate a crash. */
   public void kill(NodeId node) {
     QuorateNode victim = nodes.remove(node);
     if (victim != null) {

@@ -391,7 +391,7 @@ final class LauncherTest {
 
     assertThat(quorate("bench").out())
         .containsSequence("-cp", distribution() + "/lib/*:" + jar + ":home/*");
-    // A class archive that was written with this class path would be useless without it.
+    // A class data sharing archive created with this class path could not be used with any other.
     assertThat(quorate("compare").out()).noneMatch(flag -> flag.contains("ArchiveClassesAtExit"));
   }
 

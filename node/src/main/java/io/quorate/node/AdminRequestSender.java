@@ -28,7 +28,7 @@ final class AdminRequestSender {
     this.gateway = gateway;
   }
 
-  /** Returns the committed members that this replica knows. */
+  /** Returns the latest committed membership known to this replica. */
   CompletableFuture<GroupView> members() {
     return ask(Gateway.Subject.MEMBERS, new byte[0]).thenApply(GroupView::decode);
   }

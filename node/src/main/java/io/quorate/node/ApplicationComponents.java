@@ -8,7 +8,7 @@ import io.quorate.core.port.EffectHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import org.jspecify.annotations.Nullable;
 
-/** The user's code that a replica runs, as collected by {@link NodeBuilder}. */
+/** The application-provided components of a replica, as collected by {@link NodeBuilder}. */
 record ApplicationComponents(
     StateMachine stateMachine,
     EffectHost effects,

@@ -76,7 +76,10 @@ final class BackupSource {
     return new BackupSource(client, usable);
   }
 
-  /** Returns the usable replicas: followers first, most up to date first, and the leader last. */
+  /**
+   * Returns the replicas that can serve a backup, in order of preference: the followers, starting
+   * with the most up to date, and then the leader.
+   */
   List<ReplicaReport> candidates() {
     return candidates;
   }

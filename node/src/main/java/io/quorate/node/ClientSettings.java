@@ -26,8 +26,8 @@ public final class ClientSettings {
    * An executor that runs callbacks directly on the replica or network thread that delivers the
    * response. This saves a few microseconds of CPU time per response.
    *
-   * <p>Callbacks must be short and must not block. One that sleeps stalls the local replica's state
-   * machine, and one that waits for another response deadlocks.
+   * <p>Callbacks must be short and must not block. A callback that sleeps stalls the local
+   * replica's state machine, and one that waits for another response deadlocks.
    */
   public static final Executor DIRECT = ClientOptions.DIRECT;
 

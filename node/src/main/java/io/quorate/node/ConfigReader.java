@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads a configuration and reports all errors in one {@link ConfigurationException}. */
 final class ConfigReader {
-  /** Sections allowed with any backend, so that switching backends is a one-line change. */
+  /**
+   * The backend sections. All are allowed whichever backend is selected, so that switching backends
+   * is a one-line change.
+   */
   private static final List<String> BACKENDS = List.of("raft", "vsr", "s3", "paxos");
 
   /** The current and former section names of the built-in storage engine. */
@@ -358,7 +361,7 @@ final class ConfigReader {
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
-      return null; // A missing key is already reported.
+      return null; // A missing key has already been reported.
     }
     if (client && to.contains("://") && BackupLocations.schemes().isEmpty()) {
       skip("backup");
@@ -431,7 +434,10 @@ final class ConfigReader {
     return module == null ? Modules.EMPTY_MODULE : module;
   }
 
-  /** Records a validation failure as a problem, unless the same read already reported one. */
+  /**
+   * Records a validation failure as a configuration problem, unless reading the same values has
+   * already recorded one.
+   */
   private <T> @Nullable T checked(Supplier<? extends @Nullable T> reading) {
     int before = document.problems().size();
     try {

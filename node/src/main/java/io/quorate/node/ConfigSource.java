@@ -32,7 +32,10 @@ final class ConfigSource {
 
   private ConfigSource() {}
 
-  /** Reads and layers all sources; throws {@link ConfigurationException}. */
+  /**
+   * Reads all configuration sources and merges them in order of precedence. Throws {@link
+   * ConfigurationException} if any is invalid.
+   */
   static Config read(Path file, Map<String, String> overrides) {
     String name = file.toString();
     if (Files.isDirectory(file)) {
@@ -154,7 +157,9 @@ final class ConfigSource {
     return full;
   }
 
-  /** Reads the current system properties. The library would cache them on first use. */
+  /**
+   * Reads the current system properties directly, because Typesafe Config caches them on first use.
+   */
   private static Config systemProperties() {
     return ConfigFactory.parseProperties(
             System.getProperties(),
@@ -173,7 +178,7 @@ final class ConfigSource {
         name + (line > 0 ? ", line " + line : "") + " is not valid HOCON: " + firstSentence(e));
   }
 
-  /** Strips the leading location and the trailing advice from the library's error message. */
+  /** Strips the leading location and the trailing advice from a Typesafe Config error message. */
   private static String firstSentence(ConfigException e) {
     String message = String.valueOf(e.getMessage());
     if (e.origin() != null) {

@@ -25,10 +25,10 @@ import java.util.concurrent.CompletableFuture;
  * QuorateClient#admin}. It is thread-safe.
  *
  * <p>A membership change is sent once, to the given leader, and fails with {@link
- * io.quorate.api.error.NotLeader} if that replica does not lead. It completes when the request is
- * in the log. A new member votes only after it has caught up, and then appears in {@link #voters}.
- * Requests about effects and versions are routed to the leader automatically. A malformed effect id
- * causes an {@link IllegalArgumentException}.
+ * io.quorate.api.error.NotLeader} if that replica is not the leader. It completes when the request
+ * is in the log. A new member votes only after it has caught up, and then appears in {@link
+ * #voters}. Requests about effects and versions are routed to the leader automatically. A malformed
+ * effect id causes an {@link IllegalArgumentException}.
  */
 public final class GroupAdmin {
   /** The active version before and after an upgrade. They are equal if nothing had to change. */
@@ -45,14 +45,14 @@ public final class GroupAdmin {
   }
 
   /**
-   * Returns a view that changes members even if the group may lose its quorum, and upgrades even if
-   * the version of a voter is unknown.
+   * Returns a view that skips safety checks. It changes the membership even if the group may lose
+   * its quorum, and upgrades even if the version of a voter is unknown.
    */
   public GroupAdmin forced() {
     return new GroupAdmin(client, log, true);
   }
 
-  /** Returns the voters of the last committed configuration that a replica knows. */
+  /** Returns the voters in the latest committed configuration known to the given replica. */
   public CompletableFuture<List<NodeId>> voters(NodeId replica) {
     return client.group(replica).thenApply(view -> view.configuration().voters());
   }
@@ -135,7 +135,10 @@ public final class GroupAdmin {
                 .findFirst());
   }
 
-  /** Resets an effect's failure count and makes it due. Returns false if it is not pending. */
+  /**
+   * Resets an effect's failure count and schedules it for an immediate retry. Returns false if it
+   * is not pending.
+   */
   public CompletableFuture<Boolean> retryEffect(String id) {
     return log.settle(new Settlement.Again(Origin.parse(id)));
   }

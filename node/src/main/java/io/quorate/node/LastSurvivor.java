@@ -112,7 +112,7 @@ public final class LastSurvivor implements AutoCloseable {
     return Instant.EPOCH.plusNanos(start.head().timeFloorNanos());
   }
 
-  /** Returns the number above which indexes, session ids and epochs will continue. */
+  /** Returns the exclusive lower bound of the new group's indexes, session ids and epochs. */
   public long continuesAbove() {
     return start.floor();
   }

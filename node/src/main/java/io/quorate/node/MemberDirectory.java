@@ -163,7 +163,10 @@ final class MemberDirectory implements GatewayDirectory {
             });
   }
 
-  /** Connects to new members. Only members that joined later have an address in the log. */
+  /**
+   * Connects to new members. The log contains addresses only for members that joined after the
+   * group was created.
+   */
   private synchronized void addMembers(List<Member> members) {
     for (Member member : members) {
       NodeId node = member.node();
@@ -225,9 +228,10 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /**
-   * Cycles through a member's configured address and those that other replicas report, which may be
-   * newer or reachable only from their network. Keeps the current address if the member responds
-   * there, because then it was just not ready.
+   * Tries the next candidate address of an unreachable member. The candidates are its configured
+   * address and the addresses that other replicas report, which may be newer or reachable only from
+   * their network. If the member responds at its current address, that address is kept, because the
+   * member was merely not ready.
    */
   synchronized void tryNext(NodeId node, Stream<Endpoint> reported) {
     Stream<Endpoint> configured = Stream.ofNullable(members.get(node));

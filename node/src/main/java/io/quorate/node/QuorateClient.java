@@ -252,7 +252,7 @@ public final class QuorateClient implements AutoCloseable {
     directory.find(timeout);
   }
 
-  /** Returns the operations on members, effects and the state machine version. */
+  /** Returns the admin interface for managing members, effects and the state machine version. */
   public GroupAdmin admin() {
     return new GroupAdmin(this, log, false);
   }
@@ -263,8 +263,9 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   /**
-   * Sends a membership change as an SPI type, for tools that make it conditional on the result of
-   * {@link #group}. Completes when the request is in the log. Applications use {@link #admin}.
+   * Submits a membership change using the SPI types. This is intended for tools that make the
+   * change conditional on the result of {@link #group}; applications should use {@link #admin}. The
+   * future completes when the request is in the log.
    */
   public CompletableFuture<Void> changeMembers(NodeId leader, ChangeRequest request) {
     return new AdminRequestSender(remote(leader).gateway())

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Binds {@link QuorateClient}, {@link ReplicatedLog} and, if the builder is given a state
- * machine, {@code TypedLog<C, R, Q>}. The client connects on demand and needs no start. The
- * application closes the {@code QuorateClient}; closing an injected log does nothing. Tests can
- * override {@link Network} and {@link Clock}.
+ * machine, {@code TypedLog<C, R, Q>}. The client connects on demand and does not need to be
+ * started. The application closes the {@code QuorateClient}; closing an injected log does nothing.
+ * Tests can override {@link Network} and {@link Clock}.
  */
 public final class QuorateClientModule extends PrivateModule {
   private final GroupConfig group;

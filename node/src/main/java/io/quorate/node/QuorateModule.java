@@ -49,10 +49,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>Binds {@link QuorateNode}, {@link ReplicatedLog} and, for a typed state machine, {@code
- * TypedLog<C, R, Q>}. Creating the injector opens no file and no port: the application calls {@link
- * QuorateNode#start()} and {@link QuorateNode#close()}. The logs can be injected at any time. While
- * the node is not running, their calls fail with {@link io.quorate.api.error.Closed}. Closing an
- * injected log does nothing.
+ * TypedLog<C, R, Q>}. Creating the injector does not open any files or ports. The application must
+ * call {@link QuorateNode#start()} and {@link QuorateNode#close()}. The logs can be injected at any
+ * time. While the node is not running, their calls fail with {@link io.quorate.api.error.Closed}.
+ * Closing an injected log does nothing.
  *
  * <p>Tests can replace {@link StorageEngine}, {@link ObjectStorage}, {@link Network} and {@link
  * Clock} with {@code Modules.override}.
@@ -134,8 +134,8 @@ public final class QuorateModule implements Module {
     }
 
     /**
-     * Sets the state machine; required. Two replicas must not share an instance, so creating the
-     * injector fails if two modules name the same singleton.
+     * Sets the state machine, which is required. Two replicas must not share an instance, so
+     * creating the injector fails if two modules name the same singleton.
      */
     public Builder stateMachine(Class<? extends StateMachine> type) {
       return stateMachine(Key.get(type));
@@ -254,7 +254,8 @@ public final class QuorateModule implements Module {
     }
 
     /**
-     * Adds this binding annotation to all keys of the module, for several groups in one injector.
+     * Adds a binding annotation to all keys of the module, so that one injector can contain several
+     * groups.
      */
     public Builder annotatedWith(Class<? extends Annotation> annotation) {
       keys = GroupBindingKeys.annotatedWith(annotation);

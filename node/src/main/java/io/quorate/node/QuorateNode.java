@@ -82,7 +82,10 @@ public final class QuorateNode implements AutoCloseable {
   /** How long {@link #close()} waits for another replica to take over. */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
-  /** How long shutdown waits for a majority to confirm the last results. */
+  /**
+   * The maximum time that shutdown waits for a majority to confirm this replica's latest command
+   * results.
+   */
   private static final Duration SAVE_RESULTS_MAX = Duration.ofSeconds(1);
 
   /** How long shutdown waits to deregister this replica from the object store. */
@@ -244,7 +247,7 @@ public final class QuorateNode implements AutoCloseable {
     }
   }
 
-  /** Waits until a call of {@link #start()} that is in progress has succeeded or failed. */
+  /** Waits for a concurrent call to {@link #start()} to succeed or fail. */
   void awaitStart() throws InterruptedException {
     starting.await();
   }
@@ -274,7 +277,7 @@ public final class QuorateNode implements AutoCloseable {
         new SecureRandom());
   }
 
-  /** Loads the membership from the data directory. Object store backends keep none there. */
+  /** Loads the membership from the data directory. Object store backends do not store it there. */
   private Membership membership(StorageEngine.Opened opened) {
     long startId = new SecureRandom().nextLong();
     if (backend.needs().objects()) {

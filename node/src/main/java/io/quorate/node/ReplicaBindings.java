@@ -32,7 +32,9 @@ final class ReplicaBindings extends PrivateModule {
   private final List<Extension<?>> extensions;
   private final boolean bindsLogsAndClock;
 
-  /** An effect handler, listener, task or tracer, and how to add it to the node. */
+  /**
+   * An effect handler, listener, task or tracer, with the function that registers it with the node.
+   */
   record Extension<T>(InjectableComponent<T> component, Registration<T> registration) {
     BiConsumer<NodeBuilder, Provider<QuorateNode>> bind(Binder binder, int number) {
       Provider<T> provider = component.bind(binder, "extension " + number);

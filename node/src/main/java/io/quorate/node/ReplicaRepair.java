@@ -31,9 +31,9 @@ import java.util.regex.Pattern;
 /**
  * Replaces the state of a stopped, diverged replica with a snapshot from a healthy peer.
  *
- * <p>Only derived state is replaced. The log, the hard state and the record of the members stay, so
- * the replica keeps its votes and acknowledged writes. The new snapshot is durable before anything
- * is deleted, so an interrupted repair can be repeated.
+ * <p>Only derived state is replaced. The log, the hard state and the membership file are preserved,
+ * so the replica keeps its votes and acknowledged writes. The new snapshot is durable before
+ * anything is deleted, so an interrupted repair can be repeated.
  *
  * @hidden
  */
@@ -153,7 +153,8 @@ public final class ReplicaRepair {
     if (!header.group().equals(config.group()) || !continuesSharedLog(header)) {
       throw otherGroup(peer);
     }
-    // The log may begin right after the replica's own snapshot, so an older one would leave a gap.
+    // The log may begin right after the replica's own snapshot, so installing an older snapshot
+    // would leave a gap.
     if (files.snapshots().found().stream().anyMatch(own -> own.slot() > header.slot())) {
       throw new IOException(
           "the snapshot of "

@@ -207,7 +207,10 @@ public final class RestorePlan {
     return backend.name();
   }
 
-  /** Returns the restore number, which must be the same for all members of the new group. */
+  /**
+   * Returns the number that identifies this restore. It must be the same for all members of the new
+   * group.
+   */
   public long restore() {
     return start.restore();
   }
@@ -238,8 +241,8 @@ public final class RestorePlan {
   }
 
   /**
-   * Restores the shared log, or this machine's members: either all of them or none. This call
-   * blocks.
+   * Restores the shared log, or the members on this machine. Either all of these members are
+   * restored or none are. This call blocks.
    *
    * @throws DamagedBackup if the backup is corrupt
    * @throws StartException if the destination is occupied or cannot be used

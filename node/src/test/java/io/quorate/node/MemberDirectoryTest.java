@@ -137,7 +137,7 @@ class MemberDirectoryTest {
     assertThat(replicas.closed).containsExactly(OLD);
   }
 
-  @Test // the configuration file may have an outdated address
+  @Test // The configuration file may have an outdated address.
   void discoveryUsesReportedAddress() {
     MemberDirectory directory = directory();
     replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);
@@ -148,7 +148,7 @@ class MemberDirectoryTest {
     assertThat(directory.addresses()).containsOnly(Map.entry(N3, NEW));
   }
 
-  @Test // the address that peers report may be reachable only from their network
+  @Test // The address that peers report may be reachable only from their network.
   void theConfiguredAddressIsTriedAgain() {
     MemberDirectory directory = directory();
     replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);

@@ -14,12 +14,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The expiry time of a certificate, and the warnings about it.
+ * Holds the expiry time of a certificate and generates expiry warnings.
  *
  * @param subject a description such as "the certificate of 10.0.0.1:7101"
  */
 record CertificateExpiry(String subject, Instant end) {
-  /** The remaining lifetimes at which a warning is logged, once each. */
+  /**
+   * The thresholds of remaining validity at which a warning is logged. Each threshold triggers one
+   * warning.
+   */
   private static final List<Duration> WARNINGS =
       List.of(Duration.ofDays(30), Duration.ofDays(7), Duration.ofDays(1), Duration.ZERO);
 

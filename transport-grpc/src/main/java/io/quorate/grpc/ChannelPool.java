@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A pool of outbound connections for the groups that share a port, with one connection per remote
  * address. Connections are reference-counted: each user shuts down its own handle, and the last one
- * closes the connection. A connection found broken on release is not handed out again.
+ * closes the connection. If a connection is broken when a handle is released, it is not reused.
  */
 public final class ChannelPool {
 

@@ -106,7 +106,8 @@ public final class Channels {
             .proxyDetector(to -> null);
     loops.options().forEach(builder::withOption);
     if (tls != null && !endpoint.isLiteral()) {
-      builder.overrideAuthority(IDN.toASCII(endpoint.host())); // must match the certificate
+      // The authority must match the server's certificate.
+      builder.overrideAuthority(IDN.toASCII(endpoint.host()));
     }
     if (token != null) {
       builder.intercept(

@@ -43,8 +43,8 @@ public final class EventLoops {
   private final Class<? extends Channel> channelType;
   private final Class<? extends ServerChannel> serverChannelType;
 
-  @SuppressWarnings(
-      "deprecation") // The replacements need Netty 4.2, which gRPC has only since 1.83.
+  // The non-deprecated APIs require Netty 4.2, which gRPC includes only since 1.83.
+  @SuppressWarnings("deprecation")
   private EventLoops(int threads) {
     DefaultThreadFactory factory = new DefaultThreadFactory("quorate-grpc", true);
     if (Epoll.isAvailable()) {
@@ -106,7 +106,10 @@ public final class EventLoops {
     return group.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
   }
 
-  /** Lazy holder. It first sets Netty's native library properties, which Netty reads only once. */
+  /**
+   * Lazily initializes the shared instance. It first sets Netty's native library properties,
+   * because Netty reads them only once.
+   */
   private static final class InstanceHolder {
     static final EventLoops INSTANCE;
 

@@ -20,7 +20,10 @@ public final class SerializingStreamWriter {
   private final AtomicInteger requests = new AtomicInteger();
   private final AtomicBoolean scheduled = new AtomicBoolean();
 
-  /** Creates a loop that runs {@code write}, and {@code abort} if that throws. */
+  /**
+   * Creates a writer that calls {@code write} to send queued data, and calls {@code abort} if that
+   * throws.
+   */
   public SerializingStreamWriter(Runnable write, Consumer<Status> abort) {
     this.write = write;
     this.abort = abort;
@@ -39,7 +42,10 @@ public final class SerializingStreamWriter {
     }
   }
 
-  /** Writes now. If another thread is writing, that thread writes once more instead. */
+  /**
+   * Writes the queued data on the calling thread. If another thread is already writing, signals
+   * that thread to do another pass instead.
+   */
   public void drain() {
     if (requests.getAndIncrement() != 0) {
       return;

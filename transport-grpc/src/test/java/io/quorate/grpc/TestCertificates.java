@@ -140,7 +140,7 @@ public final class TestCertificates {
             "-dname",
             "CN=" + name,
             "-storetype",
-            "JKS", // PKCS12 spends most of the run on deriving keys from the password
+            "JKS", // PKCS12 is much slower because of its key derivation.
             "-keypass",
             "changeit",
             "-storepass",

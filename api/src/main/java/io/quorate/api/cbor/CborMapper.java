@@ -20,7 +20,7 @@ public class CborMapper<T> {
     this.lenient = lenient;
   }
 
-  /** Encodes a value. Equal values have equal bytes. */
+  /** Encodes a value. Equal values produce identical bytes. */
   public byte[] encode(T value) {
     CborWriter out = new CborWriter();
     format.writeOrNull(out, value);

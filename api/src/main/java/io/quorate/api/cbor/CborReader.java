@@ -143,7 +143,10 @@ final class CborReader {
     throw unexpected(wide ? "a floating-point number" : "a 32-bit floating-point number", major);
   }
 
-  /** Skips trailing components unknown to this version of the record, or throws if strict. */
+  /**
+   * Skips trailing components that this version of the record does not have. Throws if the reader
+   * is not lenient.
+   */
   void skipUnknownComponents(int count, String record, int known) {
     if (!lenient) {
       throw new IllegalArgumentException(
@@ -184,7 +187,10 @@ final class CborReader {
     return checkedLength(major);
   }
 
-  /** Returns the argument as a length, after checking it against the remaining input. */
+  /**
+   * Returns the CBOR item's argument as a length, after checking that it does not exceed the
+   * remaining input.
+   */
   private int checkedLength(int major) {
     int left = bytes.length - position;
     if (argument < 0 || argument > (major == MAP ? left / 2 : left)) {

@@ -6,7 +6,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Writes the part of CBOR (RFC 8949) that the formats use, in its shortest form. */
+/**
+ * Writes the subset of CBOR (RFC 8949) that the codecs use, with the shortest encoding for each
+ * item.
+ */
 final class CborWriter {
   static final int UNSIGNED = 0;
   static final int NEGATIVE = 1;

@@ -4,7 +4,7 @@ package io.quorate.api.effect;
 
 /**
  * Thrown by an {@link EffectHandler} to report a permanent failure. The effect becomes a dead
- * letter and waits for an operator.
+ * letter and is not retried until an operator requests it.
  */
 public final class GivenUp extends Exception {
   private static final long serialVersionUID = 1;

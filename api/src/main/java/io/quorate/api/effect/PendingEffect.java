@@ -5,7 +5,7 @@ package io.quorate.api.effect;
 import java.time.Duration;
 
 /**
- * An effect that has not completed, at the time when it was looked up.
+ * A point-in-time view of an effect that has not completed.
  *
  * @param id identifies the effect within its group, for example {@code 4711.0}
  * @param age the time since it was emitted

@@ -36,8 +36,9 @@ public interface Codec<T> {
    * of a record may append components; missing components are read as zero, null or empty. Decoding
    * fails if an unknown component has a value, because a command must not be partially executed.
    *
-   * <p>A replica stops at a logged command that it cannot decode. To prevent that, declare a new
-   * subtype, constant or component in {@link TypedStateMachine#requiredVersionTyped}.
+   * <p>A replica halts if it cannot decode a logged command. To prevent that, require a higher
+   * version for commands that use a new subtype, constant or component; see {@link
+   * TypedStateMachine#requiredVersionTyped}.
    *
    * @return the same instance on every call for a given type
    * @throws IllegalArgumentException if a component has an unsupported type; the message names the

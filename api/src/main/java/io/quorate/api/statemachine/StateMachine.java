@@ -19,21 +19,23 @@ import org.jspecify.annotations.Nullable;
 public interface StateMachine {
 
   /**
-   * Returns the name that is written into snapshots; a replica refuses a snapshot of another state
-   * machine. The default is the name of the class. For a subclass that a framework such as Guice or
-   * Spring has generated, it is the name of the class that the subclass was generated from.
+   * Returns the name that identifies this state machine in snapshots. A replica rejects a snapshot
+   * that was written by a different state machine. The default is the name of the class. For a
+   * subclass that a framework such as Guice or Spring has generated, it is the name of the class
+   * that the subclass was generated from.
    */
   default String name() {
     return StateMachineNames.of(getClass());
   }
 
   /**
-   * Returns the highest version that this code supports. Raise it with every change to commands,
-   * rules, results or the snapshot format.
+   * Returns the highest version that this implementation supports. Increment it whenever the
+   * commands, application logic, results or snapshot format change.
    *
    * <p>The group activates a version with a log entry, once all voters support it. Until then, and
    * when it replays older commands, the code must behave as before: see {@link
-   * ApplyContext#version()}. A replica stops at an entry or a snapshot of a higher version.
+   * ApplyContext#version()}. A replica halts if it encounters a log entry or snapshot with a higher
+   * version than it supports.
    */
   default int version() {
     return 1;
@@ -42,8 +44,8 @@ public interface StateMachine {
   /**
    * Migrates the state when the group activates a higher version. Every replica calls this at the
    * same log position, so it must be deterministic, like {@link #apply}. Versions can be skipped. A
-   * new group goes from version 1 to {@link #version()} before its first command. If this method
-   * throws, the replica stops.
+   * new group is upgraded from version 1 to {@link #version()} before its first command. If this
+   * method throws, the replica stops.
    *
    * @param fromVersion the version that was active so far
    * @param context the context, which reports the new {@linkplain ApplyContext#version() version}
@@ -74,10 +76,10 @@ public interface StateMachine {
   /**
    * Applies a command and returns its result.
    *
-   * <p>An {@link Exception} counts as a result and must occur on every replica. The client receives
-   * {@link io.quorate.api.error.CommandFailed}, and state changes are not rolled back. An {@link
-   * Error} halts the replica. Replicas compare their results, and one that differs from the
-   * majority stops.
+   * <p>An {@link Exception} is treated as the command's result and must be thrown on every replica.
+   * The client receives {@link io.quorate.api.error.CommandFailed}, and state changes are not
+   * rolled back. An {@link Error} halts the replica. Replicas compare their results, and a replica
+   * halts if its results differ from those of the majority.
    *
    * @param command the submitted bytes; owned by the callee
    * @return the result, which must not be null or modified afterwards
@@ -112,8 +114,9 @@ public interface StateMachine {
 
   /**
    * Returns a digest of the current state. It must be equal on replicas that applied the same
-   * commands, and should differ otherwise. Replicas compare digests periodically, and one that
-   * differs from the majority stops. This detects divergence that results do not reveal.
+   * commands, and should differ otherwise. Replicas compare digests periodically, and a replica
+   * halts if its digest differs from that of the majority. This detects divergence that results do
+   * not reveal.
    *
    * <p>This method runs between commands and must be fast, so maintain the digest incrementally. To
    * change its algorithm, raise {@link #version()}. An exception is treated like a null result.
@@ -135,9 +138,9 @@ public interface StateMachine {
   SnapshotSource capture();
 
   /**
-   * Returns the version of the format that {@link #capture} would write now. Code with a lower
-   * {@link #version()} refuses the snapshot, so return the old version for as long as the old
-   * format is written: that keeps a rollback possible.
+   * Returns the version of the snapshot format that {@link #capture} currently writes. A state
+   * machine with a lower {@link #version()} rejects the snapshot. To keep rollbacks possible,
+   * return the old version for as long as the old format is written.
    */
   default int snapshotVersion() {
     return version();

@@ -76,7 +76,10 @@ class TypedStateMachineTest {
     }
   }
 
-  /** Overrides the untyped query method, as code written before QueryContext does. */
+  /**
+   * Overrides the untyped query method, like state machines that were written before {@code
+   * QueryContext} was added.
+   */
   private static final class UntypedQueryMachine extends SumMachine {
     @Override
     public byte[] query(byte[] query) {

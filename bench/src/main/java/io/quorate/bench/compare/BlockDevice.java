@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
 final class BlockDevice {
   private static final long SECTOR_BYTES = 512;
 
-  /** Columns of {@code /proc/diskstats}, after major, minor and name at 0 to 2. */
+  /**
+   * Column indexes in {@code /proc/diskstats}. Columns 0 to 2 are the major number, minor number
+   * and device name.
+   */
   private static final int SECTORS_WRITTEN = 9;
 
   private static final int FLUSHES = 18;
@@ -53,7 +56,7 @@ final class BlockDevice {
     try {
       String store = Files.getFileStore(directory).name();
       if (store.startsWith("/dev/")) {
-        // A mapped volume is a link. In a container the file itself may be missing.
+        // A device-mapper volume is a symbolic link. In a container, the device file may not exist.
         Path file = Path.of(store);
         return of(
             Files.exists(file) ? file.toRealPath() : file, statistics, Path.of("/sys/class/block"));
@@ -73,7 +76,8 @@ final class BlockDevice {
   }
 
   /**
-   * Returns the underlying disk, or null if there is no single one. Only whole disks count flushes.
+   * Returns the underlying disk, or null if there is not exactly one. The kernel counts flushes
+   * only for whole disks.
    */
   private static @Nullable String whole(Path described) {
     try {
@@ -117,7 +121,7 @@ final class BlockDevice {
         if (columns.length > SECTORS_WRITTEN && columns[2].equals(name)) {
           sectors = OptionalLong.of(Long.parseLong(columns[SECTORS_WRITTEN]));
         }
-        // Columns that Linux before 5.5 does not have.
+        // The flush columns were added in Linux 5.5.
         if (columns.length > FLUSHES && columns[2].equals(disk)) {
           flushes = OptionalLong.of(Long.parseLong(columns[FLUSHES]));
         }

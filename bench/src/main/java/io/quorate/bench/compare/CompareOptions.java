@@ -153,8 +153,8 @@ public record CompareOptions(
   }
 
   /**
-   * Returns true if a discarded round comes first. It is not needed if every run warms up to a
-   * steady state.
+   * Returns true if the comparison starts with a warm-up round whose results are discarded. This is
+   * unnecessary if every run warms up to a steady state.
    */
   public boolean hasWarmUpRound() {
     return autoWarmup ? mode.layout() == RunMode.Layout.LOCAL : !warmup.isZero();
@@ -162,7 +162,8 @@ public record CompareOptions(
 
   /**
    * Returns the options of the warm-up round. It runs at full speed, because at a low rate or with
-   * a long round trip the JIT compiler would need minutes. A running group keeps its rate limit.
+   * a long round trip the JIT compiler would need minutes. The rate limit still applies when
+   * measuring an existing group.
    */
   CompareOptions forWarmUpRound() {
     if (!autoWarmup || deployment.runningGroup() != null) {

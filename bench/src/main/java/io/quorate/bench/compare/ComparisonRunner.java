@@ -44,7 +44,7 @@ public final class ComparisonRunner {
   private static final int SLOW_WARM_UP_SECONDS_MAX = 90;
 
   /**
-   * The duration of the discarded round. It is just long enough to load and compile the code that
+   * The duration of the warm-up round. It is just long enough to load and compile the code that
    * handles the fault.
    */
   private static final Duration DISCARDED_DURATION = Duration.ofSeconds(1);
@@ -86,7 +86,8 @@ public final class ComparisonRunner {
 
   private RunResult runOne(String contender, boolean discarded) throws InterruptedException {
     progress.phase(contender, "starting");
-    // The garbage of the previous history check would cause pauses longer than a failover.
+    // Collect the garbage from the previous history check now. Otherwise, it would cause GC pauses
+    // longer than a failover.
     JvmControl.collectGarbage();
     CompareOptions effective = discarded ? options.forWarmUpRound() : options;
     try (ShutdownGuard guard = new ShutdownGuard()) {

@@ -7,7 +7,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits for a contender, and throws {@link RunFailedException} on timeout.
+ * Polls a system under test until a condition holds, and throws {@link RunFailedException} on
+ * timeout.
  *
  * @param contender the contender's name
  * @param check throws to abort the wait
@@ -34,8 +35,8 @@ record ConditionPoller(String contender, Runnable check, LongSupplier nanos) {
   }
 
   /**
-   * Waits for a replica to catch up, as long as it makes progress. Large commands on busy cores can
-   * leave it minutes behind.
+   * Waits for a replica to catch up, as long as it makes progress. With large commands on a busy
+   * machine, a replica can lag by minutes.
    *
    * @param stallNanosMax the maximum time without progress
    */

@@ -21,7 +21,10 @@ public final class ContenderRegistry {
   /** Names of the third-party libraries. */
   public static final List<String> PEERS = List.of("ratis", "jraft", "aeron");
 
-  /** One instance per contender, because a peer's threads and pools live as long as the process. */
+  /**
+   * The contenders by name. Each is created only once, because the threads and pools of a
+   * third-party library live as long as the process.
+   */
   private static final Map<String, Contender> LOADED = new ConcurrentHashMap<>();
 
   private static final int START_ATTEMPTS = 3;
@@ -47,8 +50,8 @@ public final class ContenderRegistry {
   /**
    * Returns the contender with the given name.
    *
-   * @throws RunFailedException if a peer's jars are missing; the message names the expected
-   *     directory
+   * @throws RunFailedException if the jars of a third-party library are missing; the message names
+   *     the expected directory
    */
   static Contender named(String name) {
     return LOADED.computeIfAbsent(
@@ -56,7 +59,7 @@ public final class ContenderRegistry {
         each -> PEERS.contains(each) ? PeerClassLoader.load(each) : new QuorateContender(each));
   }
 
-  /** Starts a group, or connects to the running one. */
+  /** Starts a new group, or connects to the existing group if one was specified. */
   static ContenderGroup start(String name, CompareOptions options) {
     GroupConfig running = options.deployment().runningGroup();
     if (running != null) {

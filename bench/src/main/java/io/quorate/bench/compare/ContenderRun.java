@@ -98,7 +98,8 @@ final class ContenderRun {
     Duration half = duration.dividedBy(2);
     load("measuring", half, half);
     double rateBefore = load.measured() * 1e9 / (System.nanoTime() - start);
-    // Query the replicas before the fault, because a query right after it would lengthen the gap.
+    // Query the replicas before the fault, because a query right after it would increase the
+    // measured downtime.
     double putsPerBatch = putsPerBatch(countsSince(before));
     String fault = runWithFault(half);
     load.measure(false);

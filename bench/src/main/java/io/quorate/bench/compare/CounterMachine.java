@@ -16,12 +16,13 @@ import java.io.InputStream;
  * reveal lost and duplicate commands.
  *
  * <p>A command is {@code client (4 bytes), key (4), number (8)} plus padding. Its result is the
- * counter's new value, 8 bytes. Each client's numbers increase, but a command with an unknown
- * outcome may be applied after its successors. The machine therefore tracks a window of 64 numbers
- * per client. A command is a duplicate if its number was already seen or is older than the window.
+ * counter's new value, 8 bytes. Each client's sequence numbers increase, but a command with an
+ * unknown outcome may be applied after its successors. The machine therefore tracks a window of 64
+ * numbers per client. A command is a duplicate if its number was already seen or is older than the
+ * window.
  */
 public final class CounterMachine implements StateMachine {
-  /** Bytes of a command before its padding. */
+  /** The size of a command in bytes, excluding padding. */
   public static final int COMMAND_BYTES = 16;
 
   private static final int CLIENT_BYTES = 24;
@@ -90,8 +91,8 @@ public final class CounterMachine implements StateMachine {
   }
 
   /**
-   * Records a number and returns true if it is a duplicate. Bit n of {@code recent} represents the
-   * client's last number minus n.
+   * Records a sequence number and returns true if it is a duplicate. Bit n of {@code recent}
+   * represents the client's last number minus n.
    */
   private boolean isRepeated(int client, long number) {
     long ahead = number - lastNumbers[client];

@@ -64,7 +64,8 @@ final class ExternalBucket implements AutoCloseable {
     String key = prefix + "/access-check";
     try (ObjectStore store = AwsObjectStore.open(access)) {
       require(store, new ObjectRequest.List(prefix + "/", null));
-      // Delete first, so that nothing is written without the permission to remove it.
+      // Test deletion first so that the check never writes an object that it is not permitted to
+      // delete.
       require(store, new ObjectRequest.Delete(key));
       require(store, new ObjectRequest.Put(key, new byte[1]));
       require(store, new ObjectRequest.Delete(key));

@@ -44,9 +44,11 @@ final class GroupResources implements AutoCloseable {
       extra.add(free.subList(from, from + extraPorts));
     }
     SortedMap<String, String> settings = options.qualifiedSettings();
-    settings.remove("quorate.data-dir"); // The group's directory is already inside it.
+    // The group's directory is already under the configured directory.
+    settings.remove("quorate.data-dir");
     if (bucket != null) {
-      settings.remove("quorate.s3.prefix"); // The group's prefix already starts with it.
+      // The group's prefix already includes the configured prefix.
+      settings.remove("quorate.s3.prefix");
     }
     return new GroupSetup(
         contender,

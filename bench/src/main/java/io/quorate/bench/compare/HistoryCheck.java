@@ -18,12 +18,15 @@ import java.util.List;
  */
 final class HistoryCheck {
   /**
-   * The number of calls beyond which only a sample of the keys is checked. That is enough to find
-   * systematic errors. Clients halve their logs, so the sample may be a quarter of this size.
+   * The maximum number of calls to check. Above it, only a sample of the keys is checked, which is
+   * enough to find systematic errors. Clients discard half of their keys at a time, so the sample
+   * may be only a quarter of this size.
    */
   private static final int CHECKED_CALLS_MAX = 300_000;
 
-  /** Minimum log capacity per client, regardless of the number of clients. */
+  /**
+   * The minimum number of calls that each client can record, regardless of the number of clients.
+   */
   private static final int CALLS_KEPT_MIN = 64;
 
   private record CallEvent(
@@ -31,7 +34,7 @@ final class HistoryCheck {
 
   private HistoryCheck() {}
 
-  /** Creates a log sized for one client's share of the checked calls. */
+  /** Creates a call recorder that is sized for one client's share of the checked calls. */
   static ClientCallRecorder log(CompareOptions options) {
     int share = CHECKED_CALLS_MAX / options.clients();
     return new ClientCallRecorder(options.keys(), Math.max(CALLS_KEPT_MIN, share));

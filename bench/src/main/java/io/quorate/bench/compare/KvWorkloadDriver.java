@@ -94,8 +94,8 @@ final class KvWorkloadDriver implements WorkloadDriver {
   }
 
   /**
-   * Checks the history, and that each final value is between the acknowledged and the sent
-   * increments.
+   * Checks the history, and that each final value is between the number of acknowledged increments
+   * and the number of sent increments.
    */
   HistoryVerdict verdict(List<Workload.Client> clients, IntToLongFunction finalValue) {
     long lost = 0;

@@ -16,7 +16,10 @@ import java.util.OptionalLong;
  * @param bytes bytes including headers
  */
 record LoopbackCounters(OptionalLong packets, OptionalLong bytes) {
-  /** Columns after the name: received bytes and packets. On loopback, these equal the sent ones. */
+  /**
+   * The columns for received bytes and packets, counted after the interface name. On loopback, the
+   * received and sent counts are equal.
+   */
   private static final int BYTES = 0;
 
   private static final int PACKETS = 1;

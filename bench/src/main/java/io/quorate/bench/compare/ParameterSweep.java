@@ -33,7 +33,7 @@ public record ParameterSweep(String option, List<Point> points) {
     CompareOptions of(CompareOptions base, String value);
   }
 
-  /** Copies the list. */
+  /** Makes an immutable copy of the list. */
   public ParameterSweep {
     points = List.copyOf(points);
   }

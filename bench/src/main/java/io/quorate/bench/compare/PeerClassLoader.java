@@ -72,7 +72,10 @@ final class PeerClassLoader extends URLClassLoader {
     });
   }
 
-  /** Finds a peer's jar directory, in the distribution or in the module's target directory. */
+  /**
+   * Finds the jar directory of a third-party library, in the distribution or in the module's target
+   * directory.
+   */
   private static Path directory(Path own, String peer) {
     Path first = own.resolveSibling("peers").resolve(peer);
     Path at = own.getParent();
@@ -122,7 +125,9 @@ final class PeerClassLoader extends URLClassLoader {
     return own != null ? own : super.getResource(name);
   }
 
-  /** Hides the services and native libraries on Quorate's class path from the peer. */
+  /**
+   * Hides the services and native libraries on Quorate's class path from the third-party library.
+   */
   @Override
   public Enumeration<URL> getResources(String name) throws IOException {
     return findResources(name);
@@ -139,7 +144,10 @@ final class PeerClassLoader extends URLClassLoader {
     }
   }
 
-  /** Sets the context class loader around calls to a peer, so that its threads inherit it. */
+  /**
+   * Sets the context class loader around calls to a third-party library, so that its threads
+   * inherit it.
+   */
   private final class IsolatedContender implements Contender {
     private final Contender peer;
 

@@ -32,10 +32,16 @@ final class ProcessReplica implements Replica {
   private static final int TIMEOUT_SECONDS = 30;
   private static final int LAST_LINES = 8;
 
-  /** Timeout for a paused or overloaded replica, after which its last status is used. */
+  /**
+   * The timeout for a status request. If a paused or overloaded replica does not respond in time,
+   * its last known status is used.
+   */
   private static final int STATUS_SECONDS_MAX = 2;
 
-  /** Flags that would make processes write over each other's files, or wait for a debugger. */
+  /**
+   * JVM flags that are not passed to child processes, because the children would overwrite each
+   * other's files or wait for a debugger.
+   */
   private static final List<String> PARENT_ONLY_FLAGS =
       List.of(
           "-agent", "-javaagent", "-Xrunjdwp", "-XX:StartFlightRecording", "-Dquorate.terminal");
@@ -45,8 +51,8 @@ final class ProcessReplica implements Replica {
   private final Process process;
 
   /**
-   * Completes when the process exits. Created in advance, because any work done after a kill
-   * competes with the election.
+   * A future that completes when the process exits. It is created in advance, because any work done
+   * after the kill would compete with the election for CPU time.
    */
   private final CompletableFuture<Void> ended;
 

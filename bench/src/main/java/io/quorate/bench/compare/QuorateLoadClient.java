@@ -64,7 +64,7 @@ final class QuorateLoadClient implements LoadClient {
     return sessions.get(client % sessions.size()).submit(command);
   }
 
-  /** Opens a session, which works with any state machine. */
+  /** Probes the group by opening a session, which works with any state machine. */
   @Override
   public CompletableFuture<?> probe() {
     return log.openSession(SESSION);

@@ -12,7 +12,10 @@ import java.util.concurrent.atomic.AtomicLongArray;
 final class ThroughputRecorder {
   static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /** Extra capacity, because a run continues until the contender has recovered from the fault. */
+  /**
+   * Extra recording time, needed because a run continues until the system has recovered from the
+   * fault.
+   */
   private static final long EXTRA_NANOS = TimeUnit.SECONDS.toNanos(60);
 
   private final AtomicLongArray answers;

@@ -16,7 +16,7 @@ public record ThroughputTimeline(long intervalNanos, List<Long> answers, long fa
   public static final ThroughputTimeline NONE =
       new ThroughputTimeline(ThroughputRecorder.INTERVAL_NANOS, List.of(), -1);
 
-  /** Copies the list. */
+  /** Makes an immutable copy of the list. */
   public ThroughputTimeline {
     answers = List.copyOf(answers);
   }

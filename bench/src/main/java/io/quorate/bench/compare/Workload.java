@@ -168,7 +168,7 @@ final class Workload {
     return clock.until(System.nanoTime());
   }
 
-  /** Returns the results of the measured time. Call it after {@link #stop}. */
+  /** Returns the statistics for the measurement period. Must be called after {@link #stop}. */
   CallStatistics statistics(long measuredNanos, ThroughputTimeline timeline) {
     return new CallStatistics(
         measuredNanos,

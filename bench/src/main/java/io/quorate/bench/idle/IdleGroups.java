@@ -81,7 +81,7 @@ public final class IdleGroups {
       e.printStackTrace(System.err);
     } finally {
       System.out.flush();
-      Runtime.getRuntime().halt(status); // a clean shutdown of thousands of replicas takes minutes
+      Runtime.getRuntime().halt(status); // A clean shutdown of thousands of replicas takes minutes.
     }
   }
 

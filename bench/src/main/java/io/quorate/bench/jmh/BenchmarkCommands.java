@@ -9,12 +9,15 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.Slab;
 
-/** Builds the benchmarks' 256-byte session commands. Each acknowledges all earlier ones. */
+/**
+ * Builds the benchmarks' 256-byte session commands. Each command acknowledges the responses to all
+ * earlier ones.
+ */
 final class BenchmarkCommands {
-  /** Bytes of one command. */
+  /** The size of one command in bytes. */
   static final int BYTES = 256;
 
-  /** Bytes of one command in a slab. */
+  /** The encoded size of one command in a log entry, in bytes. */
   static final int RECORD_BYTES = Slab.RECORD_HEADER_BYTES + BYTES;
 
   private static final int SESSION_AT = 8;

@@ -24,9 +24,10 @@ import org.openjdk.jmh.runner.options.VerboseMode;
 /**
  * The benchmarks that a command line selects, and the JMH options to run them with.
  *
- * <p>A fork needs 10 to 20 seconds on two cores to compile gRPC and the runtime. The shared suite
- * has 24 benchmarks and three minutes, so by default it runs in this JVM. All of its benchmarks are
- * warmed up before the first one is measured, so that no backend runs on colder code than another.
+ * <p>A forked JVM needs 10 to 20 seconds on two cores to JIT-compile gRPC and the runtime. The
+ * shared suite must run 24 benchmarks in three minutes, so by default it runs in this JVM. All of
+ * its benchmarks are warmed up before the first one is measured, so that no backend runs on colder
+ * code than another.
  */
 final class BenchmarkSelection {
   private static final String ALL = "--all";
@@ -126,7 +127,10 @@ final class BenchmarkSelection {
         && !given.getOutput().hasValue();
   }
 
-  /** Returns true unless other benchmarks are selected too, or an option needs a fork. */
+  /**
+   * Returns true if the shared suite runs in this JVM. This is the case unless other benchmarks are
+   * also selected or an option requires a forked JVM.
+   */
   boolean runsSharedSuiteInThisJvm() {
     boolean needsFork =
         !given.getProfilers().isEmpty()
@@ -147,7 +151,7 @@ final class BenchmarkSelection {
     }
     List<Options> runs = new ArrayList<>();
     for (String variant : variants()) {
-      // gRPC, Netty and the AWS SDK are much more code to compile than the protocols.
+      // gRPC, Netty and the AWS SDK take much longer to JIT-compile than the protocols.
       TimeValue time = TimeValue.milliseconds(variant.equals(SharedBenchmark.GRPC) ? 4000 : 1000);
       OptionsBuilder options = new OptionsBuilder();
       includes.forEach(options::include);

@@ -12,8 +12,9 @@ import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 
 /**
- * Measures the protocol alone: one batch through three cores, from proposal to the last
- * acknowledgement, without threads, codec, network or disk. Results are per batch.
+ * Measures the protocol logic in isolation, without threads, serialization, network or disk. One
+ * batch is replicated across three protocol cores, from the proposal to the last acknowledgement.
+ * Results are per batch.
  *
  * <p>Every protocol seals the batch once (SHA-256 and CRC32C over the slab). Raft needs 2
  * AppendEntries and 2 AppendOk messages, 3 writes and about 10 steps. It allocates the entry once,
@@ -27,7 +28,7 @@ public class CoreRoundBenchmark extends ComponentBenchmark {
   @Param("raft")
   public String backend = "raft";
 
-  /** Commands in the batch. */
+  /** The number of commands per batch. */
   @Param({"1", "64", "1024"})
   public int batch = 1;
 

@@ -28,7 +28,7 @@ final class GrpcGroup implements BenchmarkCluster {
   private final ReplicatedLog client;
 
   GrpcGroup(String backend) throws IOException {
-    // The lock makes the hook wait, so that Ctrl-C during startup leaves no files behind.
+    // The shutdown hook waits for this lock, so that Ctrl-C during startup leaves no files behind.
     synchronized (cleanup) {
       Runtime.getRuntime().addShutdownHook(shutdownHook);
       try {
@@ -86,7 +86,7 @@ final class GrpcGroup implements BenchmarkCluster {
     try {
       Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
-      // The JVM is shutting down, and the hook finds nothing left to do.
+      // The JVM is already shutting down. The hook will run but has nothing left to clean up.
     }
   }
 

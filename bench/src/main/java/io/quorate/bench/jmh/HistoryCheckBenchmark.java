@@ -31,7 +31,7 @@ public class HistoryCheckBenchmark extends ComponentBenchmark {
   @Param({"16", "64"})
   public int clients = 16;
 
-  /** Whether answers carry the index of their command. */
+  /** Whether each response includes the log index of its command. */
   @Param({"true"})
   public boolean indexed = true;
 

@@ -35,7 +35,7 @@ public class RaftStepBenchmark extends ComponentBenchmark {
   private static final int CHAIN_ENTRIES_MAX = 4096;
   private static final NodeId LEADER = BenchmarkBackends.MEMBERS.get(0);
 
-  /** Commands in the batch. */
+  /** The number of commands per batch. */
   @Param({"1", "64", "1024"})
   public int batch = 1;
 

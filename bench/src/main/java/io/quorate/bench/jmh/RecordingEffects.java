@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Records protocol outputs without executing them or allocating. */
 final class RecordingEffects extends WritePathOutputSink {
-  /** Messages sent or released so far. */
+  /** The number of messages sent so far, including those that wait for a write. */
   long messages;
 
   /** The last message sent or released. */

@@ -32,7 +32,10 @@ final class ResultTable {
 
   private ResultTable() {}
 
-  /** Returns the table and its notes, or nothing if no result belongs to the shared suite. */
+  /**
+   * Returns the lines of the table and its notes, or an empty list if there are no results from the
+   * shared suite.
+   */
   static List<String> lines(List<String> backends, Collection<RunResult> results) {
     List<RunResult> shared =
         results.stream()
@@ -70,7 +73,7 @@ final class ResultTable {
     return params.getBenchmark().substring(params.getBenchmark().lastIndexOf('.') + 1);
   }
 
-  /** Formats a score and its error. JMH computes the error only from three iterations on. */
+  /** Formats a score and its error. JMH needs at least three iterations to compute the error. */
   static String score(Result<?> result) {
     double score = result.getScore();
     String format = score >= 100 ? "%,.0f" : score >= 10 ? "%.1f" : score >= 0.1 ? "%.2f" : "%.2g";

@@ -19,8 +19,8 @@ import org.openjdk.jmh.runner.format.OutputFormatFactory;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
 /**
- * Passes JMH's output on and detects failed benchmarks, which JMH does not report to its caller
- * with {@code -foe false}. In compact mode it prints one line per benchmark instead.
+ * Forwards JMH's output and detects failed benchmarks, which JMH does not report to its caller with
+ * {@code -foe false}. In compact mode it prints one line per benchmark instead.
  */
 final class RunMonitor implements OutputFormat {
   private final PrintStream out;
@@ -52,10 +52,14 @@ final class RunMonitor implements OutputFormat {
     return List.copyOf(failures);
   }
 
-  /** Returns true after Ctrl-C, when a benchmark fails only because its group is being stopped. */
+  /**
+   * Returns true if the JVM is shutting down, for example after Ctrl-C. Benchmark failures are then
+   * expected, because the replicas are being stopped.
+   */
   static boolean isShuttingDown() {
     try {
-      // The JDK has no query for this, but rejects changes to the hooks during shutdown.
+      // The JDK has no method to test for shutdown, but it rejects changes to shutdown hooks once
+      // shutdown has started.
       Runtime.getRuntime().removeShutdownHook(Thread.currentThread());
       return false;
     } catch (IllegalStateException e) {

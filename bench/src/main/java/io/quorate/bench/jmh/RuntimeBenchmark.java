@@ -80,13 +80,13 @@ public class RuntimeBenchmark {
   @AuxCounters(AuxCounters.Type.OPERATIONS)
   @State(Scope.Thread)
   public static class Counters {
-    /** Commands applied, once for each replica. */
+    /** The number of commands applied, summed over all replicas. */
     public long applied;
 
-    /** Batches proposed. */
+    /** The number of batches proposed. */
     public long batches;
 
-    /** Messages between replicas. */
+    /** The number of messages sent between replicas. */
     public long messages;
 
     /** CPU time of the whole process. */

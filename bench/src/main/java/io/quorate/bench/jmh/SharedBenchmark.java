@@ -34,7 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
  * its default settings. {@code docs/benchmarks.md} describes the method.
  *
  * <p>The annotations apply to forked runs, where each JVM starts cold. {@link BenchmarkSelection}
- * has the shorter times of the default run.
+ * defines the shorter iteration times that the default run uses.
  */
 @State(Scope.Benchmark)
 @Fork(1)

@@ -53,7 +53,7 @@ final class SingleThreadedCluster {
       cores.get(self).restore(DurableState.empty(), now, wires.get(self));
     }
     drain();
-    // With its log in an object store a leader has nothing to commit before the first command.
+    // If the log is in an object store, the leader has nothing to commit until the first command.
     boolean commits = !backend.needs().objects();
     for (int turn = 0; leader < 0 || commits && commitOf(leader) == 0; turn++) {
       Check.that(turn < ELECTION_TURNS_MAX, "no leader after %s turns", turn);

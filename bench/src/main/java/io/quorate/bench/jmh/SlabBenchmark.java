@@ -31,7 +31,7 @@ import org.openjdk.jmh.annotations.Setup;
 public class SlabBenchmark extends ComponentBenchmark {
   private static final int COMMANDS = 1024;
 
-  /** Commands in one entry. */
+  /** The number of commands per log entry. */
   @Param({"1", "64", "1024"})
   public int batch = 1;
 

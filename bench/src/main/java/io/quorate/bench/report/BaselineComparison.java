@@ -32,7 +32,8 @@ record BaselineComparison(
   private static final List<String> HARDWARE_KEYS = List.of("cores", "cpu", "memoryBytes");
 
   /**
-   * The classification of a change. Only metrics that can fail the comparison are better or worse.
+   * The classification of a change. Only metrics that are checked for regressions are classified as
+   * better or worse.
    */
   enum Kind {
     NOISE("within noise"),

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record ComparisonReport(
     String json, String page, String summary, String table, String advice, List<String> problems) {
-  /** Copies the list. */
+  /** Makes an immutable copy of the list. */
   public ComparisonReport {
     problems = List.copyOf(problems);
   }

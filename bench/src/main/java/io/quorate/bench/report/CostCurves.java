@@ -19,7 +19,7 @@ final class CostCurves {
 
   private CostCurves() {}
 
-  /** A contender on a number of machines. */
+  /** The cost curve of a contender that runs on a given number of machines. */
   private record Line(String contender, boolean store, CostModel dollars) {
     String name() {
       return contender
@@ -70,7 +70,8 @@ final class CostCurves {
   }
 
   /**
-   * Adds a line for the measured group. An object store backend also gets one for a single machine.
+   * Adds a cost curve for the measured group size. For an object store backend, also adds a curve
+   * for a single machine.
    */
   private static void lines(SweepRun run, List<Line> lines) {
     String contender = run.measured().contender();

@@ -83,7 +83,8 @@ record CostModel(
                 + PriceList.reads(counts) * prices.perMillionReads())
             / 1e6;
     double gigabytes = (run.options().payloadBytes() + OVERHEAD_BYTES) / 1e9;
-    // The overhead is known only for Quorate's backends, which are those that count their traffic.
+    // The overhead is known only for Quorate's backends. They are the only contenders that report
+    // traffic counters.
     double sent =
         machines == 1 || counts.containsKey("peer_bytes_sent")
             ? (machines - 1) * gigabytes
@@ -149,7 +150,10 @@ record CostModel(
                 + batchesPerSecond * requestsPerBatch);
   }
 
-  /** Returns the break-even loads with another contender, in commands per second. */
+  /**
+   * Returns the loads, in commands per second, at which this contender and the other one cost the
+   * same.
+   */
   List<Double> crossovers(CostModel other) {
     List<Double> found = new ArrayList<>();
     for (double low = SLOWEST; low < FASTEST; low *= STEP) {

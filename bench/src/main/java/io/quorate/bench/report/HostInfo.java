@@ -57,7 +57,7 @@ final class HostInfo {
       Matcher model = MODEL.matcher(Files.readString(CPUS));
       return model.find() ? model.group(1).strip() : null;
     } catch (IOException e) {
-      return null; // this file exists only on Linux
+      return null; // This file exists only on Linux.
     }
   }
 

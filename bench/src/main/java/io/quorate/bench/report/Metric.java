@@ -45,15 +45,15 @@ record Metric(
    * applies when there are too few runs to judge from their ranges.
    */
   enum NoiseThreshold {
-    /** Computed from prices alone, with no random variation. */
+    /** For metrics that are computed from prices alone and have no random variation. */
     NONE(0, "computed costs"),
-    /** A mean of all calls of a run. */
+    /** For metrics that are averaged over all calls of a run. */
     MEAN(0.1, "throughput"),
-    /** Depends on batching or on other activity on the machine. */
+    /** For metrics that depend on batching or on other activity on the machine. */
     COUNTER(0.25, "p50 and counters"),
-    /** Determined by 1% of the calls, or by one election. */
+    /** For metrics that are determined by 1% of the calls or by a single election. */
     TAIL(0.5, "p99 and the gap"),
-    /** Determined by one or a few calls. */
+    /** For metrics that are determined by one or a few calls. */
     EXTREME(0.75, "higher percentiles");
 
     private final double share;
@@ -81,11 +81,15 @@ record Metric(
     NEITHER
   }
 
-  /** Minimum number of runs on each side for ranges to indicate noise. */
+  /**
+   * The minimum number of runs that both results need before their ranges are used to estimate
+   * noise.
+   */
   static final int RUNS_FOR_RANGES = 3;
 
   /**
-   * The tolerance for machine drift between comparisons, which applies however many runs there are.
+   * The tolerance for changes in machine performance between comparisons. It applies regardless of
+   * the number of runs.
    */
   static final double DRIFT = 0.05;
 
@@ -418,8 +422,8 @@ record Metric(
   }
 
   /**
-   * Returns the variant of a metric that excludes the fault, if any, which would dominate a short
-   * run.
+   * Returns the variant of a metric that is measured before the fault, if a fault was injected. The
+   * fault would otherwise dominate a short run.
    */
   static Metric steady(JsonNode root, String key) {
     return of(root.get("table").findValue(key + "BeforeFault") == null ? key : key + "BeforeFault");

@@ -51,7 +51,7 @@ final class Ranking {
         .toList();
   }
 
-  /** Returns the leaders, or an empty list if all rows are tied. */
+  /** Returns the best rows, or an empty list if all rows are tied. */
   List<JsonNode> winners() {
     List<JsonNode> leaders = leaders();
     return leaders.size() == rows.size() ? List.of() : leaders;

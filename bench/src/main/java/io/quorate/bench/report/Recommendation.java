@@ -10,7 +10,10 @@ import java.util.List;
 final class Recommendation {
   private Recommendation() {}
 
-  /** Returns the sentences, or none if fewer than two contenders passed their checks. */
+  /**
+   * Returns the recommendation as a list of sentences. The list is empty if fewer than two
+   * contenders passed their checks.
+   */
   static List<String> of(JsonNode root) {
     String point = WinnerSelector.peakPoint(root.get("table"));
     List<JsonNode> rows =

@@ -13,7 +13,7 @@ final class ReportNotes {
 
   private ReportNotes() {}
 
-  /** Returns the reasons to distrust the results. */
+  /** Returns warnings about conditions that make the results unreliable. */
   static List<String> warnings(JsonNode root) {
     List<String> warnings = new ArrayList<>();
     if (root.at("/disk/inMemory").asBoolean()) {

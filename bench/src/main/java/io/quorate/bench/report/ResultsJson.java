@@ -40,7 +40,10 @@ public final class ResultsJson {
   /** The format version. Increment it when a field is removed or changes its meaning. */
   public static final int FORMAT = 2;
 
-  /** The number of scheduled calls below which a run cannot show whether the rate was reached. */
+  /**
+   * The minimum number of scheduled calls needed to determine whether a run reached its target
+   * rate.
+   */
   private static final int RATE_CALLS_MIN = 40;
 
   private static final double[] PERCENTILES = {
@@ -115,7 +118,7 @@ public final class ResultsJson {
     }
   }
 
-  /** Adds the options that are absent from the file unless they are used. */
+  /** Adds the options that are written only if they are set. */
   private static void optionalOptions(ObjectNode node, CompareOptions options) {
     if (options.autoWarmup()) {
       node.put("autoWarmup", true);
@@ -180,7 +183,7 @@ public final class ResultsJson {
       case "payload" -> node.remove("payloadBytes");
       case "linger" -> settings.remove(ParameterSweep.LINGER_KEY);
       default -> {
-        // Nothing is swept.
+        // This comparison has no parameter sweep.
       }
     }
   }
@@ -245,7 +248,9 @@ public final class ResultsJson {
     }
   }
 
-  /** Adds the effective settings, which are the same for all runs of a contender at a point. */
+  /**
+   * Adds the effective settings, which are the same for all runs of a contender at a sweep point.
+   */
   private static void effectiveSettings(ObjectNode row, List<SweepRun> runs) {
     SortedMap<String, String> all =
         runs.get(row.get("runs").get(0).intValue()).measured().description().effectiveSettings();

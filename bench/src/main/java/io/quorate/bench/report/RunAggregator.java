@@ -10,7 +10,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Aggregates a contender's runs at a point into one verdict and the statistics of each metric. */
+/**
+ * Aggregates a contender's runs at one sweep point into one verdict and the statistics of each
+ * metric.
+ */
 final class RunAggregator {
   private RunAggregator() {}
 
@@ -25,7 +28,7 @@ final class RunAggregator {
     }
   }
 
-  /** Returns the row of a contender at a point, or null if there is none. */
+  /** Returns the row of a contender at a sweep point, or null if there is none. */
   static @Nullable JsonNode find(JsonNode table, String point, String contender) {
     for (JsonNode row : table) {
       if (row.get("point").textValue().equals(point)

@@ -45,7 +45,8 @@ public final class SavedResults {
     }
     try {
       upgrade(root);
-      var unused = ComparisonReport.render(root, null); // Rendering reads every required field.
+      // Rendering fails if a required field is missing.
+      var unused = ComparisonReport.render(root, null);
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(
           file + " has missing or invalid fields. Pass the results.json of a comparison", e);

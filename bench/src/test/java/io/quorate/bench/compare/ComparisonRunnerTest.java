@@ -185,7 +185,7 @@ final class ComparisonRunnerTest {
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1L).endsWith(0L);
   }
 
-  /** Otherwise a GC pause during the run would be reported as the failover gap. */
+  /** Without this collection, a GC pause during the run could be reported as failover time. */
   @Test
   void collectsGarbageBeforeEachRun() throws InterruptedException {
     WeakReference<Object> garbage = new WeakReference<>(new Object());

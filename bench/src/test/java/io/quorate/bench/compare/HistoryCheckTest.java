@@ -210,7 +210,7 @@ final class HistoryCheckTest {
     assertThat(verdict().checked()).isBetween(60_000L, 150_000L);
 
     calls(0).begin(KEYS - 1, false, ++nanos);
-    calls(0).end(++nanos, 1); // a lost write on a key outside the sample
+    calls(0).end(++nanos, 1); // A lost write on a key outside the sample.
 
     assertThat(verdict().linearizable()).isTrue();
     assertThat(verdict().lost()).isEqualTo(1);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.openjdk.jmh.annotations.Benchmark;
 
-/** Runs the benchmarks for a few milliseconds each; the scores mean nothing here. */
+/** Runs each benchmark for a few milliseconds to check that it works. The scores are ignored. */
 final class BenchmarksTest {
   private static final String SHORT = " -wi 0 -i 1 -r 5ms";
   private static final List<Class<?>> COMPONENTS =

@@ -7,7 +7,10 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.BackendPlugin;
 import io.quorate.raft.guice.RaftPlugin;
 
-/** A backend that the benchmarks can find only as a plug-in: Raft under another name. */
+/**
+ * A plug-in that registers Raft under a different name, to test that the benchmarks discover
+ * third-party backends.
+ */
 public final class ThirdPartyPlugin implements BackendPlugin {
   @Override
   public String name() {

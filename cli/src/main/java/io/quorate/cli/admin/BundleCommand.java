@@ -142,7 +142,7 @@ final class BundleCommand extends Subcommand {
     }
     Path groupDirectory = settings.dataDirectory().getParent();
     if (groupDirectory == null || !Files.isDirectory(groupDirectory)) {
-      return; // the replicas run on other machines
+      return; // The replicas run on other machines.
     }
     List<Path> directories;
     try (Stream<Path> found = Files.list(groupDirectory)) {

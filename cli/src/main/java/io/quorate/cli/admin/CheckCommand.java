@@ -60,7 +60,8 @@ final class CheckCommand extends Subcommand {
             findings.add(new Finding(node, "health", CheckResult.BAD, answer.failure()));
           } else {
             samples.put(
-                node, sample(client, node, group.statusTimeout())); // ask again, now connected
+                // Repeat the request now that the connection is established.
+                node, sample(client, node, group.statusTimeout()));
           }
         } catch (CompletionException e) {
           String why = ErrorHandler.describe(ErrorHandler.unwrap(e));

@@ -40,7 +40,10 @@ final class CommandListing implements Consumer<LoggedCommand> {
         preview(command.payload()));
   }
 
-  /** Returns the first bytes as printable ASCII, so that a payload cannot control the terminal. */
+  /**
+   * Returns the first bytes of a payload as printable ASCII, so that it cannot inject terminal
+   * escape sequences.
+   */
   static String preview(byte[] payload) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < Math.min(payload.length, PREVIEW_BYTES); i++) {

@@ -28,7 +28,10 @@ final class GroupHealthCheck {
   /** The warm-up period. Heartbeats are often late just after a process starts. */
   private static final Duration WARMUP_TIME = Duration.ofMinutes(1);
 
-  /** An election timeout must cover the candidate's sync, a round trip and the voters' syncs. */
+  /**
+   * The minimum ratio of the election timeout to the sync latency. The timeout must cover the
+   * candidate's sync, a round trip and the voters' syncs.
+   */
   private static final int SYNCS_PER_TIMEOUT = 3;
 
   /** Matches the status text of {@code core.quorum.AdaptiveTimeout}, in any release's wording. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /** The members of a group as its leader sees them. */
 record LeaderMembershipView(
     GroupView view, ReplicaReport report, SortedMap<NodeId, Endpoint> addresses) {
-  /** A replica that has not responded to the leader for this long is presumed dead. */
+  /** The time after which a replica that has not responded to the leader is presumed dead. */
   private static final long SILENT_NANOS = 2_000_000_000;
 
   /** Fetches the leader's view, and fails the command if there is no leader. */

@@ -77,8 +77,8 @@ final class MembershipChangeRunner {
   }
 
   /**
-   * Checks for address conflicts. The leader cannot, because the initial members' addresses are not
-   * in the log.
+   * Checks for address conflicts. The leader cannot check this itself, because the addresses of the
+   * initial members are not in the log.
    */
   private void requireFreeAddress(LeaderMembershipView view) {
     List<Member> members =

@@ -349,7 +349,10 @@ public final class CompareCommand extends Subcommand {
         : Path.of(setting);
   }
 
-  /** Fails before the runs, whose results would otherwise be lost. */
+  /**
+   * Creates the report directory before the runs start, so that a failure does not lose their
+   * results.
+   */
   private void createReportDirectory() {
     try {
       Files.createDirectories(directory);

@@ -16,7 +16,7 @@ final class RoundOptions {
   private static final Duration DEFAULT_DURATION = Duration.ofSeconds(2);
   private static final int DEFAULT_ROUNDS = 4;
 
-  /** The warm-up of a new group in a JVM that is already warm. */
+  /** The warm-up time for a new group in a JVM that is already warmed up. */
   private static final Duration GROUP_WARMUP = Duration.ofSeconds(1);
 
   @Option(

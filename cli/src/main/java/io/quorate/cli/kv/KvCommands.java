@@ -358,7 +358,8 @@ public final class KvCommands extends CommandGroup {
           }
         }
       } catch (EventsGone e) {
-        return !RecoveryNumbering.isJump(seen, e.firstIndex()); // the store keeps a longer history
+        // Fall back to polling, because the store keeps a longer history.
+        return !RecoveryNumbering.isJump(seen, e.firstIndex());
       } catch (ReadRefused e) {
         supportsWatch = false;
       }

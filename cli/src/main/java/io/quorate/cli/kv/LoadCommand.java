@@ -228,8 +228,8 @@ final class LoadCommand extends Subcommand {
   }
 
   /**
-   * Checks the largest command against the size limit, which only the group knows. The probe is a
-   * no-op of the same size: it ends a load that does not exist.
+   * Checks the largest command against the size limit, which only the replicas know. It does so by
+   * submitting a no-op command of the same size, which ends a nonexistent bulk load.
    */
   private static void refuseTooLarge(LargestItem largest, KvClient store) {
     if (largest.bytes() <= SMALL_BYTES) {

@@ -42,7 +42,7 @@ final class LogLevelReloader {
   /** Configures logging for this process. Must be called before the first logger is created. */
   static LogLevelReloader begin(Path file, ServeSettings settings, Supplier<ServeSettings> reader) {
     System.setProperty("quorate.log.format", settings.logFormat().name().toLowerCase(Locale.ROOT));
-    if (System.getProperty(LEVEL) != null) { // the property always overrides the file
+    if (System.getProperty(LEVEL) != null) { // The property always overrides the file.
       return new LogLevelReloader(file, settings.logLevel(), () -> settings);
     }
     System.setProperty(LEVEL, settings.logLevel().name());

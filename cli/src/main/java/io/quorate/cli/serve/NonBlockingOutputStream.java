@@ -96,7 +96,7 @@ public final class NonBlockingOutputStream extends OutputStream {
       out.write(bytes);
       out.flush();
     } catch (IOException e) {
-      dropped.addAndGet(lines(bytes)); // the reader is gone, but a named pipe may get a new one
+      dropped.addAndGet(lines(bytes)); // The reader is gone, but a named pipe may get a new one.
     }
   }
 

@@ -14,7 +14,7 @@ final class ReadinessCheck {
   /** The last slot of the log when the replica first learned of a leader, or -1 until then. */
   private long targetSlot = -1;
 
-  /** Returns true if the replica serves clients and has applied the log that it started with. */
+  /** Returns true if the replica can serve clients and has finished replaying its log. */
   boolean isReady(ReplicaReport report) {
     ReplicaStatus status = report.protocol();
     if (status.role() == Role.HALTED || !report.isServed()) {

@@ -247,7 +247,7 @@ public final class ServeCommand extends Subcommand {
     if (status.leader() != null && status.role() != Role.RECOVERING) {
       return status.self() + " is still applying its log";
     }
-    if (config.backend().equals("s3")) { // an S3 replica does not depend on its peers
+    if (config.backend().equals("s3")) { // An S3 replica does not depend on its peers.
       return status.self() + " is waiting for its object store: " + status.roleReason();
     }
     if (status.role() == Role.RECOVERING) {
@@ -286,7 +286,7 @@ public final class ServeCommand extends Subcommand {
       NodeId self, @Nullable QuorateNode replica, CountDownLatch stopping, AtomicBoolean failed) {
     stopping.countDown();
     try {
-      if (replica != null) { // an unfinished startup is abandoned, as in a crash
+      if (replica != null) { // An unfinished startup is abandoned, as in a crash.
         replica.close();
       }
     } catch (RuntimeException e) {

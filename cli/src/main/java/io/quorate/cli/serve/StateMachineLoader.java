@@ -35,7 +35,7 @@ final class StateMachineLoader {
   static void verifySame(Path dataDirectory, StateMachine machine) {
     Path nameFile = dataDirectory.resolve(NAME_FILE);
     if (!Files.exists(nameFile)) {
-      return; // a new directory, or one from an earlier release
+      return; // A new directory, or one from an earlier release.
     }
     try {
       String before = Files.readString(nameFile).strip();

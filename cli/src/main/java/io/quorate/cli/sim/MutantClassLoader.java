@@ -14,8 +14,9 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
- * A class loader that reloads all of Quorate with copies of the protocols in which rules can be
- * disabled. The copies are resources of this module, so no other class loader picks them up.
+ * A class loader that reloads all Quorate classes, replacing the protocols with instrumented
+ * versions in which rules can be disabled. These versions are stored as resources of this module,
+ * so no other class loader loads them.
  */
 final class MutantClassLoader extends ClassLoader {
   private static final String NAME = "rules-left-out";

@@ -120,7 +120,10 @@ public final class StatusCommand extends Subcommand {
     });
   }
 
-  /** The key {@code patience} stays in JSON and on the wire for compatibility. */
+  /**
+   * Returns the display label for a status key. The key {@code patience} is renamed only for
+   * display; it is kept in JSON and on the wire for compatibility.
+   */
   private static String label(String key) {
     return key.equals("patience") ? "timing" : key.replace('_', ' ');
   }

@@ -13,7 +13,10 @@ import picocli.CommandLine.TypeConversionException;
 public final class Arguments {
   private Arguments() {}
 
-  /** Runs a parser, and reports its {@link IllegalArgumentException} after the given prefix. */
+  /**
+   * Runs a parser. If it throws {@link IllegalArgumentException}, reports a usage error that starts
+   * with the given prefix.
+   */
   public static <T> T parse(String prefix, Supplier<T> parser) {
     try {
       return parser.get();

@@ -47,7 +47,7 @@ public final class Formats {
 
   /**
    * Escapes control and format characters, so that untrusted text stays on one line and cannot
-   * control the terminal.
+   * inject terminal escape sequences.
    */
   public static String printable(String text) {
     StringBuilder line = new StringBuilder();

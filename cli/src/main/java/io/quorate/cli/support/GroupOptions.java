@@ -109,7 +109,8 @@ public final class GroupOptions {
   }
 
   /**
-   * Returns access to backups, using the configuration file's storage settings if one was given.
+   * Returns a {@code Backups} instance, using the configuration file's storage settings if one was
+   * given.
    */
   public Backups backups() {
     Path config = config();

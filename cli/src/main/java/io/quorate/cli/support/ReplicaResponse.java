@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** The status report of one replica, or the reason why there is none. */
+/** The status report of one replica, or the error if the request failed. */
 public record ReplicaResponse(@Nullable ReplicaReport report, String failure, boolean isRefusal) {
   private static ReplicaResponse failed(Throwable failure) {
     return new ReplicaResponse(null, ErrorHandler.describe(failure), failure instanceof NotAllowed);

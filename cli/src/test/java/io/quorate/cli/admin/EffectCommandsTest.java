@@ -94,7 +94,7 @@ class EffectCommandsTest {
     assertThat(run("list").out()).isEqualTo("there are no pending effects\n");
     submit("letter one");
     submit("letter two");
-    submit("parcel three"); // this type has no handler
+    submit("parcel three"); // This type has no handler.
     awaitDead(2);
 
     CommandResult list = run("list");

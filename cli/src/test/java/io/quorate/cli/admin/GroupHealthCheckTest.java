@@ -149,7 +149,7 @@ class GroupHealthCheckTest {
     assertOnlyBad(
         findings("raft"), "leaders", "lost the leader 4 times in 10 min; last reason: heard");
 
-    counters.put("clock_ms", WALL_MILLIS + 3_600_000); // an hour later
+    counters.put("clock_ms", WALL_MILLIS + 3_600_000); // An hour later.
     assertThat(findings("raft")).extracting(Finding::part).doesNotContain("leaders");
   }
 

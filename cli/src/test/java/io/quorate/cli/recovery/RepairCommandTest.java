@@ -38,7 +38,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code admin repair} on groups of three replicas. */
 class RepairCommandTest {
-  /** Counts its commands. The test corrupts the count. */
+  /**
+   * A state machine that counts commands. The test corrupts the count to make a replica diverge.
+   */
   private record Counter(AtomicLong count) implements StateMachine {
     @Override
     public byte[] apply(byte[] command, ApplyContext context) {
@@ -109,7 +111,10 @@ class RepairCommandTest {
     }
   }
 
-  /** The replica led the old epoch, so its log and its hard state both end before the snapshot. */
+  /**
+   * The replica was the leader in the old epoch, so both its log and its hard state are older than
+   * the snapshot.
+   */
   @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})

@@ -186,7 +186,7 @@ class S3StatusTest {
         });
     assertThat(ObjectStoreLoad.between(null, later))
         .hasValueSatisfying(load -> assertThat(load.overMillis()).isEqualTo(12_000));
-    later.put("uptime_ms", 3_000L); // the replica restarted between the samples
+    later.put("uptime_ms", 3_000L); // The replica restarted between the samples.
     assertThat(ObjectStoreLoad.between(earlier, later))
         .hasValueSatisfying(load -> assertThat(load.writes()).isEqualTo(141));
     later.remove("uptime_ms");

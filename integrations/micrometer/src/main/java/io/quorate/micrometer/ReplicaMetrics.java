@@ -144,7 +144,8 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     }
 
     /**
-     * Returns the election count, and registers a meter for each new reason (a few dozen at most).
+     * Returns the election count, and registers a meter for each election reason not seen before.
+     * There are at most a few dozen reasons.
      */
     private long elections(SortedMap<String, Long> byReason) {
       for (String reason : byReason.keySet()) {

@@ -16,7 +16,8 @@ import io.quorate.core.session.Nonce;
  * nonce is random, so the ids are random enough for id-based samplers.
  */
 final class CommandIds {
-  private static final long STEP = 0x9e3779b97f4a7c15L; // odd, so ids in a session are distinct
+  // The step is odd so that the ids within a session are distinct.
+  private static final long STEP = 0x9e3779b97f4a7c15L;
 
   private CommandIds() {}
 

@@ -111,7 +111,8 @@ public final class CommandSpans implements CommandTracer {
         if (failure instanceof ConsensusException known) {
           span.setAttribute(OUTCOME, known.outcome().name().toLowerCase(Locale.ROOT));
         }
-        span.setAttribute(ERROR, failure.getClass().getName()); // the message may be user data
+        // Omit the exception message, which may contain user data.
+        span.setAttribute(ERROR, failure.getClass().getName());
         span.setStatus(StatusCode.ERROR);
       }
       span.end();

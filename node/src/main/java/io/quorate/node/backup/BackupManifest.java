@@ -53,7 +53,7 @@ public record BackupManifest(
   private static final String FIRST = "quorate-backup";
   private static final String CHECKSUM = "checksum=";
 
-  /** Describes a backup of a group without an id. */
+  /** Creates a manifest for a group that has no group id. */
   public BackupManifest(
       String release,
       GroupId group,

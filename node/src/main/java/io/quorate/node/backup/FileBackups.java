@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
 public final class FileBackups implements BackupStore {
   private static final String PART = ".part";
 
-  /** The sync interval. One large sync at the end would stall log syncs on the same disk. */
+  /**
+   * The number of bytes written between syncs. A single large sync at the end would stall log syncs
+   * on the same disk.
+   */
   private static final long SYNC_BYTES = 8 << 20;
 
   private final Path backupDirectory;
@@ -247,7 +250,8 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         sync(backupDirectory.toAbsolutePath());
-        deleteParts(String.valueOf(file.getFileName())); // Other drafts are now obsolete.
+        // Other temporary files for this backup are now obsolete.
+        deleteParts(String.valueOf(file.getFileName()));
       } catch (IOException e) {
         throw cannotWrite(file, e);
       }
@@ -259,7 +263,7 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.deleteIfExists(part);
       } catch (IOException e) {
-        return; // A leftover draft is never mistaken for a backup.
+        return; // A leftover temporary file is never mistaken for a backup.
       }
     }
   }

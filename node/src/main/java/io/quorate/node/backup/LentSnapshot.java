@@ -27,7 +27,10 @@ public final class LentSnapshot extends InputStream {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
-  /** The retry limit, well below the time for which a replica retains an unread snapshot. */
+  /**
+   * The maximum time to retry a request. It is well below the time for which a replica retains a
+   * snapshot that is not being read.
+   */
   private static final long RETRY_TIMEOUT_NANOS = Duration.ofSeconds(40).toNanos();
 
   private record ChunkRequest(long offset, CompletableFuture<byte[]> response) {}

@@ -74,7 +74,7 @@ public final class ConfigDocument {
     return new ConfigSection(this, path, false);
   }
 
-  /** Adds a problem: one sentence that names the key. */
+  /** Records a configuration error. The message should be one sentence that names the key. */
   public void problem(String message) {
     problems.add(message);
   }
@@ -182,7 +182,7 @@ public final class ConfigDocument {
     return config.hasPath(path) ? config.getValue(path) : null;
   }
 
-  /** Accepts the former path of a key as known. */
+  /** Registers the former path of a key so that it is not reported as unknown. */
   void acceptAlias(String path) {
     former.add(path);
   }
@@ -222,8 +222,9 @@ public final class ConfigDocument {
   }
 
   /**
-   * Returns a candidate that extends the key ({@code data-dir} for {@code data}), or else the
-   * closest by edit distance. Returns null if none is close enough.
+   * Returns the known key that is most similar to the given one, or null if none is close enough. A
+   * key that extends it, such as {@code data-dir} for {@code data}, is preferred over the closest
+   * by edit distance.
    */
   static @Nullable String nearest(String key, Iterable<String> candidates) {
     String best = null;

@@ -5,10 +5,16 @@ package io.quorate.node.plugin;
 import com.google.inject.Module;
 import io.quorate.node.config.ConfigSection;
 
-/** A consensus protocol on the class path; found with {@link java.util.ServiceLoader}. */
+/**
+ * A plugin that provides a consensus protocol. Plugins are loaded with {@link
+ * java.util.ServiceLoader}.
+ */
 public interface BackendPlugin {
 
-  /** Returns the value of {@code quorate.backend} for this plugin, which also names its section. */
+  /**
+   * Returns the name that selects this plugin in {@code quorate.backend}. It is also the name of
+   * the plugin's configuration section.
+   */
   String name();
 
   /**

@@ -24,7 +24,7 @@ public interface BackupStore extends AutoCloseable {
     /** Completes the backup and makes it durable and visible. */
     void publish() throws IOException;
 
-    /** Removes what was written, unless it was published. */
+    /** Deletes the partially written backup, unless it has been published. */
     @Override
     void close();
   }
@@ -32,7 +32,10 @@ public interface BackupStore extends AutoCloseable {
   /** Returns the human-readable location of a backup. */
   String describe(String name);
 
-  /** Maps each name to true for a complete backup, or false for an active or abandoned draft. */
+  /**
+   * Lists the backups by name. The value is true if the backup is complete, and false if it is in
+   * progress or was abandoned.
+   */
   SortedMap<String, Boolean> list() throws IOException;
 
   /**
@@ -49,7 +52,7 @@ public interface BackupStore extends AutoCloseable {
   /** Reads the content of a backup. */
   InputStream content(String name) throws IOException;
 
-  /** Deletes a backup or an incomplete draft. */
+  /** Deletes a backup, whether or not it is complete. */
   void delete(String name) throws IOException;
 
   @Override

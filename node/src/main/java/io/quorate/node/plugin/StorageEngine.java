@@ -33,15 +33,16 @@ public interface StorageEngine {
     }
 
     /**
-     * Returns the file in which the replica keeps hashes of its results, to check the replay after
-     * a restart. It is replaced about once a second, and need not be synced. If this returns null,
-     * a replay is compared with other replicas only.
+     * Returns the file in which the replica stores hashes of its command results. They are used to
+     * verify that replaying the log after a restart produces the same results. The file is replaced
+     * about once a second and need not be synced. If this method returns null, replayed results are
+     * compared only with those of other replicas.
      */
     default @Nullable SmallFile results() {
       return null;
     }
 
-    /** Durably deletes the file of {@link #results}, if it exists. */
+    /** Durably deletes the file returned by {@link #results}, if it exists. */
     default void deleteResults() {
       SmallFile file = results();
       if (file != null) {

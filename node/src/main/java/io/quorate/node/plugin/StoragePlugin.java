@@ -5,10 +5,15 @@ package io.quorate.node.plugin;
 import com.google.inject.Module;
 import io.quorate.node.config.ConfigSection;
 
-/** A storage engine on the class path; found with {@link java.util.ServiceLoader}. */
+/**
+ * A plugin that provides a storage engine. Plugins are loaded with {@link java.util.ServiceLoader}.
+ */
 public interface StoragePlugin {
 
-  /** Returns the value of {@code quorate.storage} for this plugin, which also names its section. */
+  /**
+   * Returns the name that selects this plugin in {@code quorate.storage}. It is also the name of
+   * the plugin's configuration section.
+   */
   String name();
 
   /** Returns the name used by earlier releases, still accepted as a value and as a section name. */

@@ -7,11 +7,15 @@ import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.TlsSettings;
 import org.jspecify.annotations.Nullable;
 
-/** A transport on the class path; found with {@link java.util.ServiceLoader}. */
+/**
+ * A plugin that provides a network transport. Plugins are loaded with {@link
+ * java.util.ServiceLoader}.
+ */
 public interface TransportPlugin {
 
   /**
-   * Returns the value of {@code quorate.transport} for this plugin, which also names its section.
+   * Returns the name that selects this plugin in {@code quorate.transport}. It is also the name of
+   * the plugin's configuration section.
    */
   String name();
 

@@ -12,7 +12,7 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.TransportPlugin;
 import org.jspecify.annotations.Nullable;
 
-/** A network on which every port is taken. */
+/** A fake transport plugin that reports every port as already in use. */
 public final class FakeTransportPlugin implements TransportPlugin {
   @Override
   public String name() {

@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: A service whose commands, results, queries and snapshots are records, so that it
- * handles no bytes.
+ * Internal: A service whose commands, results, queries and snapshots are records, so that it needs
+ * no serialization code.
  *
  * <p>Starting point: {@link io.quorate.samples.accounts.Accounts}.
  */

@@ -17,6 +17,6 @@ public final class ConfigReplica {
     QuorateNode node = QuorateNode.start(config, new ConfigStore());
     Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
     System.out.println(node.config().node() + " started");
-    Thread.currentThread().join(); // the replica runs on its own threads
+    Thread.currentThread().join(); // The replica runs on its own threads.
   }
 }

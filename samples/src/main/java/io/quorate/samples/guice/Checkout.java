@@ -13,7 +13,10 @@ import io.quorate.samples.guice.Shop.Paid;
 import io.quorate.samples.guice.Shop.Total;
 import jakarta.inject.Inject;
 
-/** A service that uses the shop. It works the same next to a replica and in a remote client. */
+/**
+ * A service that uses the shop. It works the same way in a replica's process and in a remote
+ * client.
+ */
 final class Checkout {
   private final TypedLog<Command, Total, String> shop;
 

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 /** Takes orders and records what each customer has paid. A query is the name of a customer. */
 public class Shop implements TypedStateMachine<Shop.Command, Shop.Total, String> {
 
-  /** A command of the shop. */
+  /** A command for the shop state machine. */
   public sealed interface Command {}
 
   /** Orders an item, and emits an effect that charges the customer. */

@@ -39,7 +39,7 @@ public final class ShopMain {
         QuorateConfig.builder()
             .set("group", "shop")
             .set("data-dir", directory)
-            .set("s3.store", "folder") // only the S3 backend reads the section s3
+            .set("s3.store", "folder") // Only the S3 backend reads the s3 section.
             .set("s3.folder", directory.resolve("bucket"))
             .member("n1", address);
     Module replica =

@@ -17,7 +17,7 @@ import java.io.OutputStream;
 public final class Json {
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
-          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET) // the caller owns the stream
+          .disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET) // The caller owns the stream.
           .disable(JsonParser.Feature.AUTO_CLOSE_SOURCE)
           .build();
 

@@ -14,8 +14,8 @@ final class ChangeHistory {
   static final long CHARACTERS_MAX = 4L << 20;
 
   /**
-   * The smallest index gap that indicates a recovery. A recovery skips about a million indexes per
-   * second elapsed since the previous recovery.
+   * The smallest gap between log indexes that indicates a restore or forced recovery. These
+   * operations skip about a million indexes for each second since the previous recovery.
    */
   private static final long SKIPPED_MIN = 500_000;
 

@@ -35,7 +35,7 @@ public sealed interface KvCommand {
   /** Discards the progress record of a completed load. */
   record EndLoad(String load) implements KvCommand {}
 
-  /** Encodes a command; equal commands give equal bytes. */
+  /** Encodes a command deterministically. */
   static byte[] encode(KvCommand command) {
     WireWriter out = new WireWriter();
     switch (command) {

@@ -13,7 +13,7 @@ public sealed interface KvResult {
   /** A key with its value and the revision that set it. */
   record Item(String key, String value, long revision) {}
 
-  /** A change of one key; {@code value} is empty when it was removed. */
+  /** A change to one key. The {@code value} is empty if the key was removed. */
   record Change(long revision, String key, Optional<String> value) {
     /** Decodes an event published by the store. The event's index becomes the revision. */
     public static Change of(Event event) {
@@ -34,7 +34,7 @@ public sealed interface KvResult {
   /** The result of a compare-and-set. {@code current} is the value after the command. */
   record Swap(boolean swapped, long revision, Optional<String> current) implements KvResult {}
 
-  /** The number after an increment. */
+  /** The new value after an increment. */
   record Sum(long revision, long value) implements KvResult {}
 
   /**
@@ -64,7 +64,7 @@ public sealed interface KvResult {
   /** The number of lines of a bulk load that have been applied. */
   record Progress(long lines) implements KvResult {}
 
-  /** Encodes a result; equal results give equal bytes. */
+  /** Encodes a result deterministically. */
   static byte[] encode(KvResult result) {
     WireWriter out = new WireWriter();
     switch (result) {

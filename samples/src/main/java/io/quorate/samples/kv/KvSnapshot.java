@@ -84,7 +84,7 @@ record KvSnapshot(
     items.close();
   }
 
-  /** Reads what {@link #writeTo} wrote. */
+  /** Reads a snapshot that was written by {@link #writeTo}. */
   static DecodedSnapshot read(InputStream stream) throws IOException {
     DataInputStream in = new DataInputStream(stream);
     FreezableMap<VersionedValue> items = new FreezableMap<>();

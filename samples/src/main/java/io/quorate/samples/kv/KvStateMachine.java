@@ -67,7 +67,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
 
   @Override
   public boolean validatesConcurrently() {
-    return true; // the codec has no state
+    return true; // The codec has no state.
   }
 
   @Override

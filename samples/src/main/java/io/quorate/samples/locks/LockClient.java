@@ -103,7 +103,7 @@ public final class LockClient implements AutoCloseable {
       } catch (CompletionException e) {
         if (!(e.getCause() instanceof ConsensusException)) {
           throw e;
-        } // otherwise the group is unreachable, and the lease will expire
+        } // Otherwise the group is unreachable, and the lease will expire.
       }
     }
 

@@ -17,6 +17,6 @@ public final class LockReplica {
     QuorateNode node = QuorateNode.start(config, new LockService());
     Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
     System.out.println(node.config().node() + " started");
-    Thread.currentThread().join(); // the replica runs on its own threads
+    Thread.currentThread().join(); // The replica runs on its own threads.
   }
 }

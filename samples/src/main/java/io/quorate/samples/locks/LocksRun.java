@@ -57,7 +57,7 @@ public final class LocksRun {
     long early = Long.parseLong(first.line());
     first.pause();
     run.say("%s acquired the lock with token %s and was paused".formatted(first.name(), early));
-    first.tell("late " + text); // read when the process resumes
+    first.tell("late " + text); // The process reads this line when it resumes.
     if (run.options().chaos()) {
       run.say("killed the leader, " + replicas.killLeader());
       replicas.startMissing();

@@ -39,7 +39,7 @@ public final class OrderDeskReplica {
             .start();
     Runtime.getRuntime().addShutdownHook(new Thread(node::close)); // graceful shutdown on SIGTERM
     System.out.println(node.config().node() + " started");
-    Thread.currentThread().join(); // the replica runs on its own threads
+    Thread.currentThread().join(); // The replica runs on its own threads.
   }
 
   /**

@@ -121,11 +121,11 @@ public final class Replicas implements AutoCloseable {
     try {
       return client.report(node, Duration.ofSeconds(1)).join().role() == Role.LEADER;
     } catch (CompletionException e) {
-      return false; // the replica did not respond
+      return false; // The replica did not respond.
     }
   }
 
-  /** Closes the client; the processes end with the run. */
+  /** Closes the client. The replica processes keep running until the end of the run. */
   @Override
   public void close() {
     client.close();

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the accounts. */
+/** Tests for the accounts sample. */
 @NullMarked
 package io.quorate.samples.accounts;
 

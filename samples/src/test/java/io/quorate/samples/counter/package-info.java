@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-/** Tests of the counter. */
+/** Tests for the counter sample. */
 @NullMarked
 package io.quorate.samples.counter;
 

@@ -404,7 +404,7 @@ class QuorateModuleTest {
     assertThat(enhanced.getClass().getName()).contains("$$EnhancerByGuice$$");
     assertThat(enhanced.name()).isEqualTo(ClockMachine.class.getName());
 
-    // A release before stable names wrote the name of the generated class into its snapshots.
+    // Earlier releases wrote the name of the generated subclass into their snapshots.
     ClockMachine released =
         new ClockMachine() {
           @Override

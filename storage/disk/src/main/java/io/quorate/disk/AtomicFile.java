@@ -11,13 +11,16 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import org.jspecify.annotations.Nullable;
 
-/** A small file in a data directory that is replaced as a whole. This class is thread-safe. */
+/** A small file in a data directory that is replaced atomically. This class is thread-safe. */
 final class AtomicFile implements SmallFile {
   private final Path path;
   private final boolean sync;
   private boolean closed;
 
-  /** If {@code sync} is true, each write is synced to disk before it returns. */
+  /**
+   * Creates a handle to the file. If {@code sync} is true, each write is synced to disk before it
+   * returns.
+   */
   AtomicFile(Path path, boolean sync) {
     this.path = path;
     this.sync = sync;

@@ -164,7 +164,7 @@ public final class DataDirectory implements AutoCloseable {
           for (Path made : DurableFiles.list(staging)) {
             String name = made.getFileName().toString();
             if (!name.equals("identity") && !name.equals("lock")) {
-              DurableFiles.delete(path.resolve(name)); // left by an interrupted attempt
+              DurableFiles.delete(path.resolve(name)); // Left over from an interrupted attempt.
               DurableFiles.rename(made, path.resolve(name));
             }
           }

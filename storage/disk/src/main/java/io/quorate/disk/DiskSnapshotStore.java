@@ -57,12 +57,15 @@ public final class DiskSnapshotStore implements SnapshotStore {
   private final Map<String, Path> damaged = new LinkedHashMap<>();
 
   /**
-   * Snapshots that were read in full before the first {@link #list} call and need not be verified
-   * again.
+   * The snapshots that were read completely before the first {@link #list} call, and so need no
+   * further verification.
    */
   private final Set<SnapshotRef> verified = new HashSet<>();
 
-  /** Snapshots that were listed by their manifest alone, and have not been fully read since. */
+  /**
+   * The snapshots for which only the manifest has been checked. Their content has not been verified
+   * yet.
+   */
   private final Set<SnapshotRef> deferred = new HashSet<>();
 
   private @Nullable List<SnapshotRef> complete;

@@ -27,8 +27,8 @@ public final class DiskStorage implements AutoCloseable {
     this.log = log;
     this.snapshots = snapshots;
     this.members = new AtomicFile(directory.members(), /* sync= */ true);
-    // The file is not synced. It is replaced every second and has a checksum, and losing it only
-    // weakens the replay check.
+    // The results file is not synced. It is replaced every second and has a checksum. If it is
+    // lost, the replayed results can be checked only against other replicas.
     this.results = new AtomicFile(directory.results(), /* sync= */ false);
   }
 
@@ -131,7 +131,7 @@ public final class DiskStorage implements AutoCloseable {
     return snapshots;
   }
 
-  /** Closes all files and unlocks the directory. Idempotent. */
+  /** Closes all files and unlocks the directory. This method is idempotent. */
   @Override
   public synchronized void close() {
     if (closed) {

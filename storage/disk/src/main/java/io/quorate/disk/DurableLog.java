@@ -31,15 +31,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The log and hard state of one replica. Each batch of writes is stored in the underlying {@link
- * LogFiles} as one atomic, synced <em>write group</em>. A separate {@link SyncMarker} distinguishes
- * a lost tail from one that was never written.
+ * LogFiles} as one atomic, synced <em>write group</em>. A separate {@link SyncMarker} is used to
+ * distinguish entries that were synced and then lost from entries that were never written.
  *
  * <p>Only one thread may call {@link #write}. When it returns, the whole write group is durable. If
  * it throws, none of the group may be relied on, and after a {@code StorageFault} the store rejects
  * all further writes.
  */
 public final class DurableLog implements LogStore {
-  /** With less free space than this, the replica writes only hard state, such as votes. */
+  /** The free space threshold below which the replica writes only hard state, such as votes. */
   private static final long RESERVE_LEAST_BYTES = 192 << 10;
 
   /** The log's bounds, against which {@link #read} checks its range. Written by one thread. */
@@ -53,7 +53,10 @@ public final class DurableLog implements LogStore {
   private final SyncMarker marker;
   private final SyncMarker.@Nullable SyncedState markerAtOpen;
 
-  /** Slots found faulty at startup. Later corruption is not cached: each read detects it again. */
+  /**
+   * The slots that were found to be corrupt at startup. Corruption found later is not cached, so
+   * each read detects it again.
+   */
   private final ConcurrentSkipListSet<Long> faulty = new ConcurrentSkipListSet<>();
 
   private final DiskSpace space;
@@ -259,7 +262,7 @@ public final class DurableLog implements LogStore {
       for (DurableWrite write : writes) {
         committed = Math.max(committed, write.committed());
         if (write.hardState() != null) {
-          memory = Memory.WHOLE; // the protocol now tracks any loss in its hard state
+          memory = Memory.WHOLE; // The protocol now tracks any loss in its hard state.
         }
       }
       updateMarker();

@@ -93,12 +93,12 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
 
   private boolean damaged(long slot, @Nullable EntryHeader copy, String problem) {
     if (slot <= LogVerifier.readBase(db).slot()) {
-      found.clear(); // the prefix was compacted concurrently
+      found.clear(); // The prefix was compacted concurrently.
       faulty.clear();
       return false;
     }
     if (slot > LogVerifier.readHead(db).slot()) {
-      return false; // the tail was truncated concurrently
+      return false; // The tail was truncated concurrently.
     }
     if (copy == null) {
       throw LogVerifier.damaged(db, slot, problem);

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * faulty and the copy takes its place in the hash chain.
  */
 final class LogVerifier {
-  /** The verified contents of the log. Only the sync marker can show whether a tail is missing. */
+  /**
+   * The verified contents of the log. Entries may still be missing from the end, which only the
+   * sync marker can reveal.
+   */
   record VerifiedLog(
       LogBase base,
       LogFormat.Head head,
@@ -58,8 +61,8 @@ final class LogVerifier {
   private @Nullable ChainHash hashAtMarker;
 
   /**
-   * A header copy to rewrite. {@code apart} means that it replaces a bad copy and is stored
-   * separately.
+   * A header copy that must be rewritten. If {@code apart} is true, it replaces a corrupt copy and
+   * is stored in a separate location.
    */
   private record HeaderRewrite(long slot, byte[] copy, boolean apart) {}
 

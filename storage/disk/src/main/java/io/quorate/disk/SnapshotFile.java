@@ -28,7 +28,7 @@ import java.util.zip.CRC32C;
  * </pre>
  */
 final class SnapshotFile {
-  /** Data bytes in every block except the last. */
+  /** The number of data bytes in each block except the last. */
   static final int BLOCK_BYTES = 1 << 20;
 
   /** Size of the length and checksum fields that precede each block. */

@@ -41,7 +41,8 @@ final class SnapshotReader extends BlockInputStream {
     try {
       return readBlock();
     } catch (SnapshotFile.CorruptSnapshotException e) {
-      // Other read errors may be transient, and a snapshot that is marked as damaged gets deleted.
+      // Only corruption is reported here. Other read errors may be transient, and
+      // a snapshot that is reported as corrupt gets deleted.
       onDamage.accept(e);
       throw e;
     }

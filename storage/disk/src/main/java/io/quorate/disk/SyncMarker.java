@@ -192,7 +192,7 @@ final class SyncMarker implements AutoCloseable {
   private static long number(Memory memory) {
     return switch (memory) {
       case WHOLE -> 0;
-      case END_LOST -> Long.MAX_VALUE; // the first release reads this as an unreachable slot
+      case END_LOST -> Long.MAX_VALUE; // The first release reads this as an unreachable slot.
       case PROMISES_LOST -> -1;
     };
   }

@@ -12,11 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of comparing the recovered log with its sync marker.
  *
- * <p>The files yield a prefix of the write groups. If the prefix reaches the marker's group, no
- * synced data is known to be missing. Otherwise groups were lost, and the hard state is restored
- * from the marker. The log head is then uncertain, unless the log still has the marker's hash at
- * the marker's slot. The log's length does not prove that it is complete: if a lost group truncated
- * the log, the truncated entries have reappeared.
+ * <p>Recovery reads a prefix of the write groups from the log files. If the prefix reaches the
+ * marker's group, no synced data is known to be missing. Otherwise groups were lost, and the hard
+ * state is restored from the marker. The log head is then uncertain (acknowledged entries may be
+ * missing), unless the log still has the marker's hash at the marker's slot. The log's length does
+ * not prove that it is complete: if a lost group truncated the log, the truncated entries have
+ * reappeared.
  *
  * <p>The head stays uncertain across restarts until the protocol writes a hard state, in which it
  * tracks what it still has to recover. Regaining the old length is not enough, because the marker

@@ -37,7 +37,7 @@ final class DiskFixtures {
   static final GroupId GROUP = GroupId.of("orders");
   static final NodeId NODE = NodeId.of("n1");
 
-  /** Small memtables and segments, so that there are several files in a test. */
+  /** Options with small memtables and segments, so that a test creates several files. */
   static final LogOptions SMALL =
       LogOptions.DEFAULT.withMemtableBytes(64 << 10).withSegmentBytes(64 << 10);
 
@@ -164,7 +164,10 @@ final class DiskFixtures {
       return new ClosingLogStore(DiskFixtures.open(path, kind));
     }
 
-    /** Returns a crash image. A segment log also gets a torn write at its end. */
+    /**
+     * Returns a copy of the disk as a crash would leave it. For a segment log, also appends a torn
+     * write.
+     */
     @Override
     public Optional<LogStoreHarness> crashCopy() throws IOException {
       Path crashed = copy(path);
@@ -238,7 +241,10 @@ final class DiskFixtures {
       });
     }
 
-    /** Changes a log in RocksDB, whose engine is only on the class path of its own module. */
+    /**
+     * Modifies a RocksDB log. The RocksDB engine is on the class path only in the tests of its own
+     * module.
+     */
     private boolean edit(BiConsumer<LogFiles, LogWriteBatch> edit) {
       LogEngine engine = ServiceLoader.load(LogEngine.class).findFirst().orElseThrow();
       try (LogFiles db = engine.open(path.resolve("log"), SMALL)) {

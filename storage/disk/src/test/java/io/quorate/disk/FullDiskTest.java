@@ -124,7 +124,7 @@ final class FullDiskTest {
         assertThatThrownBy(() -> storage.log().write(List.of(large)))
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("is full; free some space");
-        vote(storage.log(), log, 101); // the log is usable after the rejected write
+        vote(storage.log(), log, 101); // The log is usable after the rejected write.
       }
       try (DiskStorage storage = open(disk, LogKind.SEGMENTS)) {
         DurableState found = storage.log().recover(null, 1);
@@ -156,7 +156,7 @@ final class FullDiskTest {
             .isInstanceOf(NoSpace.class)
             .hasMessageContaining("the disk is full; free some space");
         assertThat(DiskFixtures.files(disk.resolve("n1/snapshots"), "")).isEmpty();
-        vote(storage.log(), log, 1); // the snapshot was aborted before it filled the disk
+        vote(storage.log(), log, 1); // The snapshot was aborted before it filled the disk.
         assertThat(storage.log().room().level()).isEqualTo(Level.ENOUGH);
 
         storage.snapshots().save(log.snapshotDraft(1), out -> out.write(new byte[3 << 20]));

@@ -84,7 +84,8 @@ class LostTailTest extends LogRecoveryTestBase {
 
     // The head stays uncertain after a restart.
     assertThat(reopen().certain()).isFalse();
-    // Regaining the old length is not enough, because the marker may predate the lost writes.
+    // Growing the log back to its old length does not end the uncertainty, because the sync marker
+    // may predate the lost writes.
     append(16, 20);
     found = reopen();
     assertThat(found.entries()).isEqualTo(20);

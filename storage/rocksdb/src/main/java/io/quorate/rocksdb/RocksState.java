@@ -41,9 +41,10 @@ public final class RocksState implements AutoCloseable {
   private static final long LARGE_BYTES = 64L << 20;
 
   /**
-   * A reserved key that marks the state as unchanged since its capture. Its value is the digest.
-   * The next change deletes this key first, so a checkpoint that contains the key has no later
-   * changes. User keys are never empty, so they cannot collide with it.
+   * A reserved key whose presence means that the state has not changed since it was captured for a
+   * snapshot. Its value is the digest. The next change deletes this key first, so a checkpoint that
+   * contains the key has no later changes. User keys are never empty, so they cannot collide with
+   * it.
    */
   private static final byte[] MARK = {};
 

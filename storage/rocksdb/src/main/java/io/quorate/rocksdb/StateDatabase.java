@@ -133,8 +133,8 @@ final class StateDatabase implements AutoCloseable {
   }
 
   /**
-   * Creates an {@code IOError}. An exception would be treated as a command result, which must be
-   * the same on all replicas.
+   * Wraps a failure in an {@code IOError}, which halts the replica. An {@code Exception} would be
+   * treated as the command's result, which must be the same on all replicas.
    */
   private IOError failure(String operation, String reason, @Nullable Throwable cause) {
     return new IOError(

@@ -173,7 +173,7 @@ final class RocksStateTest {
       for (int i = 0; i < 4; i++) {
         put(state, "x", "" + i);
         snapshots.add(written(state.capture()));
-        written(state.capture()); // the state is unchanged, so no new checkpoint
+        written(state.capture()); // The state is unchanged, so no new checkpoint.
       }
       assertThat(copies("a")).hasSize(2);
       for (int i = 2; i < 4; i++) {
@@ -258,8 +258,8 @@ final class RocksStateTest {
   }
 
   /**
-   * The failure must be an error. An exception would become the command's result, which must be the
-   * same on all replicas.
+   * The failure must be an {@code Error}. An {@code Exception} would become the command's result,
+   * which must be the same on all replicas.
    */
   @Test
   void aClosedStateStopsTheReplica() {

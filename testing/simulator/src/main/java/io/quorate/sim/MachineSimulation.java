@@ -107,7 +107,8 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
    * rolls them back, and then upgrades all replicas. The run fails if the two versions cannot work
    * in one group. The group's members do not change in these runs.
    *
-   * <p>Invariants are also checked on the new code if it has the type that they take.
+   * <p>An invariant is also checked on the new state machine if that is an instance of the
+   * invariant's parameter type.
    *
    * @param newCode creates an empty state machine with the same name and a higher version
    */
@@ -116,10 +117,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
   }
 
   /**
-   * Like {@link #upgradeTo(Supplier)}, with clients that also submit new commands from the first
-   * restart on.
+   * Like {@link #upgradeTo(Supplier)}, but clients also submit the commands of the new version once
+   * the first replica has been restarted.
    *
-   * @param newCommands generates byte arrays, or commands of the new code if that is typed
+   * @param newCommands generates byte arrays, or typed commands if the new state machine is typed
    */
   public MachineSimulation<M, C, Q> upgradeTo(
       Supplier<? extends StateMachine> newCode, Draw<?> newCommands) {
@@ -236,7 +237,7 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     StateMachineDefect found = seedRun.last == null ? null : seedRun.last.diagnose();
     SimResult smaller =
         new Minimiser(seedRun.simulation, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);
-    SimResult reported = smaller.passed() ? failed : smaller; // the bug may be nondeterministic
+    SimResult reported = smaller.passed() ? failed : smaller; // The bug may be nondeterministic.
     StateMachineDefect again = seedRun.last == null ? null : seedRun.last.diagnose();
     StateMachineDefect finding = again == null ? found : again;
     int clients = reported.plan().workload().clients();

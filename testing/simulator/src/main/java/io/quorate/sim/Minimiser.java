@@ -107,7 +107,7 @@ public final class Minimiser {
     return best;
   }
 
-  /** Delta debugging over the list of faults. */
+  /** Removes the faults that are not needed to reproduce the failure, using delta debugging. */
   private SimPlan withoutFaults(SimPlan plan, String kind) {
     SimPlan best = plan;
     int chunk = Math.max(1, best.faults().size() / 2);

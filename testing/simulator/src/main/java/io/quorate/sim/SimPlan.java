@@ -29,7 +29,7 @@ public record SimPlan(
     List<Fault> faults,
     int quorum) {
 
-  /** The base of a plan with no random faults or options. */
+  /** The {@code base} value of a plan that has no random faults or options. */
   static final String CALM = "calm";
 
   /** Creates a plan with majority quorums. */

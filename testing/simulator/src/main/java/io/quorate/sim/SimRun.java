@@ -182,7 +182,7 @@ final class SimRun {
         return node.id() + " was removed from the group, but is still running";
       }
       if (cluster.oracle().isRemoved(node.id()) || !(node.isFounder() || isKnown(node))) {
-        continue; // removed, or still waiting to be added
+        continue; // The replica was removed or has not been added yet.
       }
       Configuration known = cluster.oracle().configurationOf(leader.id());
       if (cluster.bucket() != null && (known == null || !known.has(node.id()))) {

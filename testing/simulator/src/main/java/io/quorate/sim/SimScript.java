@@ -223,7 +223,8 @@ public final class SimScript {
     if (clients != 0) {
       plan = plan.withWorkload(plan.workload().withClients(clients));
     }
-    // Override the seed's choice, so that scripts older than these options behave as before.
+    // Override the randomly chosen values so that scripts written before these options existed
+    // behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
     checkTargets(plan);
     for (int i = 0; i < faults.size(); i++) {

@@ -41,7 +41,10 @@ final class SwarmPlanGenerator {
     STORE("store:"),
     /** Disk-based protocols that also repair corrupt log entries from peers. */
     REPAIRED("repaired:"),
-    /** Any protocol: only common faults, with client timeouts long enough for an object store. */
+    /**
+     * Any protocol. Plans use only the faults that apply to all protocols, and client timeouts that
+     * are long enough for an object store.
+     */
     ALL("all:");
 
     private final String prefix;
@@ -159,7 +162,7 @@ final class SwarmPlanGenerator {
     return generate(seed, timeNanos, storageModel.faults(base), storageModel);
   }
 
-  /** Rejects a base with an unknown fault family. */
+  /** Checks that a plan's {@code base} names only known fault families. */
   static void checkNames(String base) {
     StorageModel storageModel = StorageModel.of(base);
     checkFaults(storageModel.faults(base), storageModel);
@@ -255,7 +258,10 @@ final class SwarmPlanGenerator {
             client.windowMax()));
   }
 
-  /** Enables scrubbing in half of the runs. Only a scrub finds corruption in unread entries. */
+  /**
+   * Enables log scrubbing in half of the runs. Without it, corruption in entries that are never
+   * read would go undetected.
+   */
   private static RuntimeLimits scrubbed(RuntimeLimits drawn, SimRandom random) {
     long every = random.logBetween(200 * MILLI, 10_000 * MILLI);
     return random.chance(0.5) ? drawn.withScrubEvery(Duration.ofNanos(every)) : drawn;

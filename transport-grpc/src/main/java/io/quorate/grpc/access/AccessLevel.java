@@ -26,12 +26,12 @@ public enum AccessLevel {
     return verb;
   }
 
-  /** Returns the key in {@code quorate.access} that grants this right. */
+  /** Returns the key in {@code quorate.access} that grants this access level. */
   public String key() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the higher of the two rights. */
+  /** Returns the higher of the two access levels. */
   AccessLevel or(AccessLevel other) {
     return compareTo(other) < 0 ? other : this;
   }

@@ -8,8 +8,8 @@ import java.util.Map;
  * The immutable access rules of a group.
  *
  * @param tokens token names, keyed by the token's SHA-256 in lowercase hex
- * @param rights the granted rights, keyed by token name or certificate name
- * @param defaultLevel the right granted to all callers, including anonymous ones
+ * @param rights the granted access levels, keyed by token name or certificate name
+ * @param defaultLevel the access level granted to all callers, including anonymous ones
  * @param namedPeers whether a replica's certificate must contain its name or its host
  */
 public record AccessRules(
@@ -29,7 +29,8 @@ public record AccessRules(
   }
 
   /**
-   * Returns true if a certificate has the {@code operate} right, which includes membership changes.
+   * Returns true if a certificate has the {@code operate} permission, which includes membership
+   * changes.
    */
   public boolean mayOperate(CertificateNames certificate) {
     return of(certificate.all()) == AccessLevel.OPERATE;

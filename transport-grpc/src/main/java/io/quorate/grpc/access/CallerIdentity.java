@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity and current rights of a caller. The rights are computed on the first check and
- * cached until the rules change or a check fails. Not thread-safe.
+ * The identity and access level of a caller. The access level is computed on the first check and
+ * cached until the rules change or a check fails. This class is not thread-safe.
  */
 public final class CallerIdentity {
   private final AccessControl access;
@@ -35,7 +35,7 @@ public final class CallerIdentity {
   /**
    * Captures the credentials of a call.
    *
-   * @param members the group's members, which have all rights because they also call each other as
+   * @param members the group's members, which have full access because they also call each other as
    *     clients
    */
   public CallerIdentity(
@@ -51,7 +51,7 @@ public final class CallerIdentity {
     this.token = BearerToken.in(headers);
   }
 
-  /** Returns true if the caller has the given right. */
+  /** Returns true if the caller has at least the given access level. */
   public boolean may(AccessLevel wanted) {
     int version = access.version();
     if (version != evaluatedVersion) {
@@ -61,7 +61,7 @@ public final class CallerIdentity {
     if (wanted.compareTo(right) <= 0) {
       return true;
     }
-    right = evaluate(access.rules()); // the members may have changed
+    right = evaluate(access.rules()); // The members may have changed.
     return wanted.compareTo(right) <= 0;
   }
 
@@ -123,7 +123,8 @@ public final class CallerIdentity {
               + setting
               + " with --token-file or quorate.grpc.token-file";
     }
-    // Clients of earlier releases know this code: they report the text and do not retry.
+    // Use a code that clients of earlier releases understand. They report the message and do not
+    // retry.
     return Refusal.of(RefusalCode.UNSUPPORTED, text);
   }
 }

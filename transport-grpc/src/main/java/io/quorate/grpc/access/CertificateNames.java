@@ -47,7 +47,8 @@ public record CertificateNames(Set<String> all) {
         addAlternatives(certificate.getSubjectAlternativeNames(), names);
       }
     } catch (SSLPeerUnverifiedException | CertificateParsingException | InvalidNameException e) {
-      return new CertificateNames(names); // no certificate, or the rest cannot be parsed
+      // There is no certificate, or its remaining names cannot be parsed.
+      return new CertificateNames(names);
     }
     return new CertificateNames(names);
   }
@@ -105,7 +106,7 @@ public record CertificateNames(Set<String> all) {
   /** Expands an IPv6 address to the unabbreviated form in which certificates report it. */
   private static String expandIpv6(String address) {
     try {
-      return InetAddress.getByName(address).getHostAddress(); // a literal needs no DNS lookup
+      return InetAddress.getByName(address).getHostAddress(); // A literal needs no DNS lookup.
     } catch (UnknownHostException e) {
       return address;
     }

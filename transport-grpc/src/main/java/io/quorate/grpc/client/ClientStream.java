@@ -48,7 +48,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private static final Logger log = LoggerFactory.getLogger(ClientStream.class);
   private static final int READY_BELOW_BYTES = 256 << 10;
 
-  /** The tag of a record that expects no answer. */
+  /** The tag for records that do not expect a response. */
   private static final long NO_CALL = -1;
 
   /** Notified once when the stream ends. */
@@ -73,7 +73,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private @Nullable ConnectionProblem mismatch;
   private long connectedNanos;
 
-  /** Ensures that a command directly follows the record that names its group. */
+  /**
+   * A lock that ensures that a command is queued directly after the record that carries its group
+   * ID.
+   */
   private final Object order = new Object();
 
   private long announced; // guarded by order
@@ -97,7 +100,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   void start() {
-    restartTimeout(); // covers resolving the host and reading the certificates
+    restartTimeout(); // The timeout includes resolving the host and reading the certificates.
     Channels.open(
         endpoint,
         attempt,
@@ -133,7 +136,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     call.start(this, GroupHeader.of(config.group()));
     call.request(2);
     if (!wire.open(channel, call)) {
-      return; // the call has already been closed
+      return; // The call has already been closed.
     }
     restartTimeout();
     GroupId wanted = config.group();
@@ -146,7 +149,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
                 .toByteArray()));
   }
 
-  /** Completes with the handshake, or fails with {@link ConnectionFailedException}. */
+  /**
+   * Returns a future that completes when the handshake succeeds, or fails with {@link
+   * ConnectionFailedException}.
+   */
   CompletableFuture<ServerInfo> handshake() {
     return handshake;
   }
@@ -230,8 +236,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   /**
-   * Sends the queued calls. Callbacks often make the next call, so a batch of callbacks is flushed
-   * once, after the last of them. Their calls then share a frame and a log entry.
+   * Sends the queued calls. Response callbacks often issue new calls, so the flush is deferred
+   * until a whole batch of callbacks has run. The new calls can then share a frame and a log entry.
    */
   void flush() {
     if (!CallbackExecutor.INSTANCE.isInBatch()) {

@@ -141,8 +141,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
 
   /**
    * Returns the handshake timeout. It grows until the first success, because the first handshake in
-   * a cold JVM is slow on a busy machine. After that, a short timeout finds a returning replica
-   * sooner.
+   * a cold JVM is slow on a busy machine. After that, a short timeout lets the client reconnect to
+   * a restarted replica sooner.
    */
   private Duration handshakeTimeout() {
     return config

@@ -167,8 +167,8 @@ final class PendingCallTable {
   }
 
   /**
-   * Removes all calls that a frame answers, so that the lock is taken once per frame and is not
-   * held during callbacks.
+   * Removes all calls that have a response in this frame, so that the lock is acquired once per
+   * frame and is not held during callbacks.
    */
   private int take(RecordBatch records) {
     int count = 0;

@@ -132,7 +132,10 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
     }
   }
 
-  /** Reads available bytes with one copy. {@code readNBytes(length)} copies large reads twice. */
+  /**
+   * Reads bytes that are already available, copying them only once. {@code readNBytes(length)}
+   * would copy large reads twice.
+   */
   static byte[] readExactly(InputStream in, int length) throws IOException {
     byte[] bytes = new byte[length];
     int read = in.readNBytes(bytes, 0, length);

@@ -26,30 +26,36 @@ import java.util.zip.CRC32C;
  * <p>This class is not thread-safe.
  */
 public final class RecordBatch {
-  /** Bytes of a record before its payload. */
+  /** The size of a record header in bytes. */
   public static final int HEADER_BYTES = 40;
 
   private static final int PREFIX_BYTES = PeerFrameMarshaller.PREFIX_BYTES;
 
   /** The kinds of records. */
   public static final class RecordType {
-    /** A command; detail is the number of its {@link io.quorate.core.log.CommandKind}. */
+    /** A command. The detail byte is the number of its {@link io.quorate.core.log.CommandKind}. */
     public static final int COMMAND = 1;
 
-    /** A read; detail is 1 linearizable, 2 lease, 3 bounded (nanoseconds), 4 local (index). */
+    /**
+     * A read. The detail byte is the consistency level: 1 for linearizable, 2 for lease, 3 for
+     * bounded (the argument is in nanoseconds) and 4 for local (the argument is a log index).
+     */
     public static final int READ = 2;
 
-    /** An admin request; detail is 1 leadership transfer, 2 snapshot, 3 membership change. */
+    /**
+     * An admin request. The detail byte is 1 for a leadership transfer, 2 for a snapshot and 3 for
+     * a membership change.
+     */
     public static final int ADMIN = 3;
 
     /** A successful response with a result. */
     public static final int DONE = 4;
 
-    /** A refusal; detail is its number in {@link RefusalCodec}. */
+    /** An error response. The detail byte is the error number defined by {@link RefusalCodec}. */
     public static final int REFUSED = 5;
 
     /**
-     * A query that does not go to the state machine; detail is the number of its {@link
+     * A query that does not go to the state machine. The detail byte is the number of its {@link
      * io.quorate.core.port.Gateway.Subject}. Releases that do not support it refuse it.
      */
     public static final int ASK = 6;
@@ -90,7 +96,7 @@ public final class RecordBatch {
     return HEADER_BYTES + payloadBytes;
   }
 
-  /** Appends a record; copies the payload. */
+  /** Appends a record. The payload is copied. */
   public void append(
       int type,
       int detail,
@@ -179,7 +185,7 @@ public final class RecordBatch {
     return true;
   }
 
-  /** Moves before the first record. */
+  /** Resets the cursor to before the first record. */
   public void rewind() {
     next = PREFIX_BYTES;
   }

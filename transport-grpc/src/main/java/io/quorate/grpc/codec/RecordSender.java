@@ -101,7 +101,7 @@ public final class RecordSender {
     drain();
   }
 
-  /** Offers a record; copies the payload. See {@link RecordBatch}. */
+  /** Offers a record. The payload is copied. See {@link RecordBatch}. */
   public OfferResult offer(
       int what,
       int detail,

@@ -14,8 +14,9 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps refusals to and from their wire format. In a stream record, a refusal is a number. For a
- * whole stream or a unary call, it is a gRPC status with that number in the trailers.
+ * Maps refusals to and from their wire format. In a stream record, a refusal is encoded as a
+ * numeric code. For a whole stream or a unary call, it is a gRPC status with that number in the
+ * trailers.
  *
  * <p>A status without the number comes from the transport rather than a replica. The call's outcome
  * is then unknown, so it maps to {@link RefusalCode#INDETERMINATE}.

@@ -12,7 +12,8 @@ import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
- * Parses the access control settings. A name without a token refers to a certificate.
+ * Parses the access control settings. A name that is not listed under {@code tokens} refers to a
+ * certificate.
  *
  * <pre>{@code
  * quorate.access {
@@ -49,7 +50,7 @@ final class AccessConfigParser {
     Map<String, AccessLevel> rights = new HashMap<>();
     for (AccessLevel right : List.of(AccessLevel.READ, AccessLevel.WRITE, AccessLevel.OPERATE)) {
       for (String name : section.names(right.key())) {
-        rights.put(name, right); // a later right includes the earlier ones
+        rights.put(name, right); // A higher access level includes the lower ones.
         if (!certificates && !name.equals(ANYBODY) && !tokens.containsValue(name)) {
           section.problem(
               right.key(),

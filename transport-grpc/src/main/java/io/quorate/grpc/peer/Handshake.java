@@ -96,7 +96,7 @@ final class Handshake {
         new StateMachineInfo(theirs.getStateMachineVersion(), theirs.getVerifiesResults()));
   }
 
-  /** Returns the random id of the process that sent the hello. */
+  /** Returns the random id of the process that sent the handshake. */
   static UUID incarnation(PeerHello theirs) {
     return new UUID(theirs.getIncarnationHigh(), theirs.getIncarnationLow());
   }
@@ -112,8 +112,8 @@ final class Handshake {
   }
 
   /**
-   * Returns true if the handshake has admission data, in which case the replica rather than the
-   * transport checks membership. See {@link Greeting}.
+   * Returns true if the handshake includes membership information, in which case the replica rather
+   * than the transport checks membership. See {@link Greeting}.
    */
   private static boolean hasMembership(PeerHello theirs) {
     return admission(theirs).word() != Admission.Word.UNTOLD;

@@ -214,7 +214,8 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       link = peerLink;
       if (peerLink.connected() && config.self().compareTo(peerLink.peer()) < 0) {
-        stream.close(Status.UNAVAILABLE.withDescription("already connected")); // keep ours
+        // Keep the existing connection.
+        stream.close(Status.UNAVAILABLE.withDescription("already connected"));
         return;
       }
       stream.open(loop);

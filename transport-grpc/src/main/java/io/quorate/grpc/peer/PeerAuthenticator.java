@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A lagging replica may not know a new member yet. The peer's own claim proves nothing, since
  * every client also has a certificate that names it, so the known members are asked to confirm the
- * peer's membership. If none of them remains, an operator can grant the certificate the {@code
- * operate} right.
+ * peer's membership. If all of those members have left the group, an operator can grant the
+ * certificate the {@code operate} permission.
  */
 final class PeerAuthenticator {
   private static final CompletableFuture<Optional<ConnectionProblem>> VALID =

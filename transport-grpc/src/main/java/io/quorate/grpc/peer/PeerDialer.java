@@ -53,8 +53,8 @@ final class PeerDialer {
   /**
    * Creates a dialer.
    *
-   * @param first whether this replica is the pair's primary dialer. If not, it dials only after
-   *     waiting for the peer, which may have an outdated address for this replica.
+   * @param first whether this replica normally initiates the connection to this peer. If not, it
+   *     dials only after waiting for the peer, which may have an outdated address for this replica.
    */
   PeerDialer(
       PeerConfig config,
@@ -76,7 +76,10 @@ final class PeerDialer {
     backoff = new Backoff(config.limits().backoffMin(), config.limits().backoffMax(), new Random());
   }
 
-  /** Dials immediately if this is the primary dialer, and after a delay otherwise. */
+  /**
+   * Dials immediately if this replica normally initiates the connection, and after a delay
+   * otherwise.
+   */
   synchronized void start() {
     if (first) {
       dial();
@@ -91,8 +94,9 @@ final class PeerDialer {
   }
 
   /**
-   * Dials now instead of after the retry delay. Only the secondary dialer does this. Otherwise two
-   * replicas that reject each other would redial in a tight loop.
+   * Dials now instead of after the retry delay. Only the replica that does not normally initiate
+   * the connection does this. Otherwise, two replicas that reject each other would redial in a
+   * tight loop.
    */
   synchronized void skipRetryDelay() {
     if (!first && retry != null && retry.cancel(false)) {
@@ -100,7 +104,10 @@ final class PeerDialer {
     }
   }
 
-  /** Returns the secondary dialer's initial delay, which is longer than one attempt by the peer. */
+  /**
+   * Returns how long to wait before dialing if the peer normally initiates the connection. The
+   * delay is longer than one connection attempt by the peer.
+   */
   private long initialDelayNanos() {
     return config.limits().handshakeTimeout().toNanos() + mismatchRetryNanos();
   }
@@ -169,7 +176,7 @@ final class PeerDialer {
 
   private synchronized void onEnd(int number, boolean persistent, long lastedNanos) {
     if (number <= ended) {
-      return; // an attempt that fails while starting may report its end twice
+      return; // An attempt that fails while starting may report its end twice.
     }
     ended = number;
     attempt = null;
@@ -271,7 +278,8 @@ final class PeerDialer {
         return;
       }
       if (!first && link.connected()) {
-        // The primary dialer has connected in the meantime, and both sides keep its connection.
+        // The peer, which normally initiates the connection, has connected in the meantime. Both
+        // sides keep that connection.
         stream.close(Status.CANCELLED.withDescription("already connected"));
         return;
       }

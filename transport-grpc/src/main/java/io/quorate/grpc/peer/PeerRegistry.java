@@ -167,8 +167,8 @@ final class PeerRegistry {
   }
 
   /**
-   * Dials a member early after a caller with its name was rejected, to find out which process is at
-   * the member's address.
+   * Dials a member without the usual delay after an inbound connection that used its name was
+   * rejected. This determines which process is actually running at the member's address.
    */
   void refused(NodeId node) {
     PeerDialer dialer;

@@ -31,8 +31,8 @@ final class PeerStream {
   static final int READY_BELOW_BYTES = 256 << 10;
 
   /**
-   * The number of bytes of regular messages above which priority messages would be delayed behind
-   * them.
+   * The backlog of regular messages, in bytes, above which the stream is considered congested and
+   * would delay priority messages.
    */
   private static final int CONGESTION_BYTES = 64 << 10;
 

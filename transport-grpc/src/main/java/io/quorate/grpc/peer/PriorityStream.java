@@ -32,7 +32,7 @@ final class PriorityStream {
     call.start(
         new ClientCall.Listener<>() {
           @Override
-          public void onHeaders(Metadata headers) { // the peer accepted the stream
+          public void onHeaders(Metadata headers) { // The peer accepted the stream.
             stream.priorityStream(new PeerDialer.ClientCallAdapter(call));
           }
 

@@ -55,7 +55,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
   private static final int READY_BELOW_BYTES = 256 << 10;
 
-  /** Commands of at least this size also count towards a byte limit. */
+  /** The size from which a command counts toward the limit on pending bytes. */
   private static final int LARGE_BYTES = 16 << 10;
 
   /**
@@ -144,7 +144,9 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void calls(RecordBatch records) {
-    unanswered.getAndIncrement(); // count the frame, so that draining cannot close mid-frame
+    // Count the frame as a pending call so that a graceful shutdown cannot close the stream while
+    // the frame is being processed.
+    unanswered.getAndIncrement();
     while (records.advance()) {
       if (records.type() == RecordBatch.RecordType.GROUP) {
         sessionsOpenedIn = new GroupIdentity(records.first());

@@ -99,7 +99,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             });
     connections.add(connection);
     if (closed) {
-      connection.drain(); // a concurrent shutdown may have missed this connection
+      connection.drain(); // A concurrent shutdown may have missed this connection.
     }
     connection.start();
     return connection;

@@ -12,7 +12,7 @@ import io.quorate.grpc.codec.RefusalCodec;
 import io.quorate.grpc.proto.ReplicaGrpc;
 
 /**
- * Requires the read right for status requests. Member discovery is open to all callers, because
+ * Requires read permission for status requests. Member discovery is open to all callers, because
  * clients must find the members before they can authenticate, and a joining replica is not yet
  * known here.
  */

@@ -381,7 +381,7 @@ final class GrpcGatewayTest {
             if (answers.refusals().containsKey(next[0])) {
               overloaded.add(next[0]);
             } else {
-              overloaded.clear(); // the queue still drains
+              overloaded.clear(); // The queue still drains.
             }
             next[0]++;
             return overloaded.size() > 20;
@@ -653,7 +653,7 @@ final class GrpcGatewayTest {
     }
   }
 
-  @Test // the first handshake can be slow on a busy machine
+  @Test // The first handshake can be slow on a busy machine.
   void handshakeTimeoutGrowsUntilFirstConnection() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
         GrpcGateway gateway =
@@ -674,7 +674,7 @@ final class GrpcGatewayTest {
     return problem.toString().contains(part);
   }
 
-  @Test // a connection can be refused before the attempt is fully initialized
+  @Test // A connection can be refused before the attempt is fully initialized.
   void refusedConnectionsLeaveNoChannelOpen() throws IOException {
     Endpoint closedPort = new Endpoint("127.0.0.1", FreePorts.one());
     Endpoint leaked = new Endpoint("127.0.0.1", FreePorts.one());

@@ -159,7 +159,7 @@ final class GrpcTransportTest {
     }
   }
 
-  @Test // the peer that normally dials keeps the old address until it restarts
+  @Test // The peer that normally dials keeps the old address until it restarts.
   void aMemberThatMovedFindsTheOthers() throws IOException {
     try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig outdated = group.config(A);
@@ -216,7 +216,9 @@ final class GrpcTransportTest {
     return new Member(node, Part.VOTER, group.members.get(node).toString());
   }
 
-  /** The replica with the larger name waits at least this long for the other one to dial. */
+  /**
+   * The replica with the name that sorts last waits at least this long for the other one to dial.
+   */
   private static PeerConfig withHandshakeTimeout(PeerConfig config, Duration timeout) {
     PeerConfig.Limits usual = config.limits();
     return new PeerConfig(

@@ -47,7 +47,7 @@ final class ThrottlingProxy implements AutoCloseable {
         Thread.ofVirtual().start(() -> pass(far, near, false));
       }
     } catch (IOException e) {
-      pieces.release(1 << 20); // the proxy was closed, so unblock the forwarding threads
+      pieces.release(1 << 20); // The proxy was closed, so unblock the forwarding threads.
     }
   }
 

@@ -37,7 +37,10 @@ import org.slf4j.LoggerFactory;
 public final class AeronContender implements Contender {
   static final Logger LOG = LoggerFactory.getLogger(AeronContender.class);
 
-  /** Only logs errors. The comparison sees them as failed calls and stopped replicas. */
+  /**
+   * An error handler that only logs. The comparison detects errors through failed calls and stopped
+   * replicas.
+   */
   static final ErrorHandler QUIET = error -> LOG.debug("Aeron error", error);
 
   /**
@@ -109,7 +112,10 @@ public final class AeronContender implements Contender {
     }
   }
 
-  /** Configures a driver. Each replica and the client has its own, as on separate machines. */
+  /**
+   * Configures a media driver. Each replica and the client have their own, as they would on
+   * separate machines.
+   */
   static MediaDriver.Context driver(String directory) {
     return new MediaDriver.Context()
         .aeronDirectoryName(directory)

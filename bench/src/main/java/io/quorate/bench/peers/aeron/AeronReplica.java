@@ -13,7 +13,10 @@ import java.util.concurrent.CompletableFuture;
 import org.agrona.CloseHelper;
 import org.jspecify.annotations.Nullable;
 
-/** An in-process member of an Aeron cluster. It has no comparable counters. */
+/**
+ * An in-process member of an Aeron cluster. It reports no metrics, because Aeron's are not
+ * comparable with Quorate's.
+ */
 final class AeronReplica implements Replica {
   private final CounterService service;
   private final List<AutoCloseable> parts = new ArrayList<>();

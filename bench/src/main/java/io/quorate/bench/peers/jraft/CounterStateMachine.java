@@ -10,7 +10,7 @@ import io.quorate.bench.compare.CounterMachine;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
-/** Adapts the counters to SOFAJRaft. One thread applies commands, and others read. */
+/** Adapts the counter state machine to SOFAJRaft. One thread applies commands, and others read. */
 final class CounterStateMachine extends StateMachineAdapter {
   private final CounterMachine counters;
   private volatile long applied;

@@ -31,9 +31,9 @@ import java.util.List;
 /**
  * SOFAJRaft with its own RPC (Bolt) and its RocksDB log, which syncs by default.
  *
- * <p>Three things differ from the defaults. The RPC server's queue is longer, because it would
- * reject calls with a thousand outstanding. Calls are sent as plain bytes. RocksDB is the version
- * that Quorate uses.
+ * <p>Three things differ from the defaults. The RPC server's queue is longer, because the default
+ * queue rejects calls when a thousand are outstanding. Calls are sent as plain bytes. RocksDB is
+ * the version that Quorate uses.
  */
 public final class JraftContender implements Contender {
   private static final String QUEUE = "bolt.tp.queue";

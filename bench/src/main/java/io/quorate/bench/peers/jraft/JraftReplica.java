@@ -11,7 +11,10 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 
-/** An in-process SOFAJRaft node. It has no comparable counters. */
+/**
+ * An in-process SOFAJRaft node. It reports no metrics, because SOFAJRaft's are not comparable with
+ * Quorate's.
+ */
 final class JraftReplica implements Replica {
   private final RaftGroupService service;
   private final Node node;

@@ -12,7 +12,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * Adapts the counters to Ratis. Its updater thread applies entries, and other threads run queries.
+ * Adapts the counter state machine to Ratis. Its updater thread applies entries, and other threads
+ * run queries.
  */
 final class CounterStateMachine extends BaseStateMachine {
   private final CounterMachine counters;

@@ -11,7 +11,10 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 
-/** An in-process Ratis server. It has no comparable counters. */
+/**
+ * An in-process Ratis server. It reports no metrics, because Ratis's are not comparable with
+ * Quorate's.
+ */
 final class RatisReplica implements Replica {
   private final RaftServer server;
   private final RaftGroupId group;
@@ -44,8 +47,8 @@ final class RatisReplica implements Replica {
 
   /**
    * Closes the connections first, so that the server cannot notify followers or respond to clients,
-   * and then stops it. Ratis has no more abrupt in-process stop. Both steps block, so they run in
-   * the background.
+   * and then stops it. This is the closest that an in-process Ratis server can get to a crash. Both
+   * steps block, so they run in the background.
    */
   @Override
   public CompletableFuture<Void> abort() {

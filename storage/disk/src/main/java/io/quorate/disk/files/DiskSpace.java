@@ -8,8 +8,8 @@ import java.nio.file.Path;
 
 /**
  * Reports the free space on a disk and how much of it is reserved. Commands may not use the
- * reserve. It is for snapshots, which free up space, and for the few writes that a group still
- * makes when its disks are full.
+ * reserve. It is kept for snapshots, which allow the log to be compacted, and for the few writes
+ * that a group still makes when its disks are full.
  *
  * <p>If the file system does not report its size, space is assumed to be available until a write
  * fails.

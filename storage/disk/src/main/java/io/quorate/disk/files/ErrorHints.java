@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
 /** Suggested fixes for operators, appended to this module's error messages. */
 public final class ErrorHints {
   /**
-   * The fix for a log that cannot be trusted. Emptying the directory erases the replica's votes and
-   * acknowledged entries, so a committed command could be lost. It is safe only once all other
-   * members have those entries and have moved past the terms in which the replica voted. The
+   * The suggested fix for a log that cannot be trusted. Emptying the directory erases the replica's
+   * votes and acknowledged entries, so a committed command could be lost. It is safe only once all
+   * other members have those entries and have moved past the terms in which the replica voted. The
    * message states this condition, and {@code docs/operating/recovery.md} explains it.
    */
   public static final String REPLACE =
@@ -22,7 +22,7 @@ public final class ErrorHints {
           + "showed all other members up, with the same leader and epoch and no lag. "
           + "See 'Lost or damaged files' in docs/operating/recovery.md";
 
-  /** The fix for a full disk. */
+  /** The suggested fix for a full disk. */
   public static final String SPACE = "free some space on the disk and restart";
 
   private ErrorHints() {}

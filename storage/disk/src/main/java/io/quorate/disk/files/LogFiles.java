@@ -34,7 +34,7 @@ public interface LogFiles extends AutoCloseable {
     boolean fill(LogWriteBatch changes);
   }
 
-  /** Slots that cannot be read, and why. */
+  /** A range of unreadable slots and the cause of the failure. */
   record DamagedRange(long firstSlot, long lastSlot, String cause) {}
 
   /** Returns the log directory. */
@@ -94,8 +94,8 @@ public interface LogFiles extends AutoCloseable {
   long sequence();
 
   /**
-   * Returns the sequence number of the last change known from the files' contents to have been
-   * synced, even if that change is now lost.
+   * Returns the highest sequence number that the contents of the files prove to have been synced,
+   * even if that change has since been lost.
    */
   long syncedSequence();
 
@@ -108,7 +108,7 @@ public interface LogFiles extends AutoCloseable {
   /** Returns engine-specific statistics. */
   SortedMap<String, String> statistics();
 
-  /** Waits for calls in progress and closes the files. Idempotent. */
+  /** Waits for calls in progress and closes the files. This method is idempotent. */
   @Override
   void close();
 }

@@ -78,7 +78,8 @@ final class FilePreallocation {
   }
 
   /**
-   * Deletes the file. Idempotent. If this fails, the file is deleted when the log is next opened.
+   * Deletes the file. This method is idempotent. If this fails, the file is deleted when the log is
+   * next opened.
    */
   void discard() {
     try (channel) {

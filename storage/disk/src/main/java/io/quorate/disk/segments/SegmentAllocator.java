@@ -63,7 +63,10 @@ final class SegmentAllocator {
   private static final String RESERVE = "reserve" + SPARE;
   private static final long RESERVE_BYTES = 256 << 10;
 
-  /** These are platform threads, because user code can occupy every virtual thread carrier. */
+  /**
+   * The executor for background allocation. It uses platform threads, because application code
+   * could occupy all carrier threads and starve virtual threads.
+   */
   private static final Executor THREADS =
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("quorate-preallocate-", 0).factory());
@@ -153,7 +156,7 @@ final class SegmentAllocator {
     return segments;
   }
 
-  /** Creates the directory if necessary and collects the spares left by an earlier process. */
+  /** Creates the directory if necessary and collects the spare files left by an earlier process. */
   void prepare() throws IOException {
     DurableFiles.createDirectories(path);
     List<Path> found;
@@ -217,7 +220,7 @@ final class SegmentAllocator {
     return free > Long.MAX_VALUE - bytes ? Long.MAX_VALUE : free + bytes;
   }
 
-  /** Keeps a full-size file as a spare if more are needed, and deletes the file otherwise. */
+  /** Keeps a full-size file for reuse if more spare files are needed, and deletes it otherwise. */
   private void keep(Path spare, int atMost) throws IOException {
     if (spares.size() < atMost && Files.size(spare) == options.segmentBytes()) {
       spares.add(new SpareFile(spare, options.segmentBytes()));
@@ -341,9 +344,9 @@ final class SegmentAllocator {
   }
 
   /**
-   * Turns obsolete segments into spares. The configured limit on spares is raised to the number of
-   * segments freed in this call if that is higher, because the log will need as many again before
-   * the next compaction.
+   * Recycles obsolete segments as spare files. If this call frees more segments than the configured
+   * limit on spare files, the limit is raised to that number, because the log will need as many
+   * again before the next compaction.
    */
   void recycle(List<Segment> segments) throws IOException {
     for (Segment segment : segments) {
@@ -373,7 +376,7 @@ final class SegmentAllocator {
     return recycled.get();
   }
 
-  /** Returns the number of available spares. Thread-safe. */
+  /** Returns the number of spare files available for reuse. Thread-safe. */
   int spares() {
     return spareCount;
   }

@@ -195,7 +195,7 @@ public final class SegmentFiles implements LogFiles {
     }
   }
 
-  /** Reads a location, treating unreadable data as missing. */
+  /** Reads the bytes at a location, treating unreadable data as missing. */
   private byte @Nullable [] readable(@Nullable Location location) throws IOException {
     try {
       return read(location);

@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Scans all segments in order, rebuilds the index and determines where the log ends.
  *
- * <p>A write group is written only after its predecessor was synced, so any trace of a group proves
- * that all earlier groups were synced. Bad data in an earlier group is corruption rather than a
- * torn write, and log verification handles it using the header copies. Only the last group can be
- * torn. It is kept if it is intact or the marker records it as synced. Otherwise it is treated as
- * never acknowledged.
+ * <p>A write group is written only after its predecessor was synced, so finding any part of a group
+ * proves that all earlier groups were synced. Bad data in an earlier group is corruption rather
+ * than a torn write, and log verification handles it using the header copies. Only the last group
+ * can be torn. It is kept if it is intact or the marker records it as synced. Otherwise it is
+ * treated as never acknowledged.
  *
  * <p>If both metadata blocks of a group are unreadable and later groups follow in the same segment,
  * the group's contents are unknown, which is a storage fault. However, if another segment follows,
@@ -81,7 +81,7 @@ final class SegmentRecovery {
     }
   }
 
-  /** Returns the next consecutive group if it starts at the next page boundary, or null. */
+  /** Returns the next write group if it starts at the next page boundary, or null otherwise. */
   private @Nullable WriteGroupHeader onNextPage(
       BufferedSegmentReader window, Segment segment, long position) throws IOException {
     long page = WriteGroupHeader.nextPage(position);

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Random;
 
 /**
- * Injects corruption into closed segment files. The {@code markerSequence} parameters are the sync
- * marker's sequence number.
+ * Injects corruption into closed segment files. In all methods, {@code markerSequence} is the
+ * sequence number from the sync marker.
  */
 public final class SegmentCorruptor {
   private SegmentCorruptor() {}

@@ -38,7 +38,10 @@ public final class Await {
     assertThat(poll(timeout, 20_000_000, condition)).withFailMessage(failure).isTrue();
   }
 
-  /** Repeats assertions until they pass. After the timeout, throws their failure. */
+  /**
+   * Repeats assertions until they pass. If they still fail at the timeout, throws the assertion
+   * error.
+   */
   public static void untilAsserted(Runnable assertions) {
     if (!poll(TIMEOUT, 20_000_000, () -> passes(assertions))) {
       assertions.run();

@@ -38,13 +38,13 @@ public final class ClockScenarios {
       s.await(s.client(2).get(1, consistency));
       s.run(Duration.ofMillis(300));
       SimNode old = s.leader();
-      s.await(s.client(1).put(2, 5)); // the leader has just confirmed its leadership
+      s.await(s.client(1).put(2, 5)); // The leader has just confirmed its leadership.
       s.isolate(old);
       s.pause(old);
       s.untilAnotherLeads(TIMEOUT, old);
       s.await(s.client(3).put(1, 11));
       s.run(Duration.ofMillis(300));
-      Pending read = s.client(2).get(1, consistency); // goes to the old leader
+      Pending read = s.client(2).get(1, consistency); // This request is sent to the old leader.
       s.run(Duration.ofMillis(20));
       s.resume(old);
       s.run(Duration.ofMillis(50));
@@ -74,7 +74,8 @@ public final class ClockScenarios {
         s.isolate(old);
         Pending write = s.client(3).put(1, 11);
         for (int i = 0; i < 100; i++) {
-          Pending unused = s.client(2).get(1, ReadConsistency.LEASE); // verified by s.check()
+          // s.check() verifies the result.
+          Pending unused = s.client(2).get(1, ReadConsistency.LEASE);
           s.run(Duration.ofMillis(2));
         }
         s.heal();

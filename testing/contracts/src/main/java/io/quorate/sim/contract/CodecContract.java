@@ -37,7 +37,7 @@ public interface CodecContract<M extends ProtocolMessage> {
   /** Returns the codec under test. */
   MessageCodec codec();
 
-  /** Returns the sealed interface of the messages. */
+  /** Returns the sealed interface that all messages of the protocol implement. */
   Class<M> kind();
 
   /**

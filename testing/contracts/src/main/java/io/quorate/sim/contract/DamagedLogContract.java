@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The part of {@link LogStoreContract} that damages stored bytes. A store must never return a
- * damaged entry. It must identify the entry by its header copy and accept a repair.
+ * damaged entry. It must identify the entry from the separately stored copy of its header, and
+ * allow it to be repaired.
  */
 public abstract class DamagedLogContract {
   final LogFixture log = LogFixture.empty();
@@ -240,7 +241,10 @@ public abstract class DamagedLogContract {
     }
   }
 
-  /** Covers a rolled-back log that is longer than, equal to, and shorter than the lost log. */
+  /**
+   * Tests the cases in which the recovered log is longer than, as long as, and shorter than the log
+   * that was lost.
+   */
   @Test
   public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
     for (int replacements : new int[] {1, 4, 7}) {
@@ -261,7 +265,7 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Covers lost writes that also compacted the log up to a snapshot, where the snapshot survives.
+   * Tests the case in which the lost writes included a log compaction, but the snapshot survived.
    */
   @Test
   public void lostTruncationMakesHeadUncertainWithNewerSnapshot() throws IOException {
@@ -284,8 +288,8 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Asserts that two consecutive starts recover the old log, the latest hard state and an uncertain
-   * head.
+   * Restarts the store twice. Asserts each time that it recovers the old log and the latest hard
+   * state, and reports that entries may be missing from the end of the log.
    */
   private static void assertRevived(
       LogStoreHarness disk, @Nullable SnapshotRef snapshot, LogFixture old, byte[] hardState)

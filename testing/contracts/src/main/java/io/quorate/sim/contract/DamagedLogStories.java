@@ -56,10 +56,11 @@ public final class DamagedLogStories {
   }
 
   /**
-   * An old leader replaces its uncommitted entries, and then its disk loses that truncation and all
-   * later writes to the log. The replica must recover from its peers and apply none of the revived
-   * entries. Runs with a revived log that is longer and one that is shorter than the lost one, and
-   * with a snapshot that is newer than the revived entries.
+   * Checks recovery from a lost truncation. A former leader overwrites its uncommitted entries. Its
+   * disk then loses that truncation and all later log writes, so the truncated entries reappear.
+   * The replica must recover from its peers without applying any of them. The scenario covers a log
+   * that is longer than the lost one, a log that is shorter, and a snapshot that is newer than the
+   * truncated entries.
    *
    * @param backend returns the backend for each new group
    */
@@ -130,7 +131,7 @@ public final class DamagedLogStories {
     s.untilAnotherLeads(TIMEOUT, old);
     s.puts(2, committed, 10);
     s.check();
-    s.run(Duration.ofMillis(200)); // until the commit marker is written
+    s.run(Duration.ofMillis(200)); // Wait until the commit marker is written.
     s.crash(old);
     long lostEnd = old.disk().lastSlot();
     assertThat(old.disk().undoLastTruncation()).isTrue();

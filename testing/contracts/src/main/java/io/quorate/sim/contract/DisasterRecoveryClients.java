@@ -27,8 +27,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that keep running across all recoveries, and the checks of their results. Each writes
- * unique words through a session; one more client watches the events.
+ * Runs clients across all disaster recoveries and checks their results. Each writer submits unique
+ * words through a session, and one additional client watches the events.
  */
 final class DisasterRecoveryClients {
   static final List<String> WRITERS = List.of("c1", "c2", "c3");
@@ -65,7 +65,7 @@ final class DisasterRecoveryClients {
     world.after(0, this::poll);
   }
 
-  /** Returns the acknowledged words that a copy of the state up to an index contains. */
+  /** Returns the acknowledged words that a snapshot at the given index must contain. */
   NavigableMap<Long, String> wordsUpTo(long index) {
     return new TreeMap<>(expected.headMap(index, true));
   }

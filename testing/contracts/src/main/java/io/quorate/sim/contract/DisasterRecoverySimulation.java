@@ -56,7 +56,7 @@ public final class DisasterRecoverySimulation {
         throws IOException;
   }
 
-  /** A snapshot with its manifest, and what the checks need to know about it. */
+  /** A backed-up snapshot, its manifest, and the information needed to verify a restore. */
   private static final class Backup {
     final SnapshotRef snapshot;
     final byte[] content;
@@ -83,7 +83,10 @@ public final class DisasterRecoverySimulation {
   private final List<Backup> backups = new ArrayList<>();
   private SimCluster group;
 
-  /** Time that has passed on the wall clocks only, since simulating years would take too long. */
+  /**
+   * The total time by which the wall clocks were advanced. Simulating years of virtual time would
+   * take too long.
+   */
   private long skippedSeconds;
 
   private DisasterRecoverySimulation(

@@ -6,7 +6,10 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
 import java.util.concurrent.CompletableFuture;
 
-/** Completes a future with the result of one call, or fails it with the refusal. */
+/**
+ * A reply sink that completes a future with the result of a call, or exceptionally if the call is
+ * rejected.
+ */
 public record FutureReply(CompletableFuture<byte[]> result) implements ReplySink {
   @Override
   public void done(long tag, long index, long epoch, byte[] bytes) {

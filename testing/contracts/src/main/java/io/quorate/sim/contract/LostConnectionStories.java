@@ -46,8 +46,8 @@ public final class LostConnectionStories {
   }
 
   /**
-   * Checks that followers hold commands while there is no leader. The new leader then executes its
-   * commands, and the other follower redirects its clients.
+   * Checks that followers hold commands while there is no leader. The follower that becomes leader
+   * then executes the commands that it holds, and the other follower redirects its clients.
    *
    * @return true if the redirect was sent before the election ended
    */

@@ -44,7 +44,7 @@ public final class LostMemoryStories {
     s.crash(leader);
     s.crash(damaged);
     s.heal();
-    s.crash(leader); // before it can send any message
+    s.crash(leader); // Crash it again before it can send a message.
     s.run(Duration.ofSeconds(5));
     assertThat(s.cluster().leader()).as("leader while the only complete log is offline").isNull();
     s.heal();

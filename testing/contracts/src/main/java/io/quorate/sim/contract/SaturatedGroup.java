@@ -92,7 +92,10 @@ final class SaturatedGroup {
     return new Result(lagSlotsMax * COMMAND_BYTES, idealNanos / (world.now() - startNanos));
   }
 
-  /** Queues each message behind earlier ones, unless it may overtake them. */
+  /**
+   * Delays a message until the earlier ones have been transmitted, unless it is allowed to overtake
+   * them.
+   */
   private boolean delay(NodeId from, NodeId to, SimNetwork.Frame frame, double speed) {
     for (int i = 0; i < frame.messages().size(); i++) {
       SimNetwork.Frame single =

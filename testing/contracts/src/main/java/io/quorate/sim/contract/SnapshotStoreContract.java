@@ -321,7 +321,7 @@ public abstract class SnapshotStoreContract {
     assertThat(readAll(store, first)).isEqualTo(content);
     assertThat(store.readChunk(first, 0, 100)).hasSize(100);
     assertThat(store.readChunk(second, 0, 100)).isEmpty();
-    store.prune(2, List.of(first)); // a pinned snapshot does not displace a newer one
+    store.prune(2, List.of(first)); // A pinned snapshot does not displace a newer one.
     assertThat(store.list()).containsExactly(first, third);
     store.prune(1);
     assertThat(store.list()).containsExactly(third);

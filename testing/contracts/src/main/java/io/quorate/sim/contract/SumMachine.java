@@ -18,15 +18,18 @@ final class SumMachine implements StateMachine {
   /** The command on which a faulty {@link Variant} misbehaves. */
   static final byte TRIGGER = 7;
 
-  /** A release of the state machine. The faulty ones have version 1. */
+  /** An implementation of the state machine. All faulty variants report version 1. */
   enum Variant {
-    /** Correct code of version 1. */
+    /** A correct implementation of version 1. */
     VERSION_1,
-    /** Correct code of version 2. */
+    /** A correct implementation of version 2. */
     VERSION_2,
-    /** Correct code of version 2 whose snapshots version 1 cannot read. */
+    /** A correct implementation of version 2 whose snapshots version 1 cannot read. */
     NEW_FORMAT,
-    /** Correct code of version 1 that must validate commands on the apply loop. */
+    /**
+     * A correct implementation of version 1 that is not thread-safe, so commands must be validated
+     * on the apply loop.
+     */
     NOT_THREAD_SAFE,
     /** Throws an exception. */
     THROWS,

@@ -16,18 +16,19 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Randomized simulation tests that every backend must pass. They check that no invariant is
- * violated, and that the faults are severe enough to trigger the backend's rare events.
+ * violated, and that the faults are severe enough to exercise the backend's rarely used code paths.
  */
 public interface SwarmContract {
   /** The first seed that every build runs. */
   long FIRST = 2_000;
 
   /**
-   * The minimum number of seeds. More are run, ten at a time, until all rare events have occurred.
+   * The minimum number of seeds to run. Further seeds are run in batches of ten until every
+   * required coverage counter has been hit.
    */
   int WORLDS_MIN = 20;
 
-  /** The number of seeds within which all rare events must occur. */
+  /** The maximum number of seeds to run. Every required coverage counter must be hit by then. */
   int WORLDS_MAX = 100;
 
   /** Returns the simulation under test, whose options and faults are derived from the seed. */

@@ -6,7 +6,7 @@ package io.quorate.sim.mutant;
 public final class MemberMutants {
   /**
    * The class that detects removed replicas during the handshake. Mutants disable this check to
-   * test the safeguards behind it.
+   * test the other safeguards against removed replicas.
    */
   public static final String PEER_CHECK = "io.quorate.core.group.peers.HandshakeValidator";
 
@@ -76,8 +76,8 @@ public final class MemberMutants {
   }
 
   /**
-   * The leader compacts entries that a new member needs, so it keeps receiving snapshots and is
-   * never promoted.
+   * The leader compacts entries that a new member needs, so the new member keeps receiving
+   * snapshots and is never promoted.
    */
   public static SourceMutant compactPastSentSnapshot() {
     return SourceMutant.named(
@@ -86,7 +86,7 @@ public final class MemberMutants {
         .replace("io.quorate.core.quorum.CatchUpRetention", "sent = slot;", "sent = NONE;");
   }
 
-  /** The leader runs at the speed of its fastest quorum, so other voters lag without a bound. */
+  /** The leader does not slow down for lagging voters, so they can fall arbitrarily far behind. */
   public static SourceMutant laggingVoterIgnored() {
     return SourceMutant.named("ignore a voter's lag (rule: Slow down for a voter that lags)")
         .replace("io.quorate.core.quorum.FollowerPacer", "return waiting;", "return false;");

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Source replacements that disable each {@link Rule}. They produce both mutants, in which a rule is
- * always disabled, and the class copies for {@code ./quorate sim --without} and the lab, which can
- * disable it at run time.
+ * Defines the source replacements that disable each {@link Rule}. They are used to build mutants,
+ * in which a rule is always disabled. They are also used to build the instrumented classes for
+ * {@code ./quorate sim --without} and the lab, in which a rule can be disabled at run time.
  */
 public final class RuleMutants {
   private static final String PIPELINE = "io.quorate.s3.protocol.append.AppendPipeline";
@@ -25,7 +25,7 @@ public final class RuleMutants {
   }
 
   /**
-   * Compiles the class copies in which rules can be disabled at run time.
+   * Compiles the instrumented classes in which rules can be disabled at run time.
    *
    * @param args the output directory
    */

@@ -213,8 +213,8 @@ public final class SourceMutant {
   }
 
   /**
-   * Returns a pattern that finds the quotation in the source. Ignores white space if there is no
-   * exact match, so that rewrapping a line breaks no mutant.
+   * Returns a pattern that matches the text to replace. If there is no exact match, the pattern
+   * ignores whitespace so that reformatting the source does not break a mutant.
    */
   private static Pattern patternOf(String quotation, String source) {
     if (source.contains(quotation)) {

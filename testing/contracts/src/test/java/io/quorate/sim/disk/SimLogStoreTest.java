@@ -50,7 +50,7 @@ final class SimLogStoreTest extends LogStoreContract {
 
     @Override
     public boolean rememberLog() {
-      return true; // the simulated disk remembers the log before each truncation
+      return true; // The simulated disk remembers the log before each truncation.
     }
 
     @Override

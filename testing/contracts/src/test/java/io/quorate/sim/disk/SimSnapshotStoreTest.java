@@ -20,7 +20,7 @@ final class SimSnapshotStoreTest extends SnapshotStoreContract {
 
     @Override
     public boolean corrupt(SnapshotRef snapshot, long offset) {
-      return false; // the simulator flags snapshots as corrupt instead of changing their bytes
+      return false; // The simulator flags snapshots as corrupt instead of changing their bytes.
     }
   }
 

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 
 /**
  * Dependency rules that are finer than Maven's module boundaries. They apply to the packages below
- * a given root, which is either Quorate itself or a fixture that violates them.
+ * a given root, which contains either Quorate itself or a test fixture that violates the rules.
  */
 final class ArchitectureRules {
   private static final Set<String> PURE_JDK_PACKAGES =
@@ -336,7 +336,7 @@ final class ArchitectureRules {
           name.equals("<init>");
       case "java.util.concurrent.ForkJoinPool" ->
           name.equals("<init>") || name.equals("commonPool");
-      // Without an executor these run in the common pool; delays run in a thread of their own.
+      // Without an explicit executor, these methods use the common pool or a separate delay thread.
       case "java.util.concurrent.CompletableFuture" ->
           Set.of("delayedExecutor", "orTimeout", "completeOnTimeout").contains(name)
               || (name.endsWith("Async") && parameters < asyncParametersWithExecutor(name));

@@ -60,7 +60,7 @@ final class PublishedArtifactsTest {
         .containsExactlyInAnyOrderElementsOf(published);
   }
 
-  /** The module path refuses two jars with the same module name or a common package. */
+  /** Two jars on the module path must not have the same module name or contain the same package. */
   @Test
   void modulesHaveStableNamesAndShareNoPackage() throws IOException {
     List<String> names = new ArrayList<>();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A replica that knows that it has lost data must not become a group of one. */
+/** Tests that forced recovery is rejected on a replica that has detected data loss. */
 class ForcedRecoveryAfterDataLossTest {
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})

@@ -72,7 +72,7 @@ class GroupIdTest {
     try (QuorateClient client = group.connect()) {
       String id;
       try (QuorateNode node = group.start("n1")) {
-        id = awaitId(node); // assigned even without client requests
+        id = awaitId(node); // The group id is assigned even without client requests.
         assertThat(node.status().sessions()).isZero();
       }
       Session session;

@@ -35,7 +35,7 @@ class LargeStateRestartTest {
 
   @TempDir private Path tempDir;
 
-  /** Stores one mebibyte under the key that the command names. */
+  /** A state machine that stores 1 MiB under the key given in each command. */
   private record Blobs(RocksState state) implements RocksStateMachine {
     @Override
     public byte[] apply(byte[] key, ApplyContext context) {
@@ -162,7 +162,9 @@ class LargeStateRestartTest {
     }
   }
 
-  /** Counts the reads of this thread only, which excludes the background verification. */
+  /**
+   * Returns the number of bytes read by the current thread, which excludes background verification.
+   */
   private static long bytesRead() throws IOException {
     return Long.parseLong(Files.readAllLines(THREAD_IO).getFirst().replace("rchar: ", ""));
   }

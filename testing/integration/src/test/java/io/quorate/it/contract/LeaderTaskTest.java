@@ -116,7 +116,7 @@ class LeaderTaskTest {
     }
     Await.until(
         () -> {
-          if (!leader().equals(crashed)) { // a busy machine has caused another election
+          if (!leader().equals(crashed)) { // A busy machine has caused another election.
             transferLeadership(Optional.of(crashed));
           }
           return roles.keySet().stream().allMatch(node -> knowsLeader(node, crashed));

@@ -141,7 +141,7 @@ class TypedCallsTest {
     var session = log.openSession(options).join();
     var idle = log.openSession(options).join();
     var waiting = session.submit(new Wait());
-    for (int i = 0; i < 12; i++) { // a client that sends commands sends no keep-alives
+    for (int i = 0; i < 12; i++) { // A client that sends commands sends no keep-alives.
       assertThatThrownBy(() -> waiting.get(500, TimeUnit.MILLISECONDS))
           .isInstanceOf(TimeoutException.class);
       session.submit(new Pay("ben", 1));

@@ -4,7 +4,9 @@ package io.quorate.it.docs;
 
 import java.util.regex.Pattern;
 
-/** Adds the options that make a documented command quick and keep it on this machine. */
+/**
+ * Adds options to a documented command so that it finishes quickly and contacts only this machine.
+ */
 final class CommandOverrides {
   private static final String ONE_COMBINATION =
       " -p batch=1 -p sessions=1 -p keys=1000 -p clients=16 -p outstanding=1";
@@ -13,7 +15,7 @@ final class CommandOverrides {
 
   static String apply(String command) {
     if (command.startsWith("./quorate compare")) {
-      // A sweep keeps its first value, and runs one backend unless it names several.
+      // Run only the first value of a sweep, and only one backend unless the command lists several.
       String line = command.replaceAll("(--sweep \\w+=[^, ]+)\\S*", "$1");
       if (line.contains("--sweep") && !line.contains("--backends")) {
         line += " --backends raft";

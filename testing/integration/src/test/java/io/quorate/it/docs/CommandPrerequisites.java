@@ -8,8 +8,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prepares what the text around a command assumes: a running group, a file that the reader has
- * written, a lost disk. Files come from the code blocks of the pages wherever these show them.
+ * Sets up the prerequisites of a documented command, such as a running group, a file that the
+ * reader has created, or a lost disk. Where possible, file contents are taken from the code blocks
+ * in the documentation.
  */
 final class CommandPrerequisites implements AutoCloseable {
   private static final String OPERATING = "docs/operating.md";
@@ -31,7 +32,10 @@ final class CommandPrerequisites implements AutoCloseable {
     this.checkout = checkout;
   }
 
-  /** Prepares for a command, and returns it with example values replaced by real ones. */
+  /**
+   * Sets up the prerequisites of a command, and returns the command with its example values
+   * replaced by real ones.
+   */
   String establish(String command) throws IOException {
     if (command.contains("admin effects")) {
       if (deadLetters == null) {
@@ -68,8 +72,8 @@ final class CommandPrerequisites implements AutoCloseable {
     } else if (command.contains("--scenario lesson.txt")) {
       shell.write("lesson.txt", DocumentationFiles.codeBlock("docs/lab.md", "# title:"));
     } else if (command.contains("--scenario quorate-sim-")) {
-      String written =
-          ReplicaProcesses.option(command, "--scenario"); // A failed seed would write it.
+      // This file is normally written when a seed fails.
+      String written = ReplicaProcesses.option(command, "--scenario");
       shell.write(written, DocumentationFiles.read("samples/scenarios/normal.txt"));
     } else if (command.matches("mvn (.*exec:java.*|package|test)")) {
       writeAccountsProject(command.equals("mvn test"));

@@ -12,11 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Follows one section of a document as a reader would: in order, in one directory. */
+/** Runs the commands of one documentation section in order, in a single working directory. */
 final class DocumentSectionRunner implements AutoCloseable {
   private static final int SIGTERM_STATUS = 143;
 
-  /** Commands that may exit with status 1, by prefix, and the text that they must then print. */
+  /**
+   * Maps the prefix of each command that may exit with status 1 to the text that it must print in
+   * that case.
+   */
   private static final Map<String, String> MAY_FAIL =
       Map.of(
           "./quorate admin check", "NODE", // A busy machine is reported as too slow.
@@ -31,9 +34,9 @@ final class DocumentSectionRunner implements AutoCloseable {
   private final List<Job> servers = new ArrayList<>();
 
   /**
-   * Creates a walkthrough.
+   * Creates a runner for one section.
    *
-   * @param alreadyRun is shared by all sections, so that a repeated long command runs once
+   * @param alreadyRun the commands that any section has run, so that slow commands are not repeated
    */
   DocumentSectionRunner(Shell shell, SourceCheckout checkout, Set<String> alreadyRun) {
     this.shell = shell;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The files that tell users what to type. All names are relative to the repository root. */
+/** The documentation files that contain commands. All paths are relative to the repository root. */
 public final class DocumentationFiles {
   /** The root of the repository. */
   public static final Path ROOT = Path.of(System.getProperty("quorate.root"));
@@ -24,7 +24,10 @@ public final class DocumentationFiles {
 
   private DocumentationFiles() {}
 
-  /** Returns the Markdown pages for users and the sample configurations, which have comments. */
+  /**
+   * Returns the user-facing Markdown pages and the sample configuration files, whose comments
+   * contain commands.
+   */
   public static List<String> forUsers() {
     List<String> names = new ArrayList<>(List.of("README.md", ARCHIVE_README));
     names.addAll(find("docs", Integer.MAX_VALUE, ".md"));
@@ -34,7 +37,7 @@ public final class DocumentationFiles {
     return names;
   }
 
-  /** Returns {@link #forUsers} and the remaining pages at the root. */
+  /** Returns the files from {@link #forUsers} and the other pages in the repository root. */
   public static List<String> all() {
     return Stream.concat(forUsers().stream(), find("", 1, ".md").stream()).distinct().toList();
   }

@@ -8,7 +8,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A command that a document tells its reader to type.
+ * A shell command that appears in the documentation.
  *
  * @param section the page and the heading above the command
  */
@@ -17,8 +17,8 @@ public record DocumentedCommand(String section, String text) {
       "(?:\\./quorate |mvn |build/install\\b|samples/[\\w-]+/run\\.sh\\b)";
 
   /**
-   * Matches a line of a code block or of a comment, without a trailing remark, or else a code span
-   * in a sentence.
+   * Matches a command in a code block, in a comment or in an inline code span. A trailing comment
+   * is not part of the command.
    */
   private static final Pattern COMMAND =
       Pattern.compile("^[ #$]*(" + START + ".*?)(?: {2,}.*| #.*)?$|`(" + START + "[^`]*)`");

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs every documented command through the launcher, on the distribution that was built last.
- * Other tests use Maven's class path, so only this one notices a jar that does not ship.
+ * Other tests use Maven's class path, so only this one detects a jar that is missing from the
+ * distribution.
  *
  * <p>{@code -Dquorate.section=TEXT} selects the sections whose page or heading contains the text.
  */
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 final class DocumentedCommandsTest {
   private static final String RUN_BY_CI = ".ci/run runs these tests itself";
 
-  /** The commands that are not run, by prefix, each with its reason. */
+  /** Maps the prefix of each skipped command to the reason for skipping it. */
   private static final Map<String, String> NOT_RUN =
       Map.of(
           "mvn verify", RUN_BY_CI,
@@ -71,7 +72,8 @@ final class DocumentedCommandsTest {
                 () -> {
                   boolean archive = section.getKey().startsWith(DocumentationFiles.ARCHIVE_README);
                   Shell shell = archive ? unpackedArchive() : clonedRepository();
-                  // Launchers of the clone and the archive differ, so they do not share results.
+                  // A cloned repository and the release archive have different launchers, so
+                  // commands must run in both.
                   Set<String> run = archive ? ConcurrentHashMap.newKeySet() : alreadyRun;
                   try (DocumentSectionRunner walkthrough =
                       new DocumentSectionRunner(shell, checkout, run)) {
@@ -88,7 +90,10 @@ final class DocumentedCommandsTest {
         .allMatch(prefix -> commands().anyMatch(command -> command.text().startsWith(prefix)));
   }
 
-  /** JUnit would log a warning for each link that leaves the directory. */
+  /**
+   * Deletes symbolic links, because JUnit logs a warning for each link that points outside the
+   * temporary directory.
+   */
   @AfterAll
   static void deleteLinks() throws IOException {
     try (Stream<Path> files = Files.walk(scratch)) {
@@ -102,7 +107,10 @@ final class DocumentedCommandsTest {
     return DocumentationFiles.forUsers().stream().map(DocumentedCommand::in).flatMap(List::stream);
   }
 
-  /** Returns a shell in an empty directory that has the launcher and the samples of a clone. */
+  /**
+   * Returns a shell in a new directory that contains the launcher and the samples, like a cloned
+   * repository.
+   */
   private static Shell clonedRepository() throws IOException {
     Shell shell = new Shell(Files.createTempDirectory(scratch, "clone-"));
     Files.createSymbolicLink(

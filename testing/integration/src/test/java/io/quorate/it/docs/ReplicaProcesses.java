@@ -37,7 +37,10 @@ final class ReplicaProcesses {
         running.isEmpty() ? "./quorate serve --config " + config + " --node n1" : firstLine());
   }
 
-  /** Waits until every replica is ready, then stops it and requires exit status 0. */
+  /**
+   * Waits until every replica is ready, then stops each one and asserts that it exits with status
+   * 0.
+   */
   void stop() throws IOException {
     if (running.isEmpty()) {
       return;
@@ -65,7 +68,10 @@ final class ReplicaProcesses {
     return running.values().iterator().next().line();
   }
 
-  /** Documents often show one replica. The others get the same options, except for its ports. */
+  /**
+   * Starts the remaining replicas, because the documentation often shows the command for only one.
+   * They use the same options, except for the ports.
+   */
   private void startMissing(String example) throws IOException {
     List<String> members = members(option(example, "--config"));
     for (String node : members) {
@@ -81,7 +87,7 @@ final class ReplicaProcesses {
     return MEMBER.matcher(text).results().map(member -> member.group(1)).toList();
   }
 
-  /** Returns the value of an option that the command line must have. */
+  /** Returns the value of a required command-line option. */
   static String option(String line, String name) {
     Matcher value = Pattern.compile(name + " (\\S+)").matcher(line);
     assertThat(value.find()).as("%s has %s", line, name).isTrue();

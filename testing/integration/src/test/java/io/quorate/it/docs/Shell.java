@@ -22,17 +22,21 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 
 /**
- * Runs command lines with bash in one directory, and kills what is left of them when it is closed.
+ * Runs bash commands in a working directory. Closing the shell kills any processes that are still
+ * running.
  *
- * <p>Every documented address becomes a free port on loopback, in command lines and in files alike,
- * so that no command reaches a server that the test did not start.
+ * <p>Every address in a command or file is replaced by a free loopback port, so that no command
+ * reaches a server that the test did not start.
  */
 final class Shell implements AutoCloseable {
   private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(15);
   private static final Pattern ADDRESS =
       Pattern.compile("(?:(\\d+\\.\\d+\\.\\d+\\.\\d+):|(--port |http=))(\\d+)");
 
-  /** A port that was handed out may not be bound yet, so it is never handed out again. */
+  /**
+   * The ports allocated so far. They are never reused, because an allocated port may not be bound
+   * yet.
+   */
   private static final Set<Integer> PORTS_USED = ConcurrentHashMap.newKeySet();
 
   private final Path directory;
@@ -47,14 +51,14 @@ final class Shell implements AutoCloseable {
     return directory;
   }
 
-  /** Writes a file below the directory. */
+  /** Writes a file relative to the working directory. */
   void write(String name, String content) throws IOException {
     Path file = directory.resolve(name);
     Files.createDirectories(file.getParent());
     Files.writeString(file, withFreePorts(content));
   }
 
-  /** Runs a command line to its end, requires exit status 0, and returns the output. */
+  /** Runs a command to completion, asserts that it exits with status 0, and returns its output. */
   String run(String line) throws IOException {
     Job job = start(line);
     assertThat(job.awaitExit()).as("exit status of %s", job).isZero();
@@ -74,7 +78,8 @@ final class Shell implements AutoCloseable {
     environment.keySet().removeIf(name -> name.matches("AWS_.*|QUORATE_.*|CLASSPATH"));
     environment.put("JAVA_HOME", System.getProperty("java.home"));
     environment.put("QUORATE_BUILD", "off");
-    // These JVMs are too short-lived for the second JIT compiler. Several of them run JMH at once.
+    // These JVMs are too short-lived to benefit from the C2 compiler. Several of them may run JMH
+    // concurrently.
     environment.put("QUORATE_OPTS", "-XX:TieredStopAtLevel=1 -Djmh.ignoreLock=true");
     environment.put("AWS_EC2_METADATA_DISABLED", "true");
     environment.put("AWS_ACCESS_KEY_ID", "test");
@@ -108,7 +113,7 @@ final class Shell implements AutoCloseable {
     }
   }
 
-  /** A started command line. Its standard output and standard error go to one file. */
+  /** A running command whose standard output and standard error are redirected to the same file. */
   record Job(String line, Process process, Path outputFile) {
     String output() {
       try {

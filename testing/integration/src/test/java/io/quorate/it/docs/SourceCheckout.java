@@ -35,7 +35,8 @@ final class SourceCheckout {
     sources = directory.resolve("sources");
     repository = directory.resolve("repository");
     copySources();
-    // Links share the downloaded libraries, but not io/quorate, with the real repository.
+    // Reuse the downloaded dependencies through symbolic links, but keep io/quorate separate from
+    // the real Maven repository.
     Path real = Path.of(System.getProperty("localRepository"));
     linkChildren(real, repository, "io");
     linkChildren(real.resolve("io"), repository.resolve("io"), "quorate");
@@ -59,7 +60,10 @@ final class SourceCheckout {
     done.add(command);
   }
 
-  /** Runs a Maven command in any directory, with this repository, and returns its output. */
+  /**
+   * Runs a Maven command in the given directory, using this checkout's local Maven repository, and
+   * returns its output.
+   */
   String maven(Shell shell, String command) throws IOException {
     String output =
         shell.run(command.replace(" -q", "") + " -B -Dmaven.repo.local='" + repository + "'");

@@ -74,7 +74,10 @@ class HttpEffectsTest {
         .hasMessageEndingWith(status + " response body");
   }
 
-  /** These statuses do not show whether an earlier attempt made the charge. */
+  /**
+   * These HTTP status codes do not indicate whether an earlier attempt has already charged the
+   * order.
+   */
   @ParameterizedTest
   @ValueSource(ints = {301, 302, 303, 307, 308, 401, 403, 404, 405, 407, 413, 421, 431, 499})
   void inconclusiveStatusNeverCallsOnRefused(int status) {

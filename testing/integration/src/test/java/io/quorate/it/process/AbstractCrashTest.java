@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 /** Kills the leader under load. No acknowledged command is lost or applied twice. */
 @Tag("full")
 abstract class AbstractCrashTest extends AbstractMultiProcessTest {
-  /** Returns the longest allowed pause. It is generous because tests share their cores. */
+  /**
+   * Returns the maximum allowed failover time. It is generous because tests compete for CPU time.
+   */
   Duration failoverMax() {
     return Duration.ofSeconds(10);
   }
@@ -37,7 +39,10 @@ abstract class AbstractCrashTest extends AbstractMultiProcessTest {
     assertThat(gap).as("longest time without progress").isLessThan(failoverMax());
   }
 
-  /** Terminates the leader under load, and returns the reason that its successor reports. */
+  /**
+   * Terminates the leader under load, and returns the reason that the new leader reports for the
+   * leader change.
+   */
   final String terminateLeader(Duration gapMax) {
     Set<Long> sums = ConcurrentHashMap.newKeySet();
     BackgroundLoad increments =

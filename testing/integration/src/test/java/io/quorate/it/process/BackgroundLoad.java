@@ -14,7 +14,7 @@ import java.util.concurrent.Phaser;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Sends commands continuously from several sessions until it is stopped. Counts acknowledgements
+ * Sends commands continuously from several sessions until it is stopped. It counts acknowledgements
  * and records the longest gap between them.
  */
 final class BackgroundLoad {

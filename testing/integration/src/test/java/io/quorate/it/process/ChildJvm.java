@@ -126,7 +126,7 @@ final class ChildJvm implements AutoCloseable {
             .directory(directory.toFile())
             .redirectOutput(out.toFile())
             .redirectError(err.toFile());
-    builder.environment().remove("JAVA_TOOL_OPTIONS"); // avoids the "Picked up" notice
+    builder.environment().remove("JAVA_TOOL_OPTIONS"); // Suppress the JVM's "Picked up" message.
     builder.environment().remove("JDK_JAVA_OPTIONS");
     if (environment.locale != null) {
       builder.environment().put("LC_ALL", environment.locale);
@@ -190,7 +190,8 @@ final class ChildJvm implements AutoCloseable {
 
   private static String read(Path file) {
     try {
-      return Files.isRegularFile(file) ? Files.readString(file) : ""; // a pipe would block
+      // Reading from a pipe would block.
+      return Files.isRegularFile(file) ? Files.readString(file) : "";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -93,7 +93,7 @@ class ConfigurationPageTest {
     }
     read.remove("members.n1");
     read.put("members", "");
-    read.put("access.tokens", ""); // has user-defined keys, like members
+    read.put("access.tokens", ""); // Like members, this section has user-defined keys.
     return read;
   }
 }

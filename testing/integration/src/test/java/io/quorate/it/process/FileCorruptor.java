@@ -91,8 +91,8 @@ final class FileCorruptor {
     assertThat(inspectionVerdict(data)).startsWith("sound");
     long at = usedBytes(largest) / 3;
     flip(largest, at);
-    while (inspectionVerdict(data)
-        .startsWith("sound")) { // hit a redundant block; undo and try again
+    while (inspectionVerdict(data).startsWith("sound")) {
+      // The corrupted block was redundant, so undo the change and try again.
       flip(largest, at);
       at += 100;
       flip(largest, at);

@@ -194,8 +194,8 @@ class LargeStateTest {
   }
 
   /**
-   * Adds a learner to a single-replica group. This needs disk space for only two copies of the
-   * state instead of three.
+   * Adds a learner to a single-replica group. Unlike a three-replica group, this needs disk space
+   * for only two copies of the state.
    */
   private void grow(ConfigBuilder group, Replica alone, String address) {
     NodeId node = NodeId.of("n2");

@@ -68,7 +68,7 @@ final class ReleasedJars {
       }
       Files.move(source, checkout);
     }
-    String failure = run(checkout, "./quorate --version"); // builds if needed
+    String failure = run(checkout, "./quorate --version"); // This builds the release if necessary.
     assertThat(failure).as("build of " + checkout).isEmpty();
     return checkout;
   }

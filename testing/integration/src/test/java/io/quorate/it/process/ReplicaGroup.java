@@ -215,7 +215,7 @@ final class ReplicaGroup implements AutoCloseable {
     return reports;
   }
 
-  /** Waits until one of the running replicas leads, and returns it. */
+  /** Waits until one of the running replicas is the leader, and returns it. */
   String awaitLeader(QuorateClient client) {
     List<String> leaders = new ArrayList<>();
     Await.until(

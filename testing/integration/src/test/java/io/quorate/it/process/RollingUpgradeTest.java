@@ -121,7 +121,8 @@ class RollingUpgradeTest {
                   CliResult.run(
                       "admin", "remove", "n1", "--config", group.config(), "--timeout", "20s");
               assertThat(early.err())
-                  .contains("n3 ", " release"); // the text depends on who is leader
+                  // The message depends on which replica is the leader.
+                  .contains("n3 ", " release");
             }
             replace(group, client, "n3", ChildClassPath.classPath());
             MemberReplacementTest.replaceDead(group, "n1", "n4");
@@ -148,7 +149,10 @@ class RollingUpgradeTest {
     return ids.getFirst();
   }
 
-  /** Clients may be upgraded last. */
+  /**
+   * Asserts that a client from the old release still works, because clients may be upgraded after
+   * the replicas.
+   */
   private void assertAnOldClientIsServed(ReplicaGroup group, String released) {
     List<String> load =
         List.of(

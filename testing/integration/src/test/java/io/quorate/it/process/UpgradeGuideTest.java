@@ -88,7 +88,8 @@ class UpgradeGuideTest {
       TypedSession<AccountsV2.Command, Balance> session = accounts(client).openSession().join();
       session.submit(new Pay("cat", "bob", 7)).join();
 
-      // The new code leads and writes a snapshot, and the old code can still follow it.
+      // An upgraded replica becomes leader and takes a snapshot. The old replicas must still be
+      // able to follow it.
       deploy(client, payments, "n1", AccountsV2.class);
       admin("transfer", "--to", "n1");
       payments.awaitMore();
@@ -109,7 +110,7 @@ class UpgradeGuideTest {
       assertThat(closed.result()).isEqualTo(new Balance(-7, 0));
       payments.awaitMore();
 
-      // n1 restores the new format. n2 replays the commands of both versions.
+      // n1 restores a snapshot in the new format. n2 replays the commands of both versions.
       admin("snapshot", "--node", "n1");
       deploy(client, payments, "n1", AccountsV2.class);
       deploy(client, payments, "n2", AccountsV2.class);
@@ -144,7 +145,7 @@ class UpgradeGuideTest {
     return fees;
   }
 
-  /** Restarts a replica with other code, and waits until it has caught up. */
+  /** Restarts a replica with a different state machine class, and waits until it has caught up. */
   private void deploy(QuorateClient client, Payments payments, String node, Class<?> machine) {
     stop(node);
     String unused = start(node, machine).awaitReady();

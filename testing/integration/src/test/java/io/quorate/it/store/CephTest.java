@@ -111,7 +111,7 @@ final class CephTest extends ObjectStoreContract {
     }
   }
 
-  /** Creates objects one after the other until the crash is over. */
+  /** Creates objects sequentially until Ceph has restarted. */
   private static void write(
       AwsObjectStore store, String prefix, AtomicBoolean crashed, Queue<String> acknowledged) {
     for (int n = 0; !crashed.get(); n++) {

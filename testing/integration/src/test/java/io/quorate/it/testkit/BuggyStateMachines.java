@@ -157,7 +157,7 @@ final class BuggyStateMachines {
       for (int i = 0; i < 99 && items.size() < 90; i++) {
         items.put("item " + i, i);
       }
-      items.keySet().removeIf(name -> name.length() == 7); // a restored map has a different order
+      items.keySet().removeIf(name -> name.length() == 7); // A restored map has a different order.
       return super.apply(command, context);
     }
 

@@ -127,7 +127,7 @@ final class DirectoryStorage implements ContentStorage {
         lock.close();
       }
     } catch (IOException e) {
-      // The file is empty, and the lock is released when the process exits.
+      // Safe to ignore: the lock file is empty, and the lock is released when the process exits.
     }
     synchronized (SERVED_HERE) {
       SERVED_HERE.remove(directory);
@@ -154,7 +154,7 @@ final class DirectoryStorage implements ContentStorage {
       try {
         Files.deleteIfExists(file);
       } catch (IOException e) {
-        // The next start deletes it.
+        // The file is deleted the next time the server starts.
       }
     }
   }
@@ -228,7 +228,7 @@ final class DirectoryStorage implements ContentStorage {
     try (Reader in = Files.newBufferedReader(file, StandardCharsets.UTF_8)) {
       properties.load(in);
     } catch (IllegalArgumentException e) {
-      return false; // the metadata file is truncated, so its object was never published
+      return false; // The metadata file is truncated, so its object was never published.
     }
     String key = properties.getProperty("key", "");
     StoredObject object = objects.get(key);
@@ -277,7 +277,7 @@ final class DirectoryStorage implements ContentStorage {
       return bytes;
     } finally {
       if (bytes == null) {
-        Files.deleteIfExists(file); // a partial file would use up the remaining disk space
+        Files.deleteIfExists(file); // A partial file would use up the remaining disk space.
       }
     }
   }

@@ -152,7 +152,7 @@ final class ListOperations {
           object = objects.withObject(stored, found -> found);
         }
         if (object == null) {
-          continue; // deleted meanwhile
+          continue; // The object was deleted concurrently.
         }
         contents.put(name, object);
       }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Stores objects in memory. They are lost when the server stops. */
 final class MemoryStorage implements ContentStorage {
-  /** Holds request bodies that are XML documents instead of object content. */
+  /** The storage for request bodies that are XML documents rather than object content. */
   static final MemoryStorage FOR_DOCUMENTS = new MemoryStorage();
 
   /** The maximum body size of one request. */

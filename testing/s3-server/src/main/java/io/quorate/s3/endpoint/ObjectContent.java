@@ -17,7 +17,10 @@ interface ObjectContent {
    */
   InputStream open(long from, long count) throws IOException;
 
-  /** Moves the bytes to a handle that outlives the request. This handle may then be discarded. */
+  /**
+   * Transfers ownership of the bytes to a new instance that outlives the request. This instance may
+   * then be discarded.
+   */
   ObjectContent claim() throws IOException;
 
   /** Releases the bytes. An object already created from them is not affected. */

@@ -137,7 +137,10 @@ final class ObjectIndex {
     return present;
   }
 
-  /** Updates the index after a failed change, which left the old object, the new one or neither. */
+  /**
+   * Reloads the index entry after a failed write or delete. The storage may then contain the old
+   * object, the new object or neither.
+   */
   private void reload(String key, @Nullable StoredObject old, StoredObject fresh)
       throws IOException {
     StoredObject existing = storage.find(key);

@@ -112,7 +112,10 @@ final class RequestBodyReader {
     }
   }
 
-  /** Unpacks {@code size;chunk-signature=… CRLF bytes CRLF … 0 CRLF trailers CRLF}. */
+  /**
+   * Decodes the {@code aws-chunked} format: {@code size;chunk-signature=… CRLF bytes CRLF … 0 CRLF
+   * trailers CRLF}.
+   */
   private static final class ChunkedInputStream extends InputStream {
     private final InputStream in;
     private final Map<String, String> trailers = new TreeMap<>();
@@ -211,7 +214,8 @@ final class RequestBodyReader {
   }
 
   /**
-   * Returns, by header name, the checksums declared in headers or trailers that the JDK supports.
+   * Returns the checksums declared in the headers or trailers, keyed by header name. Algorithms
+   * that the JDK does not support are omitted.
    */
   private static Map<String, BodyChecksum> sums(Headers headers) {
     Map<String, BodyChecksum> sums = new TreeMap<>();

@@ -77,7 +77,7 @@ final class RequestHandler implements HttpHandler {
       S3Response response = executeWithFault(request, outcome, id);
       try {
         pause(outcome.nanosAfter());
-        // Closing without an answer: the client sees a lost connection.
+        // Closing the exchange without a response simulates a lost connection.
         if (!response.isNone()) {
           respond(exchange, response, id);
         }

@@ -194,7 +194,8 @@ public final class S3Endpoint implements AutoCloseable {
     late.shutdownNow();
     workers.shutdown();
     try {
-      // Wait for running requests, so that the directory does not change under its next user.
+      // Wait for in-flight requests so that they cannot modify the directory after the server has
+      // stopped.
       boolean unused = workers.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -34,7 +34,10 @@ record S3Request(
   private static final String BUCKETS_AS_HOSTS = ".localhost";
   private static final int WEEK_SECONDS = 604_800;
 
-  /** Ignored parameters: the informational operation name and the legacy signature. */
+  /**
+   * Query parameters that are ignored: the informational operation name and the legacy signature
+   * parameters.
+   */
   private static final Set<String> UNUSED =
       Set.of("x-id", "AWSAccessKeyId", "Signature", "Expires");
 

@@ -32,7 +32,10 @@ record StoredObject(
     return new StoredObject(other, etag, modified, headers, parts);
   }
 
-  /** Returns true if a metadata file is needed: for headers, parts or an ETag slow to recompute. */
+  /**
+   * Returns true if the object needs a metadata file because it has stored headers, parts, or an
+   * ETag that is expensive to recompute.
+   */
   boolean needsMetadataFile() {
     return !headers.isEmpty() || !parts.isEmpty() || content.size() > QUICKLY_READ_BYTES;
   }

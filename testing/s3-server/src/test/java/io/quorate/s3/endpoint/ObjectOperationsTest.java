@@ -132,7 +132,7 @@ final class ObjectOperationsTest {
       }
       client.send("PUT", "/b/a", "1", "If-None-Match", "*");
       client.send("PUT", "/b/a", "1", "Content-MD5", "JfnnlDI7RTiF9RgfG2JNCg==");
-      assertThat(files()).hasSize(3); // the object, its metadata and the lock file
+      assertThat(files()).hasSize(3); // The object, its metadata and the lock file.
       client.send("DELETE", "/b/a", "");
       assertThat(files()).hasSize(1);
     }

@@ -34,7 +34,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class S3EndpointTest {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** A short probe. {@code StoreProbeTest} covers the detection of defects. */
+  /**
+   * Probe options with only a few rounds. {@code StoreProbeTest} tests that the probe detects
+   * defects.
+   */
   private static final ProbeOptions FEW_ROUNDS =
       new ProbeOptions(8, 8, Duration.ofMillis(300), Duration.ofSeconds(5), Duration.ofSeconds(30));
 

@@ -89,8 +89,8 @@ public final class History {
   }
 
   /**
-   * Records the log index at which an indeterminate command was applied. The hint can avoid a
-   * search, but the checker verifies it rather than trusting it.
+   * Records the log index at which an indeterminate command was applied. This hint can make the
+   * linearizability search unnecessary, but the checker verifies it rather than trusting it.
    */
   public synchronized void hint(int id, long index) {
     if (outcomeOf(id) == Outcome.INFO) {
@@ -156,7 +156,10 @@ public final class History {
     return eventCount;
   }
 
-  /** Returns the event at a position: twice the operation's id, plus one for a completion. */
+  /**
+   * Returns the event at a position, encoded as {@code 2 * id} for an invocation and {@code 2 * id
+   * + 1} for a completion.
+   */
   synchronized int event(int position) {
     return events[position];
   }
@@ -193,14 +196,14 @@ public final class History {
     out.flush();
   }
 
-  /** Reads what {@link #dump(Path)} wrote. */
+  /** Loads a history that was written by {@link #dump(Path)}. */
   public static History load(Path file) throws IOException {
     try (BufferedReader in = Files.newBufferedReader(file)) {
       return load(in);
     }
   }
 
-  /** Reads what {@link #dump(Writer)} wrote. */
+  /** Loads a history that was written by {@link #dump(Writer)}. */
   public static History load(Reader in) throws IOException {
     History history = new History();
     BufferedReader lines = new BufferedReader(in);

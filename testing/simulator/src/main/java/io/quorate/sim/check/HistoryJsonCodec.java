@@ -67,7 +67,7 @@ final class HistoryJsonCodec {
     return "{\"type\":\"hint\",\"op\":" + id + ",\"index\":" + index + ",\"time\":0}";
   }
 
-  /** Records the event on this line. */
+  /** Parses one line and adds its event to the history. */
   static void replay(String line, History history) throws IOException {
     Map<String, @Nullable Object> fields = new HistoryJsonCodec(line).object();
     int op = (int) number(fields, "op", line);

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * The history of one key.
  *
  * @param operations the operations that may have taken effect, in invocation order
- * @param events the events in order, each twice the position in {@code operations}, plus one for a
- *     completion
+ * @param events the events in order, encoded as {@code 2 * i} for the invocation of operation
+ *     {@code i} and {@code 2 * i + 1} for its completion
  */
 record KeyHistory(List<Operation> operations, int[] events) {
 

@@ -56,7 +56,10 @@ public final class Linearizability {
     return check(history, model, limits, true);
   }
 
-  /** Checks all keys. {@code useFastPaths} enables the fast paths that use indexes and periods. */
+  /**
+   * Checks all keys. If {@code useFastPaths} is true, first tries to reach a verdict from log
+   * indexes and value lifetimes, without a search.
+   */
   static <S> Verdict check(History history, Model<S> model, Limits limits, boolean useFastPaths) {
     long deadlineNanos = System.nanoTime() + limits.time().toNanos();
     List<KeyHistory> keys = byKey(history);
@@ -82,8 +85,8 @@ public final class Linearizability {
         case NOTHING_WITHIN_LIMITS -> open.add(new PendingSearch<>(key, prepared));
       }
     }
-    // One failing key is enough, and a later key may fail faster than the first. Raise the budget
-    // of all keys in rounds.
+    // A violation on any key ends the check, and some keys fail much faster than others. Therefore,
+    // search all keys with a small step budget first and increase it in each round.
     for (long budget = FIRST_STEPS; budget < limits.stepsPerKey() && !open.isEmpty(); ) {
       budget = Math.min(budget * 4, limits.stepsPerKey());
       for (Iterator<PendingSearch<S>> each = open.iterator(); each.hasNext(); ) {
@@ -201,7 +204,7 @@ public final class Linearizability {
     return shrinker.verdict();
   }
 
-  /** The smallest part of a key's history that is known to fail. */
+  /** Tracks the smallest part of a key's history that is known to be non-linearizable. */
   private static final class HistoryShrinker<S> {
     private final KeyHistory key;
     private final Model<S> model;
@@ -259,7 +262,10 @@ public final class Linearizability {
       return stepsLeft <= 0 || System.nanoTime() - deadlineNanos > 0;
     }
 
-    /** Returns true if a smaller history definitely fails, and keeps it as the smallest. */
+    /**
+     * Checks a reduced history. If it is definitely not linearizable, records it as the smallest
+     * failing history and returns true.
+     */
     private boolean fails(int events, BitSet without) {
       PreparedSearch<S> part = key.prepare(model, events, without);
       LinearizationSearch.SearchResult found = part.search().run(stepsLeft, deadlineNanos);

@@ -54,8 +54,8 @@ final class LinearizationSearch {
   private final int[] sameBefore;
 
   /**
-   * For each list node, twice its operation number, plus one for a completion. Node 0 is the head
-   * and the last node is the tail.
+   * The event of each list node, encoded as {@code 2 * i} for the invocation of operation {@code i}
+   * and {@code 2 * i + 1} for its completion. Node 0 is the head and the last node is the tail.
    */
   private final int[] nodeEvent;
 
@@ -77,7 +77,10 @@ final class LinearizationSearch {
   private long stepsDone;
   private int chosenPriority;
 
-  /** The priority after which to resume, or {@code NONE} to start with the first candidate. */
+  /**
+   * The priority of the last candidate that was tried, or {@code NONE} to start with the first
+   * candidate.
+   */
   private int after = NONE;
 
   private SearchProgress best = new SearchProgress(0, 0, new int[0], new int[0]);
@@ -88,8 +91,9 @@ final class LinearizationSearch {
    *
    * @param symbol each operation's symbol in the transition table
    * @param rank distinct ranks that determine the order in which candidates are tried
-   * @param events the events in order, each twice the operation number, plus one for a completion.
-   *     Operations with no completion are indeterminate
+   * @param events the events in order, encoded as {@code 2 * i} for the invocation of operation
+   *     {@code i} and {@code 2 * i + 1} for its completion. Operations with no completion are
+   *     indeterminate
    */
   LinearizationSearch(TransitionTable<?> steps, int[] symbol, int[] rank, int[] events) {
     this.steps = steps;
@@ -113,7 +117,7 @@ final class LinearizationSearch {
       next[node] = node + 1;
       prev[node] = node - 1;
     }
-    // The tail acts as the end of an operation that is never placed.
+    // The tail is a sentinel. It acts as the completion of an operation that is never linearized.
     nodeEvent[nodes - 1] = 1;
     for (int i = 0; i < events.length; i++) {
       nodeEvent[i + 1] = events[i];
@@ -198,7 +202,7 @@ final class LinearizationSearch {
     return System.nanoTime() - deadlineNanos > 0;
   }
 
-  /** Places every read that can be next and matches the current state. */
+  /** Linearizes all reads that are eligible to go next and that match the current state. */
   private void placeReads() {
     int node = next[HEAD];
     while ((nodeEvent[node] & 1) == 0) {
@@ -318,7 +322,10 @@ final class LinearizationSearch {
     }
   }
 
-  /** Undoes placements through the last choice point. Returns false if there is none. */
+  /**
+   * Backtracks to the most recent choice point and undoes that choice. Returns false if there is
+   * none.
+   */
   private boolean backtrack() {
     while (depth > 0) {
       depth--;

@@ -74,7 +74,7 @@ public final class Models {
   /**
    * State of a key.
    *
-   * @param text null if there is no value
+   * @param text the value, or null if the key is absent
    */
   public record Value(@Nullable String text) {
     /** No value. */
@@ -84,8 +84,8 @@ public final class Models {
   /**
    * State of a lock.
    *
-   * @param holder empty if it is free
-   * @param token highest token known to have been handed out
+   * @param holder the current holder, or empty if the lock is free
+   * @param token the highest fencing token known to have been issued
    */
   public record LockState(Optional<String> holder, long token) {}
 

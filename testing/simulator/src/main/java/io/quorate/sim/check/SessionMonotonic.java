@@ -25,9 +25,9 @@ public final class SessionMonotonic {
     ALWAYS,
 
     /**
-     * Clients pass any index. A local read must meet only that index, and a bounded read has no
-     * minimum. The index that either returns is still a lower bound for later commands and
-     * linearizable reads.
+     * Clients may pass any minimum index. A local read must reflect only that index, and a bounded
+     * read has no minimum. The index returned by either kind of read is still a lower bound for
+     * later commands and linearizable reads.
      */
     AS_PASSED,
 

@@ -11,6 +11,6 @@ import org.jspecify.annotations.Nullable;
  * @param leaves the value that it writes, or null if it writes nothing
  */
 public record Touch(@Nullable String sees, @Nullable String leaves) {
-  /** An operation that neither reveals nor writes a value. */
+  /** An operation that neither observes nor writes a value. */
   public static final Touch NOTHING = new Touch(null, null);
 }

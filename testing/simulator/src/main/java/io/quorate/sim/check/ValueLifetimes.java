@@ -127,7 +127,10 @@ final class ValueLifetimes {
     return period == null ? Long.MAX_VALUE : period.leastIndex;
   }
 
-  /** Returns true if an operation wrote the value of its period. */
+  /**
+   * Returns true if the operation wrote the value that it is associated with, rather than reading
+   * it.
+   */
   boolean isWriter(int place, Operation operation) {
     ValueInterval period = periodOf.get(place);
     return period != null && operation.equals(period.writer);

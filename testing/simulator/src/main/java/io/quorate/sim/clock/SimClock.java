@@ -39,7 +39,7 @@ public final class SimClock implements Clock {
     return new Now(monotonicOffset + elapsed, EPOCH_WALL_NANOS + wallOffset + elapsed);
   }
 
-  /** Sets the wall clock forward, or back. */
+  /** Steps the wall clock forward or backward. */
   public void step(long nanos) {
     wallOffset += nanos;
   }

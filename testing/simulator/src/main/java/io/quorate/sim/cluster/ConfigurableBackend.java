@@ -33,7 +33,7 @@ public record ConfigurableBackend<C>(
     SimBackend create(C config, int quorum, ToLongFunction<NodeId> clocks);
   }
 
-  /** Returns true if a run of this backend can choose its quorum. */
+  /** Returns true if the backend supports a configurable commit quorum size. */
   public static boolean hasFlexibleQuorums(SimBackend backend) {
     return backend.create() instanceof ConfigurableBackend<?> own && own.flexibleQuorums();
   }

@@ -81,7 +81,7 @@ public final class DeploymentTracker {
    *
    * @param code the highest version that its code supports
    * @param state the version to which its state was migrated
-   * @param given the version in the context
+   * @param given the version that the apply context reports
    */
   public void onApply(NodeId node, long index, int code, int state, int given) {
     Map.Entry<Long, VersionActivation> last = activations.floorEntry(index);

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Settings that differ between replicas, as they do during a rolling configuration change. They
- * make one replica refuse a command that another one accepts. By default nothing differs.
+ * Settings that differ between replicas, as they do during a rolling configuration change. As a
+ * result, one replica may reject a command that another accepts. By default, all replicas have the
+ * same settings.
  */
 public final class PerNodeSettings {
   private final Map<NodeId, Integer> commandBytesMax = new TreeMap<>();
@@ -25,12 +26,12 @@ public final class PerNodeSettings {
     commandBytesMax.put(node, bytes);
   }
 
-  /** Makes one replica refuse the commands of a client. It replaces an earlier revocation. */
+  /** Revokes a client's write access on one replica, replacing any earlier revocation. */
   public void revokeWrites(String client, NodeId node) {
     readOnlyAt.put(client, node);
   }
 
-  /** Lets all clients write at all replicas. */
+  /** Grants all clients write access on all replicas. */
   public void grantAll() {
     readOnlyAt.clear();
   }

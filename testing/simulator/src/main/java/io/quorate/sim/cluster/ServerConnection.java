@@ -37,7 +37,7 @@ final class ServerConnection implements ReplySink {
     this.responses = responses;
   }
 
-  /** Registers a call; returns the tag under which the replica answers. */
+  /** Registers a pending call and returns the tag that identifies its response. */
   long open(ReplySink sink, long tag) {
     open.put(++next, new PendingRequest(sink, tag, world.now()));
     return next;

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the actors of one process on the event queue instead of threads. A wake-up schedules a turn
- * after a short delay, and a deadline schedules one at that time.
+ * Runs the actors of one process on the event queue instead of threads. An actor runs one iteration
+ * of its loop (a turn) shortly after it is woken, or when its deadline is reached.
  */
 final class SimActorHost implements ActorHost {
 
@@ -117,7 +117,7 @@ final class SimActorHost implements ActorHost {
     @Override
     public void wake() {
       if (begun != null) {
-        woken = true; // the interrupted turn has not resumed yet
+        woken = true; // The interrupted turn has not resumed yet.
         return;
       }
       if (closed || (next != null && next.nanos() <= world.now() + 1)) {
@@ -161,7 +161,10 @@ final class SimActorHost implements ActorHost {
       turn();
     }
 
-    /** Gathers the turn's input before reading the clock, as every host does. */
+    /**
+     * Collects the actor's input and then reads the clock, in the same order as the production
+     * hosts.
+     */
     private Now beginTurn() {
       Now known = begun;
       if (known == null) {
@@ -172,7 +175,7 @@ final class SimActorHost implements ActorHost {
       return known;
     }
 
-    @SuppressWarnings("CatchAndPrintStackTrace") // reported to the machine, not printed
+    @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions are reported, not printed.
     private void turn() {
       Now now = beginTurn();
       begun = null;
@@ -184,7 +187,7 @@ final class SimActorHost implements ActorHost {
       } catch (SimulatedCrash crash) {
         machine.onPowerCut(crash);
         return;
-      } catch (Throwable failure) { // the top-level handler, as in production
+      } catch (Throwable failure) { // The top-level handler, as in production.
         closed = true;
         onFailure.onFailure(failure);
         machine.onFailure(name, failure);

@@ -187,9 +187,7 @@ public final class SimCluster {
     return members.contains(id);
   }
 
-  /**
-   * Returns a substitute if the named machine was decommissioned, and otherwise the name itself.
-   */
+  /** Returns the given machine ID, or the ID of a substitute if that machine was decommissioned. */
   public String inPlaceOf(String name) {
     SimNode node = name.startsWith("n") ? nodes.get(NodeId.of(name)) : null;
     if (node == null || !node.isGone()) {
@@ -287,7 +285,10 @@ public final class SimCluster {
     return without.size() <= toleratedFailures();
   }
 
-  /** Returns how many disks may fail. With membership changes, assumes at most three voters. */
+  /**
+   * Returns the number of disk failures that the group tolerates. If the run includes membership
+   * changes, assumes that there are at most three voters.
+   */
   private int toleratedFailures() {
     int ofFounders = (members.size() - 1) / 2;
     return changes ? Math.min(1, ofFounders) : ofFounders;
@@ -344,7 +345,7 @@ public final class SimCluster {
         directory,
         clock,
         host,
-        clientOptions.withCallbacks(ClientOptions.DIRECT), // there is only the event queue
+        clientOptions.withCallbacks(ClientOptions.DIRECT), // The simulator has no other threads.
         world.random("client/" + name));
   }
 
@@ -407,7 +408,7 @@ public final class SimCluster {
     return stateMachines.apply(node);
   }
 
-  /** Schedules a restart after a crash that {@link SimNode#crashWithin} armed. */
+  /** Schedules a restart after a crash caused by {@link SimNode#crashWithin}. */
   void onCrashed(SimNode node) {
     world.after(
         50_000_000 + world.random("restart/" + world.now()).exponential(1_000_000_000),

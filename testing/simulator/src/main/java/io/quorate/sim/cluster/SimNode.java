@@ -335,7 +335,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Returns true if the replica is excluded from the quorum because a peer revealed its data loss.
+   * Returns true if the replica is excluded from the quorum because it learned from a peer that it
+   * has lost data.
    */
   public boolean isAside() {
     Membership known = members;
@@ -371,8 +372,9 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Acts as the operator once the replica is excluded from the quorum. Installs a new disk if the
-   * protocol can recover on one, and otherwise shuts the replica down permanently.
+   * Simulates the operator's response when the replica is excluded from the quorum. Installs a new
+   * disk if the protocol can recover from an empty disk, and otherwise shuts the replica down
+   * permanently.
    */
   public void recoverOnceAside() {
     if (!rolledBack || dead) {
@@ -450,7 +452,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     }
   }
 
-  /** Arms a crash at the replica's n-th I/O call from now, counting from 1. */
+  /** Schedules a crash at the replica's n-th I/O call from now, counting from 1. */
   public void crashWithin(int calls) {
     if (replica != null) {
       power.arm(calls);
@@ -661,7 +663,7 @@ public final class SimNode implements SimActorHost.HostMachine {
       return false;
     }
     if (ioContinues && actor.endsWith("-log")) {
-      ioContinues = false; // the sync in progress
+      ioContinues = false; // The sync in progress.
       return false;
     }
     return true;

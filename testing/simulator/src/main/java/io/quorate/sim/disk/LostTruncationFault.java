@@ -2,21 +2,23 @@
 
 package io.quorate.sim.disk;
 
-/** Decides when a disk loses a truncation, see {@link SimDisk#loseNextTruncation}. */
+/** Decides when a disk loses a log truncation. See {@link SimDisk#loseNextTruncation}. */
 final class LostTruncationFault {
-  /** The number of writes after the truncation until it is lost, or 0 if no loss is pending. */
+  /**
+   * The number of writes remaining until the truncation is lost, or 0 if the fault is not pending.
+   */
   private int writesLeft;
 
   private boolean truncated;
   private boolean triggered;
 
-  /** Schedules a loss this many writes after the next truncation. */
+  /** Schedules the fault to trigger the given number of writes after the next truncation. */
   void arm(int writes) {
     writesLeft = writes;
     truncated = false;
   }
 
-  /** Cancels a loss that has not happened yet. */
+  /** Cancels the fault if it has not triggered yet. */
   void disarm() {
     arm(0);
   }
@@ -42,7 +44,7 @@ final class LostTruncationFault {
     return triggered;
   }
 
-  /** Returns true once for each loss that has happened. */
+  /** Returns true if the fault has triggered since the last call. */
   boolean takeTriggered() {
     boolean was = triggered;
     triggered = false;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * its sync has finished.
  */
 public final class SimDisk {
-  /** Bytes of log that still fit on a full disk. */
+  /** The space that is reserved for the log on a full disk, in bytes. */
   private static final long RESERVE_BYTES = 20_000;
 
   /** Notified after each write becomes durable. */
@@ -171,8 +171,8 @@ public final class SimDisk {
   }
 
   /**
-   * Restores a copy. The oracle still treats the newer entries as durable, because they were on
-   * disk when the protocol counted them.
+   * Restores the disk from a copy. The oracle still treats the newer entries as durable, because
+   * they were on disk when the protocol counted them toward a quorum.
    */
   public void putBack(Copy copy) {
     wipeButCountAsHeld();
@@ -332,8 +332,8 @@ public final class SimDisk {
 
   /**
    * Drops the last entries although they were synced, like a corrupt write-ahead log. The next
-   * recovery detects the loss, and reports the head as uncertain until the protocol has persisted
-   * that fact.
+   * recovery detects the loss, and reports the end of the log as uncertain until the protocol has
+   * persisted that fact.
    *
    * <p>Truncations are rare, and undoing one is the harder case. So if the log was truncated, the
    * loss extends back to the most recent truncation instead (see {@link #undoLastTruncation}).
@@ -372,11 +372,11 @@ public final class SimDisk {
 
   /**
    * Makes the disk lose the next truncation of conflicting entries. The disk accepts {@code writes}
-   * more writes and fails the last of them, so the replica halts. The next start finds the log as
-   * after {@link #undoLastTruncation}.
+   * more writes and fails the last of them, so the replica halts. On restart, the log is in the
+   * state described in {@link #undoLastTruncation}.
    *
    * <p>A loss at a random time rarely exposes a bug, because by then a snapshot has replaced the
-   * revived entries, on this disk or on the leader's.
+   * entries that reappear, on this disk or on the leader's.
    */
   public void loseNextTruncation(int writes) {
     pendingLoss.arm(writes);
@@ -419,7 +419,7 @@ public final class SimDisk {
 
   /**
    * Replaces the disk with a new one. The oracle still treats the old entries as durable, because
-   * they were on disk when the protocol counted them.
+   * they were on disk when the protocol counted them toward a quorum.
    *
    * @param record the hard state that the operator writes to the new disk
    */
@@ -428,7 +428,7 @@ public final class SimDisk {
     hardState = record.clone();
   }
 
-  /** Returns the kind of loss of synced data that the disk has detected, if any. */
+  /** Returns whether the disk has detected a loss of synced data, and of which kind. */
   Memory memory() {
     return memory;
   }
@@ -536,7 +536,7 @@ public final class SimDisk {
     if (state != null) {
       hardStateBefore = hardState;
       hardState = state.clone();
-      memory = Memory.WHOLE; // the protocol has now recorded any loss
+      memory = Memory.WHOLE; // The protocol has now recorded any loss.
     }
     committed = Math.max(committed, write.committed());
     for (Entry entry : write.repair()) {
@@ -556,7 +556,7 @@ public final class SimDisk {
           base.slot());
       if (truncateFrom <= lastSlot()) {
         beforeTruncation = new PreTruncationState(base, List.copyOf(log));
-        if (write.base() == null) { // otherwise a snapshot replaces the log
+        if (write.base() == null) { // Otherwise a snapshot replaces the log.
           pendingLoss.onTruncation();
         }
       }

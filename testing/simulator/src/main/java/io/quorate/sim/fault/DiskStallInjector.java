@@ -13,7 +13,10 @@ import java.util.Map;
  * overtake the messages that wait for the sync, even on an ordered connection.
  */
 final class DiskStallInjector {
-  /** A stall cannot be shortened, so it is extended in steps. */
+  /**
+   * The increment by which a stall is extended. Increments are needed because a stall cannot be
+   * shortened once it is set.
+   */
   private static final long STEP_NANOS = 4_000_000;
 
   private static final long STALL_NANOS_MAX = 600_000_000;

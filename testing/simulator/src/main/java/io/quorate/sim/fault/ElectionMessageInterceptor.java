@@ -20,15 +20,16 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which messages an {@link ElectionStormInjector} delays (holds). Only messages between
- * replicas without a leader are eligible. A short hold swaps adjacent steps of one election. A long
- * hold, at most one per round, delays a message until a random sequence of events has occurred, so
- * that the receiver's state has changed when it arrives.
+ * Decides which messages an {@link ElectionStormInjector} delays. Only messages between replicas
+ * that have no leader are eligible. There are two kinds of delay. A short hold reorders adjacent
+ * steps of an election. A long hold delays a message until a random sequence of events has
+ * occurred, so that the receiver's state has changed by the time it arrives. Each round has at most
+ * one long hold.
  */
 final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.Listener {
   private static final long MILLI = 1_000_000;
 
-  /** The maximum time that a long hold waits per release event. */
+  /** The maximum time that a delayed message waits for each of the events that release it. */
   private static final long EVENT_NANOS_MAX = 1_200 * MILLI;
 
   private static final List<ReleaseCondition> SHORT_HOLDS =
@@ -113,7 +114,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     passing = holdsLaterEpoch && random.chance(0.7) ? 0 : random.below(cluster.members().size());
   }
 
-  /** Drops the long hold of this round if it has not started. */
+  /** Cancels the long message delay planned for this round, unless it has already started. */
   void cancelLongHold() {
     longHoldEvents = List.of();
   }
@@ -146,7 +147,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       onLongHold.accept(true);
       return true;
     }
-    if (hasEntries(frame) && random.chance(0.7)) { // Large messages are often overtaken.
+    if (hasEntries(frame) && random.chance(0.7)) { // Smaller messages often overtake large ones.
       holds.add(
           new HeldMessage(from, to, frame, List.of(ReleaseCondition.RECEIVER_RECEIVES)),
           300 * MILLI);
@@ -197,7 +198,10 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     return events;
   }
 
-  /** Causes the event that the long hold waits for, because it would rarely happen on its own. */
+  /**
+   * Triggers the event that the delayed message is waiting for, because it would rarely occur by
+   * chance.
+   */
   private void onProgress(HeldMessage hold) {
     if (stopped || !hold.equals(longHold)) {
       return;
@@ -214,7 +218,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       }
     } else if (event == ReleaseCondition.SENDER_RECOVERS) {
       restarts.restart(cluster.node(hold.from));
-      disruptions.end(); // Recovery needs a leader.
+      disruptions.end(); // A replica can only recover while there is a leader.
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The epoch of each replica, and whether it knows a leader. This identifies the messages of an
- * election without any knowledge of the protocol.
+ * Tracks the epoch of each replica and whether it knows of a leader. This is used to identify
+ * election messages in a protocol-independent way.
  */
 final class ElectionStateTracker {
   private record ElectionState(long epoch, boolean hasLeader) {}

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  * ElectionMessageInterceptor} reorder the election, and brings the old leader back during or after
  * it.
  *
- * <p>Rounds advance by protocol events, so they fit any protocol and any election timeout. Each
- * storm uses its own random fault rates, because several similar rounds in a row are rare in a
- * uniform mix.
+ * <p>Rounds are driven by protocol events rather than by time, so they work with any protocol and
+ * any election timeout. Each storm uses its own random fault rates, because uniform rates would
+ * rarely produce several similar rounds in a row.
  */
 final class ElectionStormInjector implements World.Listener {
   private static final long MILLI = 1_000_000;
@@ -81,7 +81,7 @@ final class ElectionStormInjector implements World.Listener {
     await(AwaitedEvent.NONE, 0, 0, this::startRound);
   }
 
-  /** Ends all disruptions and holds. */
+  /** Ends all faults and delivers all delayed messages. */
   void stop() {
     if (!stopped) {
       stopped = true;
@@ -117,7 +117,7 @@ final class ElectionStormInjector implements World.Listener {
       disruptions.hide(leader, followers.remove(random.below(followers.size())));
     }
     if (followers.isEmpty()) {
-      awaitElection(random.chance(0.2)); // A long hold usually prevents the election.
+      awaitElection(random.chance(0.2)); // The delayed message usually blocks the election.
     } else {
       await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
     }
@@ -128,7 +128,9 @@ final class ElectionStormInjector implements World.Listener {
     await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::endRoundLate);
   }
 
-  /** Extends the round while a message is on a long hold. The hold has its own timeout. */
+  /**
+   * Extends the round while a message is subject to a long delay. That delay has its own timeout.
+   */
   private void onLongHold(boolean active) {
     if (active) {
       await(AwaitedEvent.END_OF_HOLD, 1, LONG_HOLD_NANOS_MAX, this::endRoundLate);
@@ -181,7 +183,8 @@ final class ElectionStormInjector implements World.Listener {
   }
 
   /**
-   * Replaces the current wait. Runs {@code then} after {@code count} signals, or at the timeout.
+   * Runs {@code then} after the event has occurred {@code count} times, or when the timeout
+   * expires. Cancels any previous wait.
    */
   private void await(AwaitedEvent signal, long count, long timeoutNanos, World.Action then) {
     awaited = signal;

@@ -27,8 +27,8 @@ final class FailoverFaultGenerator {
   }
 
   /**
-   * Mutes the leader and delays the responses to its earlier messages. They arrive after a new
-   * leader is elected, but before the old one steps down.
+   * Drops the leader's outgoing messages and delays the responses to its earlier ones. The
+   * responses arrive after a new leader is elected, but before the old one steps down.
    */
   private static List<Fault> delayedResponses(SimRandom random, long at) {
     long after = micros(random.logBetween(5 * MILLI, 150 * MILLI));
@@ -59,8 +59,8 @@ final class FailoverFaultGenerator {
   }
 
   /**
-   * Isolates a leader, which keeps appending. It returns with the longest log when its successor
-   * crashes.
+   * Isolates the leader while it keeps appending entries. When its successor crashes, the old
+   * leader rejoins with the longest log.
    */
   private static List<Fault> longerLog(SimRandom random, int nodes, long at, long timeoutNanos) {
     long back = at + 2 * timeoutNanos;

@@ -88,7 +88,7 @@ public final class FaultInjector {
   public void apply(Fault fault) {
     currentFault = new InjectedFault(fault);
     execute(fault);
-    currentFault = new InjectedFault(""); // the targets trace any later consequences
+    currentFault = new InjectedFault(""); // The affected components trace any later consequences.
   }
 
   private void execute(Fault fault) {
@@ -331,7 +331,7 @@ public final class FaultInjector {
           switch (fault.kind()) {
             case CRASH -> {
               node.crash();
-              if (fault.atNanos() / 1_000_000 % 2 == 0) { // otherwise the machine fails silently
+              if (fault.atNanos() / 1_000_000 % 2 == 0) { // Otherwise the machine fails silently.
                 breakConnections(fault, node);
               }
               scheduleEnd(fault, node::start);
@@ -417,7 +417,7 @@ public final class FaultInjector {
               node.expectHalt();
               node.disk().failNextRead();
             }
-            case FILL_DISK -> { // must not cause a halt
+            case FILL_DISK -> { // A full disk must not halt the replica.
               node.disk().setFull(true);
               scheduleEnd(fault, () -> node.disk().setFull(false));
             }
@@ -487,7 +487,7 @@ public final class FaultInjector {
         });
   }
 
-  /** Corrupts an entry in a way that leaves it identifiable. This must not cause a halt. */
+  /** Corrupts an entry but leaves its header copy intact. The replica must not halt as a result. */
   private void rotEntry(Fault fault, SimNode node) {
     SimDisk disk = node.disk();
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());

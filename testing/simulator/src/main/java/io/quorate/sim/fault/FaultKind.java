@@ -19,9 +19,9 @@ public enum FaultKind {
   ISOLATE("isolate", "partition"),
   /** Partitions the named replicas from the others. */
   PARTITION("partition", "partition"),
-  /** Cuts both directions between two endpoints, which may be a client and a replica. */
+  /** Drops all messages in both directions between two endpoints, one of which may be a client. */
   CUT("cut", "partition"),
-  /** Cuts one direction. */
+  /** Drops all messages in one direction between two endpoints. */
   CUT_ONE_WAY("cut-one-way", "partition"),
   /** Drops all messages from a replica to its peers. */
   MUTE("mute", "partition"),
@@ -48,7 +48,7 @@ public enum FaultKind {
   STALL_DISK("stall-disk", "disk-stall"),
   /** Fails the next sync of a disk. The replica halts and is restarted. */
   FAIL_SYNC("fail-sync", "disk-error"),
-  /** The next read of old entries from a disk fails its checksum once. */
+  /** Makes the next read of log entries from disk fail with a transient checksum error. */
   FAIL_READ("fail-read", "disk-error"),
   /** Makes a disk full for the duration of the fault. */
   FILL_DISK("fill-disk", "disk-error"),
@@ -100,7 +100,7 @@ public enum FaultKind {
    */
   STORE_CONFLICT("store-conflict", "store-conflict"),
   /**
-   * Catches the next {@code amount} writes of one kind ({@code create}, {@code replace}, {@code
+   * Intercepts the next {@code amount} writes of one kind ({@code create}, {@code replace}, {@code
    * delete}, {@code put}, {@code any}), and executes them when the fault ends.
    */
   STORE_HOLD("store-hold", "store-hold"),
@@ -136,17 +136,20 @@ public enum FaultKind {
   CHANGE_MEMBERS("change-members", "members"),
   /** A new machine joins the group as a permanent non-voting member. */
   ADD_LEARNER("add-learner", "members"),
-  /** Loses the next message from one replica to another, or the {@code amount}-th from then on. */
+  /**
+   * Drops the next message from one replica to another, or the n-th next message if {@code amount}
+   * is n.
+   */
   DROP("drop", "message"),
   /** Delays one message, selected as for {@code DROP}. Later messages may overtake it. */
   DELAY("delay", "message"),
   /** The store executes the next create request, but the response is lost. */
   STORE_LOSE_ANSWER("store-lose-answer", "message"),
-  /** Not a fault: the script's client writes the number given as the target. */
+  /** Makes the scripted client write the number given as the target. This is not a fault. */
   WRITE("write", "call"),
-  /** Not a fault: the script's client reads the last written value. */
+  /** Makes the scripted client read the last written value. This is not a fault. */
   READ("read", "call"),
-  /** Causes elections and holds their messages until later events; {@code amount} is its seed. */
+  /** Forces repeated elections and delays their messages. The {@code amount} is the random seed. */
   ELECTION_STORM("election-storm", "election"),
   /**
    * Makes a replica's clocks drift by {@code amount} parts per million. A negative value slows them

@@ -13,7 +13,7 @@ import java.util.StringJoiner;
  * affect the others.
  */
 public final class FaultScheduleGenerator {
-  /** Families that apply to all protocols. */
+  /** The fault families that apply to all protocols. */
   public static final List<String> ALL =
       List.of(
           "crash",
@@ -37,7 +37,7 @@ public final class FaultScheduleGenerator {
           "drift",
           "other-group");
 
-  /** Families that only concern protocols whose log is in an object store. */
+  /** The fault families that apply only to protocols whose log is in an object store. */
   public static final List<String> STORE =
       List.of(
           "store-outage",
@@ -60,10 +60,13 @@ public final class FaultScheduleGenerator {
    */
   public static final List<String> REPAIRED = List.of("log-rot", "disk-lost");
 
-  /** Families that only concern protocols whose members may change. */
+  /** The fault families that apply only to protocols that support membership changes. */
   public static final List<String> CHANGING = List.of("members");
 
-  /** A family that {@code swarm} never selects. It must be named, as in {@code swarm,upgrade}. */
+  /**
+   * The fault family for rolling upgrades. It is not part of {@code swarm} and must be requested
+   * explicitly, as in {@code swarm,upgrade}.
+   */
   public static final String UPGRADE = "upgrade";
 
   private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
@@ -105,7 +108,7 @@ public final class FaultScheduleGenerator {
         faults.add(generateOne(family, random, nodes, clients, whole));
       }
       if (family.equals("store-deny")) {
-        break; // repeated denials would look like data loss
+        break; // Repeated "not found" responses would look like data loss.
       }
       at += 1_000_000 + random.exponential(meanGapNanos);
     }

@@ -130,7 +130,7 @@ public final class FaultValidator {
 
   private static boolean takesDuration(FaultKind kind) {
     return switch (kind) {
-      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> true; // the time until the restart
+      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> true; // The time until the restart.
       default -> kind.lasts();
     };
   }

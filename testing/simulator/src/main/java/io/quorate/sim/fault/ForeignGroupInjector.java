@@ -18,9 +18,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A second group with the same names and a random history, whose replicas connect to a replica
- * under test. Each must be refused and must not change that replica's state. Only their handshakes
- * are simulated, since no message may follow after a refusal.
+ * Simulates a second group that has the same group and member names but a random history. Its
+ * replicas connect to a replica under test, which must reject them without changing its state. Only
+ * handshakes are simulated, because no messages follow a rejected handshake.
  */
 final class ForeignGroupInjector {
   /** One data directory of the other group, and the replica that runs on it. */

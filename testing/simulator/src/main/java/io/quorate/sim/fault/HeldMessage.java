@@ -8,9 +8,9 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Objects;
 
-/** A held frame, the frames that wait behind it, and the events that end the hold. */
+/** A delayed frame, the frames queued behind it, and the events that release them. */
 final class HeldMessage {
-  /** An event that a hold can wait for. */
+  /** An event that a delayed message can wait for. */
   enum ReleaseCondition {
     RECEIVER_RECEIVES("the receiver gets another election message"),
     RECEIVER_SENDS("the receiver sends"),
@@ -35,7 +35,7 @@ final class HeldMessage {
   final NodeId to;
   final ArrayDeque<Frame> frames = new ArrayDeque<>();
 
-  /** The events that must still happen, in this order. */
+  /** The events that must still occur, in order, before the message is released. */
   final ArrayDeque<ReleaseCondition> awaited = new ArrayDeque<>();
 
   HeldMessage(NodeId from, NodeId to, Frame frame, List<ReleaseCondition> events) {
@@ -52,7 +52,7 @@ final class HeldMessage {
         && Objects.equals(frames.getFirst().sender(), frame.sender());
   }
 
-  /** Returns true if this event at this replica is the next one that the hold waits for. */
+  /** Returns true if the message is currently waiting for this event on this replica. */
   boolean awaits(ReleaseCondition event, String at) {
     NodeId subject = event == ReleaseCondition.SENDER_RECOVERS ? from : to;
     return awaited.peekFirst() == event

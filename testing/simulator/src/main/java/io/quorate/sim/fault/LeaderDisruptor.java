@@ -17,7 +17,7 @@ import java.util.List;
  * lasts until the storm ends it.
  */
 final class LeaderDisruptor {
-  /** A way to make followers look for another leader. */
+  /** A type of fault that triggers an election. */
   enum Kind {
     CRASH,
     PAUSE,
@@ -89,7 +89,7 @@ final class LeaderDisruptor {
     cut(leader, from);
   }
 
-  /** Restarts the running replicas that do not lead. */
+  /** Restarts all running replicas except the leader. */
   void restartFollowers() {
     for (SimNode node : cluster.nodes()) {
       if (node.isLive() && !node.isLeader()) {

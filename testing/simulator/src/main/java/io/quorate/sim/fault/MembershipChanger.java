@@ -41,7 +41,7 @@ final class MembershipChanger {
     SimNode leader = cluster.leader();
     Configuration now = leader == null ? null : cluster.oracle().configurationOf(leader.id());
     if (leader == null || now == null || now.members().isEmpty()) {
-      return; // an operator would try again
+      return; // An operator would try again.
     }
     SimRandom random = new SimRandom(fault.amount()).child("change");
     boolean forced = fault.kind() != FaultKind.CHANGE_MEMBERS || random.chance(0.3);

@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Holds messages until later protocol events. A random delay rarely ends in the short interval
- * between two steps of a replica; a hold that waits for the first step always does.
+ * Delays messages until specific protocol events occur. A random delay would rarely deliver a
+ * message in the short interval between two steps of a replica, whereas waiting for the first step
+ * always does.
  *
- * <p>A hold stalls a connection, as in the real transport. Later frames of the same sender process
- * wait behind the held one, and all are lost if the receiver restarts. A restarted sender has a new
- * connection, which overtakes the old one.
+ * <p>A delayed message blocks its connection, as in the real transport. Later frames of the same
+ * sender process wait behind the held one, and all are lost if the receiver restarts. A restarted
+ * sender opens a new connection, whose frames can overtake those on the old one.
  */
 final class MessageDelayer implements World.Listener {
   private final World world;
@@ -30,10 +31,10 @@ final class MessageDelayer implements World.Listener {
   private final List<HeldMessage> holds = new ArrayList<>();
 
   /**
-   * Creates an instance that holds nothing.
+   * Creates an instance with no delayed messages.
    *
-   * @param onProgress called between turns when a hold starts to wait for its next event, and when
-   *     it has ended
+   * @param onProgress called between turns when a delayed message starts waiting for its next
+   *     event, and when it is released
    */
   MessageDelayer(World world, SimNetwork network, Consumer<HeldMessage> onProgress) {
     this.world = world;
@@ -64,7 +65,7 @@ final class MessageDelayer implements World.Listener {
     return false;
   }
 
-  /** Reports that a message of an election is delivered in the current event. */
+  /** Called when the current simulator event delivers an election message. */
   void onElectionMessage(NodeId to) {
     happened(ReleaseCondition.RECEIVER_RECEIVES, to.value());
   }

@@ -4,7 +4,10 @@ package io.quorate.sim.fault;
 
 import io.quorate.sim.cluster.SimNode;
 
-/** Restarts replicas for an {@link ElectionStormInjector}, within the limit on lost disks. */
+/**
+ * Restarts replicas for an {@link ElectionStormInjector}, without wiping more disks than the group
+ * can tolerate.
+ */
 interface NodeRestarter {
   /** Allows a replica's disk to be wiped. Returns false if the group cannot tolerate the loss. */
   boolean reserveDisk(SimNode node);

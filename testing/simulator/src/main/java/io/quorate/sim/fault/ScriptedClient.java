@@ -10,7 +10,7 @@ public interface ScriptedClient {
     throw new IllegalArgumentException("\"write\" requires the built-in key-value state machine");
   }
 
-  /** Reads the number that was written last, linearizably. */
+  /** Performs a linearizable read of the last written value. */
   default void read() {
     throw new IllegalArgumentException("\"read\" requires the built-in key-value state machine");
   }

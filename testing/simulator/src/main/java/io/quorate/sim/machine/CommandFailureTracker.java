@@ -9,8 +9,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects a state machine whose commands all throw. Replicas agree on exceptions, so no other check
- * sees this. It spans all seeds, because a run with few commands may happen to have no success.
+ * Detects a state machine that throws an exception for every command. No other check detects this,
+ * because all replicas throw the same exceptions. Outcomes are accumulated across seeds, because in
+ * a short run all commands may fail by chance.
  *
  * @hidden
  */

@@ -24,12 +24,17 @@ record CommandOutcome(
     this(result, thrown, requests, true);
   }
 
-  /** Returns a copy for which all exceptions are equal, since new code may reword them. */
+  /**
+   * Returns a copy that ignores exception text in comparisons, because a new version may change its
+   * error messages.
+   */
   CommandOutcome ignoringText() {
     return new CommandOutcome(result, thrown, requests, false);
   }
 
-  /** Names the part that differs from another outcome, or returns null if they match. */
+  /**
+   * Returns the name of the component that differs from the other outcome, or null if they match.
+   */
   @Nullable String difference(CommandOutcome other) {
     boolean sameException =
         comparesText && other.comparesText

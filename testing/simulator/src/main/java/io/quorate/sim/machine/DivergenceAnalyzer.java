@@ -76,7 +76,8 @@ final class DivergenceAnalyzer {
   }
 
   private @Nullable StateMachineDefect run(NondeterminismClassifier repetition) {
-    repetition.awaitClockTick(); // so that the replay sees a different time than the run
+    // Ensure that the replay sees a different time than the original run.
+    repetition.awaitClockTick();
     StateMachine model = factory.get();
     StateMachine used = factory.get();
     byte[] before = StateSerializer.of(model);

@@ -36,11 +36,14 @@ public enum DivergenceCause {
   TIME_ZONE("it depends on the default time zone; pass a fixed zone, such as ZoneOffset.UTC"),
   /** The behavior changes with the JVM's default locale. */
   LOCALE("it depends on the default locale; pass Locale.ROOT when you format or change case"),
-  /** The old code cannot apply a command that the new code accepts under the old version. */
+  /**
+   * The new state machine accepts a command while the old version is active, but the old state
+   * machine cannot apply it.
+   */
   NEW_COMMAND(
       "the old code cannot decode or apply a new command; return the new version for it"
           + " from requiredVersion() or requiredVersionTyped()"),
-  /** The new code cannot decode a command of the old code. */
+  /** The new state machine cannot decode a command from the old version. */
   OLD_COMMAND(
       "the new code cannot decode an old command, which stays in the log; keep its type"
           + " and its encoding"),
@@ -49,16 +52,16 @@ public enum DivergenceCause {
       "the new code changes a rule or a result while the old version is active; keep the"
           + " old behavior until context.version() is the new version, and declare new commands in"
           + " requiredVersion()"),
-  /** The new code cannot read a snapshot of the old code. */
+  /** The new state machine cannot read a snapshot written by the old one. */
   OLD_SNAPSHOT(
       "the new code cannot read a snapshot of the old code; make restore() read the format"
           + " that its version parameter names"),
-  /** The old code cannot read a snapshot of the new code. */
+  /** The old state machine cannot read a snapshot written by the new one. */
   NEW_SNAPSHOT(
       "the old code cannot read a snapshot of the new code, which prevents a rollback;"
           + " until upgrade() is called, write the old format and return the old version from"
           + " snapshotVersion()"),
-  /** A command needs a version that the new code does not announce. */
+  /** A command requires a higher version than the new state machine declares. */
   VERSION_NOT_RAISED("version() was not raised; return the highest version that the code supports");
 
   private final String text;

@@ -91,14 +91,14 @@ final class ExecutionLog {
     return commands.isEmpty() ? 1 : commands.lastEntry().getValue().version();
   }
 
-  /** Records that the leader refused to log a command. */
+  /** Records that the leader rejected a command without appending it to the log. */
   void onRejected(byte[] command, String reason) {
     if (rejection == null) {
       rejection = formatters.command().apply(command) + ": " + reason;
     }
   }
 
-  /** Returns the first rejected command and the reason; null if there was none. */
+  /** Returns the first rejected command and the reason, or null if there was none. */
   @Nullable String rejection() {
     return rejection;
   }

@@ -34,7 +34,10 @@ final class JvmDefaultsCheck {
   /** A locale with a decimal comma and its own case rules for the letter i. */
   private static final Locale TURKISH = Locale.forLanguageTag("tr-TR");
 
-  /** Held for every replay, so that parallel checks neither see nor restore each other's values. */
+  /**
+   * Serializes replays so that concurrent checks do not observe or restore each other's changes to
+   * the JVM defaults.
+   */
   private static final Object LOCK = new Object();
 
   private final Supplier<? extends StateMachine> factory;
@@ -80,7 +83,7 @@ final class JvmDefaultsCheck {
   private @Nullable String compareWith(Supplier<ReplayResult> changed) {
     synchronized (LOCK) {
       ReplayResult usual =
-          replay(); // first, so that no class is initialized with a changed default
+          replay(); // Run this first so that no class is initialized while a default is changed.
       ReplayResult other = changed.get();
       String difference = difference(usual, other);
       for (int i = 0; difference != null && i < REPETITIONS; i++) {

@@ -97,7 +97,7 @@ public record MachineTestConfig<M extends StateMachine, C, Q>(
         audit);
   }
 
-  /** Returns a copy that examines every run. */
+  /** Returns a copy that checks every run for nondeterminism, not only failed runs. */
   public MachineTestConfig<M, C, Q> audited() {
     return with(formatters, invariants, receivers, true);
   }
@@ -118,7 +118,9 @@ public record MachineTestConfig<M extends StateMachine, C, Q>(
         next);
   }
 
-  /** Returns the factory of the newest code, which can apply the whole log. */
+  /**
+   * Returns the factory for the newest version of the state machine, which can apply the whole log.
+   */
   Supplier<? extends StateMachine> latest() {
     return upgrade == null ? factory : upgrade.newCode();
   }

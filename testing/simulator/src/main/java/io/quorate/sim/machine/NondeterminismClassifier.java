@@ -8,9 +8,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Distinguishes clock reads from randomness by applying a command to identical copies. Randomness
- * makes them diverge within one clock tick; a clock does so only across ticks. This class reads the
- * clock instead of assuming that attempts are fast, because the thread may be paused at any point.
+ * Determines whether nondeterminism is caused by reading a clock or by randomness. It applies a
+ * command to identical copies of the state machine. With randomness, the copies diverge even within
+ * one clock tick. With a clock, they diverge only across ticks. This class checks the clock instead
+ * of assuming that attempts are fast, because the thread may be paused at any point.
  */
 final class NondeterminismClassifier {
   private static final int PAIRS = 16;

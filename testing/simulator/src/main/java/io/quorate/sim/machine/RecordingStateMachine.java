@@ -168,7 +168,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
       return invariant.test((M) machine);
     } catch (ClassCastException e) {
       if (isNewCode) {
-        return true; // the invariant is written for the class of the old code
+        return true; // The invariant applies only to the old state machine class.
       }
       throw e;
     }

@@ -29,7 +29,9 @@ record ReplayOutcome(CommandOutcome outcome, byte @Nullable [] originalResult, b
     return !Arrays.equals(outcome.result(), originalResult);
   }
 
-  /** Names the part that differs from another replay, or returns null if they match. */
+  /**
+   * Returns the name of the component that differs from the other replay, or null if they match.
+   */
   @Nullable String difference(ReplayOutcome other) {
     String difference = outcome.difference(other.outcome);
     return difference == null && !Arrays.equals(state, other.state) ? "state" : difference;

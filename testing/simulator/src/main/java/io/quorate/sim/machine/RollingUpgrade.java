@@ -55,7 +55,7 @@ final class RollingUpgrade {
     this.random = world.random("rollout");
   }
 
-  /** Schedules the restarts over the first two thirds of the time. */
+  /** Schedules the restarts during the first two thirds of the fault phase. */
   void start(SimCluster cluster) {
     // Snapshots may differ: sessions store exception texts, and the new code may encode the old
     // format differently.
@@ -75,7 +75,10 @@ final class RollingUpgrade {
     return upgraded.contains(node);
   }
 
-  /** Returns a new command for half of the calls once the deployment has begun; otherwise null. */
+  /**
+   * Returns a command of the new version with 50% probability once the deployment has started, and
+   * null otherwise.
+   */
   byte @Nullable [] newCommand(SimRandom drawn, int client) {
     byte[] command = begun && drawn.chance(0.5) ? upgrade.drawCommand(drawn, client) : null;
     if (command != null && newCommands.size() < NEW_COMMANDS_KEPT) {
@@ -84,13 +87,15 @@ final class RollingUpgrade {
     return command;
   }
 
-  /** Speeds up the remaining restarts, and runs an action when the new version has been in use. */
+  /**
+   * Speeds up the remaining restarts, and runs the action after clients have used the new version.
+   */
   void finishThen(Runnable action) {
     stepNanos = FAST_STEP_NANOS;
     whenFinished.add(action);
   }
 
-  /** Returns the first incompatibility between the versions; null if the run shows none. */
+  /** Returns the first incompatibility between the versions, or null if the run shows none. */
   @Nullable StateMachineDefect check() {
     return new UpgradeCheck(upgrade, log).run(newCommands);
   }
@@ -140,7 +145,7 @@ final class RollingUpgrade {
     } else {
       upgraded.remove(node.id());
     }
-    if (node.isUp()) { // a replica that is down is restarted by the fault that stopped it
+    if (node.isUp()) { // A replica that is down is restarted by the fault that stopped it.
       node.crash();
       node.breakConnections(random);
       world.after(1_000_000L + random.below(DOWNTIME_NANOS_MAX), node::start);

@@ -185,13 +185,13 @@ final class StateMachineClient<C, Q> {
   }
 
   private void onFailure(Session open, byte[] command, Throwable cause) {
-    if (cause instanceof CommandFailed) { // an exception is a result, too
+    if (cause instanceof CommandFailed) { // An exception is a result, too.
       completed++;
       recovered |= checkingLiveness;
     } else if (cause instanceof ReadRefused) {
       log.onRejected(command, String.valueOf(cause.getMessage()));
-      recovered |=
-          checkingLiveness && !log.hasCommands(); // the final check reports that all were rejected
+      // The final check fails if all commands were rejected.
+      recovered |= checkingLiveness && !log.hasCommands();
     } else if (cause instanceof CommandTooLarge) {
       world.fail("a command of " + command.length + " bytes is too large: " + cause.getMessage());
     } else if (cause instanceof SessionExpired && open.equals(session)) {

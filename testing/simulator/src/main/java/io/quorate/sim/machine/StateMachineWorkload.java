@@ -171,7 +171,7 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
         finding = DivergenceAnalyzer.of(setup.latest(), log);
       }
       return finding;
-    } catch (RuntimeException e) { // an exception in user code must not hide the run's own failure
+    } catch (RuntimeException e) { // An exception in user code must not hide the run's own failure.
       return null;
     }
   }

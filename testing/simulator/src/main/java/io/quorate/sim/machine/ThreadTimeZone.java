@@ -28,7 +28,8 @@ final class ThreadTimeZone extends TimeZone {
   static <T> T call(String zone, Supplier<T> task) {
     TimeZone before = TimeZone.getDefault();
     ThreadTimeZone split = new ThreadTimeZone(TimeZone.getTimeZone(zone), before);
-    // A zone with the ID of the default delegates toZoneId() to it, which would recurse.
+    // Use a distinct ID. With the ID of the default zone, toZoneId() would delegate to the default
+    // and recurse.
     split.setID("Quorate/Test");
     TimeZone.setDefault(split);
     split.installed = true;
@@ -49,7 +50,7 @@ final class ThreadTimeZone extends TimeZone {
 
   @Override
   public Object clone() {
-    return isOwner() && !installed ? this : current().clone(); // setDefault() clones as well
+    return isOwner() && !installed ? this : current().clone(); // setDefault() also clones the zone.
   }
 
   @Override

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * expose.
  */
 final class UpgradeCheck {
-  /** Snapshots are exchanged after each of the first commands, and then at this interval. */
+  /**
+   * The number of commands between snapshot compatibility checks. At the start of the log, the
+   * check runs after every command.
+   */
   private static final int SNAPSHOT_INTERVAL = 32;
 
   private final UpgradeSpec upgrade;
@@ -24,7 +27,10 @@ final class UpgradeCheck {
   private final StateMachine oldMachine;
   private final StateMachine newMachine;
 
-  /** A second copy of the old code: if it differs too, the upgrade is not the cause. */
+  /**
+   * A second instance of the old state machine, used as a control. If it also diverges, the upgrade
+   * is not the cause.
+   */
   private final StateMachine control;
 
   private boolean nondeterministic;
@@ -66,7 +72,7 @@ final class UpgradeCheck {
   }
 
   /**
-   * Applies the new commands that a leader with the new code would log while the old version is
+   * Applies the new commands that an upgraded leader would accept while the old version is still
    * active.
    */
   private @Nullable StateMachineDefect tryNewCommands(List<byte[]> commands, AppliedCommand last) {
@@ -165,7 +171,10 @@ final class UpgradeCheck {
     }
   }
 
-  /** Compares states as the old code writes them, since the new code may write other bytes. */
+  /**
+   * Checks that each version can read the other's snapshots. States are compared as serialized by
+   * the old version, because the new version may encode them differently.
+   */
   private @Nullable StateMachineDefect exchangeSnapshots(String after) {
     byte[] state = StateSerializer.of(oldMachine);
     nondeterministic |=

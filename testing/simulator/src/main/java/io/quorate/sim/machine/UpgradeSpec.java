@@ -36,7 +36,10 @@ public final class UpgradeSpec {
     this.newSample = newCode.get();
   }
 
-  /** Returns the reason why the upgrade cannot work with any commands, or null if none is found. */
+  /**
+   * Returns a problem that prevents the upgrade regardless of the commands, or null if there is
+   * none.
+   */
   public @Nullable String problem() {
     if (!oldSample.name().equals(newSample.name())) {
       return "name() is \""
@@ -76,7 +79,10 @@ public final class UpgradeSpec {
     return newSample.version();
   }
 
-  /** Returns an encoded command of the new code; null if the user gave none. */
+  /**
+   * Generates an encoded command for the new version, or returns null if no generator was
+   * configured.
+   */
   byte @Nullable [] drawCommand(RandomGenerator random, int client) {
     if (newCommands == null) {
       return null;
@@ -94,7 +100,7 @@ public final class UpgradeSpec {
             + command.getClass().getName());
   }
 
-  @SuppressWarnings("unchecked") // the codec refuses a value of another type
+  @SuppressWarnings("unchecked") // The codec refuses a value of another type.
   private static <C> byte[] encode(TypedStateMachine<C, ?, ?> machine, Object command) {
     try {
       return machine.commands().encode((C) command);
@@ -117,7 +123,7 @@ public final class UpgradeSpec {
         old.query());
   }
 
-  /** Returns why a state machine cannot decode a command; null if it can. */
+  /** Returns why a state machine cannot decode a command, or null if it can. */
   static @Nullable String decodeFailure(StateMachine machine, byte[] command) {
     try {
       int unused = machine.requiredVersion(command.clone());

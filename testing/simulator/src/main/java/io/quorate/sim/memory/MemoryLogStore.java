@@ -56,7 +56,7 @@ public final class MemoryLogStore implements LogStore {
       return copy;
     }
 
-    /** Flips a bit in the entry at a slot; returns true. */
+    /** Flips a bit in the entry at a slot and returns true. */
     public synchronized boolean corrupt(long slot, int offset) {
       byte[] frame = frames.get(slot);
       if (frame == null) {
@@ -94,7 +94,7 @@ public final class MemoryLogStore implements LogStore {
       return true;
     }
 
-    /** Flips a bit in the hard state; returns true. */
+    /** Flips a bit in the hard state and returns true. */
     public synchronized boolean corruptHardState() {
       if (hardState == null) {
         throw new IllegalStateException("no hard state");

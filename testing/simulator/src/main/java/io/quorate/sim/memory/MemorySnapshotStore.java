@@ -44,7 +44,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
       return copy;
     }
 
-    /** Flips a bit in a complete snapshot; returns true. */
+    /** Flips a bit in a complete snapshot and returns true. */
     public synchronized boolean corrupt(SnapshotRef snapshot, long offset) {
       byte[] bytes = complete.get(snapshot);
       if (bytes == null) {

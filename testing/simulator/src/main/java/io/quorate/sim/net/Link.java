@@ -54,7 +54,7 @@ public final class Link {
     cuts++;
   }
 
-  /** Ends one {@link #cut}. */
+  /** Undoes one call to {@link #cut}. */
   public void mend() {
     cuts = Math.max(0, cuts - 1);
   }
@@ -64,7 +64,7 @@ public final class Link {
     clogs++;
   }
 
-  /** Ends one {@link #clog}. */
+  /** Undoes one call to {@link #clog}. */
   public void unclog() {
     clogs = Math.max(0, clogs - 1);
     release();
@@ -85,7 +85,7 @@ public final class Link {
     droppedKinds.merge(name, 1, Integer::sum);
   }
 
-  /** Ends one {@link #dropKind}. */
+  /** Undoes one call to {@link #dropKind}. */
   public void passKind(String name) {
     droppedKinds.computeIfPresent(name, (kind, times) -> times == 1 ? null : times - 1);
   }

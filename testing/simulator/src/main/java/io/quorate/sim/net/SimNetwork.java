@@ -82,7 +82,7 @@ public final class SimNetwork {
     inbounds.put(node, inbound);
   }
 
-  /** Sets the only interceptor; null removes it. */
+  /** Sets the interceptor, replacing any previous one. Pass null to remove it. */
   public void intercept(@Nullable Interceptor other) {
     interceptor = other;
   }
@@ -188,9 +188,9 @@ public final class SimNetwork {
   }
 
   /**
-   * Sends a frame of the runtime, not of the protocol. It is subject to partitions, delay and
-   * reordering, but stays out of traces, message counts and scripted faults, which are about the
-   * protocol.
+   * Sends a frame that carries runtime messages rather than protocol messages. Partitions, delays
+   * and reordering apply to it. It is excluded from traces, message counts and scripted faults,
+   * which cover only protocol messages.
    */
   void sendUntraced(NodeId from, NodeId to, Frame frame) {
     Inbound inbound = inbounds.get(to);

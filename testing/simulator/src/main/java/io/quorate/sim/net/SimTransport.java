@@ -84,7 +84,8 @@ public final class SimTransport implements Transport {
     if (closed || messages.isEmpty()) {
       return;
     }
-    if (messages.getFirst() instanceof VerifyMessage message) { // the runtime sends these alone
+    // The runtime never batches these messages with others.
+    if (messages.getFirst() instanceof VerifyMessage message) {
       network.sendUntraced(
           self,
           to,
@@ -159,7 +160,7 @@ public final class SimTransport implements Transport {
   public boolean connect(NodeId peer, @Nullable SimTransport other) {
     Listener own = listener;
     if (other != null && !other.connected.contains(this)) {
-      connected.remove(other); // the peer has disconnected
+      connected.remove(other); // The peer has disconnected.
     }
     if (other == null || own == null || !handshakeWith(peer, other, own)) {
       return false;

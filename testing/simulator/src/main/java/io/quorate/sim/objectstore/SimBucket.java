@@ -311,7 +311,7 @@ public final class SimBucket {
     }
   }
 
-  @SuppressWarnings("CatchAndPrintStackTrace") // fails the run; nothing is printed
+  @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions fail the run.
   private void guarded(Runnable check) {
     try {
       check.run();

@@ -101,7 +101,10 @@ public final class SimRequest {
     return answerLost;
   }
 
-  /** Claims the right to respond. Only the first call returns true. */
+  /**
+   * Marks the request as answered. Returns true only on the first call, so that at most one
+   * response is sent.
+   */
   boolean takeAnswer() {
     boolean first = !answered;
     answered = true;

@@ -53,7 +53,7 @@ public final class StoreFaults {
     outages++;
   }
 
-  /** Ends one outage. */
+  /** Undoes one call to {@code outageBegins}. */
   public void outageEnds() {
     outages = Math.max(0, outages - 1);
   }
@@ -77,7 +77,7 @@ public final class StoreFaults {
     cut.merge(node, 1, Integer::sum);
   }
 
-  /** Ends one cut. */
+  /** Undoes one call to {@code cut}. */
   public void mend(NodeId node) {
     cut.computeIfPresent(node, (n, count) -> count == 1 ? null : count - 1);
   }

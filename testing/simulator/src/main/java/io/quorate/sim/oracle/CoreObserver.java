@@ -198,7 +198,7 @@ public final class CoreObserver {
       onStepDown();
     }
     leads = change.role() == Role.LEADER;
-    // Mask terms and names, or every change would get its own counter.
+    // Mask terms and node names. Otherwise, every role change would get its own coverage counter.
     String reason = NAMES.matcher(change.reason()).replaceAll("#");
     world.coverage().hit("role." + change.role() + " " + reason);
     roles.add(change);
@@ -249,7 +249,7 @@ public final class CoreObserver {
         invariants.forEach(invariant -> invariant.onCommitted(node, entry));
       }
     }
-    if (configured != null) { // this step's commits used the previous configuration
+    if (configured != null) { // This step's commits used the previous configuration.
       oracle.onConfigured(node, configured);
       configured = null;
     }

@@ -10,10 +10,10 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that no replica votes in a later epoch while a lease that it granted may still be valid. A
- * stale read also needs a quorum of such votes, a write and a read in the same interval, so this
- * check fails much sooner. A {@link ProtocolInvariant} reports the messages of its protocol to this
- * checker.
+ * Checks that no replica votes in a later epoch while a lease that it granted may still be valid.
+ * This detects lease bugs much sooner than waiting for a stale read, which would require a quorum
+ * of such votes, a write and a read within the same interval. A {@link ProtocolInvariant} reports
+ * the messages of its protocol to this checker.
  *
  * <p>A replica grants a lease by answering a heartbeat round. The lease starts when the round first
  * leaves the leader, and is measured on the leader's clock.
@@ -25,7 +25,7 @@ public final class LeaseChecker {
   private final Map<NodeId, Long> grantedUntilNanos = new HashMap<>();
   private long epoch;
 
-  /** The leader of {@code epoch}; null once it has given up its lease. */
+  /** The leader of {@code epoch}, or null if it has released its lease. */
   private @Nullable NodeId holder;
 
   /**

@@ -39,7 +39,10 @@ import org.jspecify.annotations.Nullable;
  * entry, and all later commits must match.
  */
 public final class Oracle {
-  /** Interval between outbox comparisons, chosen to keep their cost negligible. */
+  /**
+   * The number of slots between comparisons of the replicas' timers and effects. It is large enough
+   * to make their cost negligible.
+   */
   private static final int OUTBOX_EVERY_SLOTS = 8;
 
   private final World world;
@@ -294,7 +297,10 @@ public final class Oracle {
     }
   }
 
-  /** Checks a replica's claim to its clients that an entry it proposed will never commit. */
+  /**
+   * Called when a replica reports that an entry it proposed will never commit. Checks that this is
+   * true.
+   */
   void onDenied(NodeId node, Entry entry) {
     world.coverage().hit("proposal.denied for good");
     denied.add(entry.hash());
@@ -350,7 +356,7 @@ public final class Oracle {
     boolean conflict = false;
     for (Entry entry : discarded) {
       if (base != null && entry.slot() <= base.slot()) {
-        continue; // the same write replaces the entry with a snapshot
+        continue; // The same write replaces the entry with a snapshot.
       }
       conflict = true;
       Entry known = entry(entry.slot());

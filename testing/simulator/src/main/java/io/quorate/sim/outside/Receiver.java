@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A simulated external service that executes effects. Its ledger survives crashes of the group. It
- * deduplicates by idempotency key, and returns the original response for a duplicate.
+ * A simulated external service that executes effects. Its record of calls survives crashes of the
+ * group. It deduplicates by idempotency key, and returns the original response for a duplicate.
  *
  * <p>Calls take time, and continue if the caller crashes. Some are lost, some are rejected, and
  * some succeed but lose their response.
@@ -69,7 +69,7 @@ public final class Receiver {
     }
   }
 
-  /** One line of the ledger: a call that arrived. */
+  /** A record of one received call. */
   private record CallRecord(String key, long epoch, int number, long nanos, CallOutcome result) {}
 
   private final World world;

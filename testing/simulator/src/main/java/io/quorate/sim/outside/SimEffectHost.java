@@ -58,7 +58,10 @@ public final class SimEffectHost implements EffectHost {
     return call;
   }
 
-  /** One attempt. Only its first outcome is reported, and none after it is stopped. */
+  /**
+   * One attempt to execute an effect. At most one outcome is reported, and none once the attempt
+   * has been stopped.
+   */
   private final class EffectCall implements Running, Receiver.ResponseCallback {
     private final Listener listener;
     private boolean over;

@@ -221,7 +221,7 @@ public final class Scenario {
     node.crash();
   }
 
-  /** Arms a crash at the replica's n-th I/O call from now, counting from 1. */
+  /** Schedules a crash at the replica's n-th I/O call from now, counting from 1. */
   public void crashWithin(SimNode node, int effects) {
     node.crashWithin(effects);
   }

@@ -32,20 +32,20 @@ public final class TraceLog {
     all = capture ? new ArrayList<>() : null;
   }
 
-  /** Adds a number to the hash only. */
+  /** Mixes a number into the trace hash without adding a line. */
   public void mix(long value) {
     long x = (hash ^ value) * 0x9e3779b97f4a7c15L;
     hash = x ^ (x >>> 29);
   }
 
-  /** Adds a text to the hash only. */
+  /** Mixes a string into the trace hash without adding a line. */
   public void mix(String text) {
     mix(text.hashCode());
   }
 
   /**
-   * Adds a line. The hash covers the time, kind, endpoints and {@code digest}, but not {@code
-   * what}.
+   * Adds a line to the trace. The trace hash includes the time, kind, endpoints and {@code digest},
+   * but not the description.
    */
   public void add(
       long nanos, TraceKind kind, String at, @Nullable String peer, Object what, long digest) {

@@ -114,7 +114,7 @@ final class ColocatedClients {
     if (!write.isDone() && world.now() < untilNanos) {
       world.after(1_000_000, () -> readAfter(write, leader, key, untilNanos));
     } else if (!write.succeeded()) {
-      clients.remove(leader); // its session may be gone
+      clients.remove(leader); // The client's session may have expired.
     } else if (!stopped) {
       for (SimNode node : cluster.nodes()) {
         if (!node.id().equals(leader) && node.isLive()) {

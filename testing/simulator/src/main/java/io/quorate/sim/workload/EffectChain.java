@@ -26,7 +26,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
   private static final int STEP_BITS = 4;
   private static final int MILLIS_MAX = 30_000;
 
-  /** The first of the keys that only effect chains modify. Clients do not use them. */
+  /** The lowest key reserved for effect chains. Clients do not use these keys. */
   private static final int FIRST_KEY = 2_000;
 
   private static final int DEPTH_SHIFT = 48;

@@ -76,7 +76,7 @@ public final class KvClient {
       return operation.status == Status.REFUSED;
     }
 
-    /** Returns the value read, or the previous value for a put; 0 if absent or unknown. */
+    /** Returns the value read, or the previous value for a put, or 0 if absent or unknown. */
     public long value() {
       KvAnswer answer = operation.answer;
       return answer == null ? 0 : answer.value();

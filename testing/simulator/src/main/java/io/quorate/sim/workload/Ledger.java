@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Ledger implements SimKvStateMachine.ApplyListener {
   private static final Linearizability.Limits SEARCH =
-      new Linearizability.Limits(300_000, Duration.ofHours(1)); // bounded by steps, not time
+      new Linearizability.Limits(300_000, Duration.ofHours(1)); // Limit steps, not time.
 
   /** How far a replica's clock may fall behind over the longest staleness bound. */
   private static final long CLOCK_SLACK_NANOS = 5_000_001;
@@ -57,7 +57,10 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   private final Map<Long, AppliedOperation> effects = new HashMap<>();
   private final Map<Long, Long> indexOfOnce = new HashMap<>();
 
-  /** The first index of each command that may be applied more than once. */
+  /**
+   * The index at which each command was first applied, for commands that may be applied more than
+   * once.
+   */
   private final Map<Long, Long> firstIndexOfPlain = new HashMap<>();
 
   private final PublishedEvents events = new PublishedEvents();
@@ -337,7 +340,10 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     return undecided;
   }
 
-  /** Checks the reported outcome of a command against the log: when reported, and at the end. */
+  /**
+   * Checks a command's reported outcome against the log. This runs when the outcome is reported,
+   * and again at the end of the run.
+   */
   private void checkOutcome(Operation operation) {
     Long index = indexOfOnce.getOrDefault(operation.id, firstIndexOfPlain.get(operation.id));
     switch (operation.status) {

@@ -51,7 +51,10 @@ final class PublishedEvents {
     return later == null ? null : new Event(later.getKey(), 0, payloadOf(later.getValue(), 0));
   }
 
-  /** Returns why {@code seen} is not the first event at or after a position, or null if it is. */
+  /**
+   * Checks that {@code seen} is the first event at or after a position. Returns a description of
+   * the mismatch, or null if there is none.
+   */
   @Nullable String mismatch(long index, int ordinal, Event seen) {
     Event expected = firstFrom(index, ordinal);
     String got = "got event " + seen.index() + "." + seen.ordinal();

@@ -164,7 +164,7 @@ final class SimClient {
     session = null;
     if (ended != null && random.chance(0.7)) {
       ended.close();
-    } // otherwise the session is abandoned and must expire
+    } // Otherwise the session is abandoned and must expire.
   }
 
   private long nextId() {

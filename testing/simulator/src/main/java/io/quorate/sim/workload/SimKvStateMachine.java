@@ -22,8 +22,9 @@ import org.jspecify.annotations.Nullable;
  * A state machine of numbered registers. It also records every applied operation, so duplicates are
  * detected across snapshots and restarts.
  *
- * <p>From version 2 on, each upgrade changes a salt that is part of results, digest and snapshots.
- * A migration that is missed, repeated or run at another index therefore changes all three.
+ * <p>From version 2 on, each upgrade changes a salt value that is included in the results, the
+ * digest and the snapshots. A migration that is missed, repeated or run at another index therefore
+ * changes all three.
  */
 public final class SimKvStateMachine implements StateMachine {
 

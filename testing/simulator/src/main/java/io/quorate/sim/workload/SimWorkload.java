@@ -41,8 +41,8 @@ public interface SimWorkload extends ScriptedClient {
   int inFlight();
 
   /**
-   * Describes the healed group's outstanding work other than calls, or returns null if there is
-   * none.
+   * Describes work still pending after all faults are healed, excluding client calls. Returns null
+   * if there is none.
    */
   @Nullable String waiting();
 

@@ -29,7 +29,7 @@ final class StandbyClient {
           Duration.ofMillis(8),
           1);
 
-  /** Bounds the load on a slow group. */
+  /** The maximum number of in-flight calls, which prevents overloading a slow group. */
   private static final int IN_FLIGHT_MAX = 4;
 
   private final World world;

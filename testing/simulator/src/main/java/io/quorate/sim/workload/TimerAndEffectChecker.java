@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * timer fires, or an effect is attempted or settled, when it must not.
  */
 public final class TimerAndEffectChecker implements Receiver.Watcher {
-  /** Limits pending effects, so that they drain in bounded time at the end of the run. */
+  /**
+   * The maximum number of pending effects. It ensures that they complete in bounded time at the end
+   * of the run.
+   */
   private static final int WAITING_MAX = 8;
 
   /** An emitted effect, retained for the whole run. */
@@ -36,7 +39,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     int failures;
     boolean pending = true;
 
-    /** The epoch of the entry that settled the effect, once it is settled. */
+    /** The epoch of the entry that recorded the effect's outcome, if there is one yet. */
     long settledIn;
 
     TrackedEffect(Origin origin, Effect effect) {

@@ -45,7 +45,7 @@ public record WorkloadOptions(
     boolean errands,
     boolean advanced) {
 
-  /** Creates options that are not {@link #advanced}. */
+  /** Creates options with {@link #advanced} set to false. */
   public WorkloadOptions(
       int clients,
       long thinkMeanNanos,
@@ -114,7 +114,7 @@ public record WorkloadOptions(
         false);
   }
 
-  /** Three clients, each with one call at a time. */
+  /** A workload of three clients, each with at most one call in flight. */
   public static final WorkloadOptions CALM =
       new WorkloadOptions(
           3,

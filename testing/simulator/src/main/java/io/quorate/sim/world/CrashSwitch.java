@@ -2,14 +2,17 @@
 
 package io.quorate.sim.world;
 
-/** Crashes a replica at one of its I/O calls, so that only some outputs of a turn take effect. */
+/**
+ * Crashes a replica at a chosen I/O call, so that only some of the outputs of a loop iteration take
+ * effect.
+ */
 public final class CrashSwitch {
   private static final int OFF = -1;
 
   private int callsLeft = OFF;
   private boolean dead;
 
-  /** Arms a crash at the n-th call from now, counting from 1. */
+  /** Schedules a crash at the n-th I/O call from now, counting from 1. */
   public void arm(int calls) {
     if (!dead) {
       callsLeft = calls;

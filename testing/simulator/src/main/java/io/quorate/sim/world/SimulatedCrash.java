@@ -4,7 +4,7 @@ package io.quorate.sim.world;
 
 /**
  * Thrown to simulate a power failure at the current instruction. It is an {@code Error} so that the
- * code under test does not catch it. Earlier actions remain, and later ones never happen.
+ * code under test does not catch it. Actions before the crash take effect, and later ones do not.
  */
 public final class SimulatedCrash extends Error {
   private static final long serialVersionUID = 1L;

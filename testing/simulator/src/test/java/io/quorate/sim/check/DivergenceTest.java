@@ -149,7 +149,7 @@ final class DivergenceTest {
     assertThat(run(node -> count(node, StateVisibility.NOTHING, 1)).failure()).isNull();
   }
 
-  @Test // a new version may compute its digest differently
+  @Test // A new version may compute its digest differently.
   void digestsOfAnotherVersionAreNotCompared() {
     assertThat(run(node -> count(node, StateVisibility.DIGEST, 2)).failure()).isNull();
   }

@@ -63,7 +63,10 @@ final class LinearizabilityLoadTest {
     assertThat(verdict.text()).contains("never written");
   }
 
-  /** Appends that no read has observed can be in any order, so one read does not fix the order. */
+  /**
+   * Unobserved appends may have taken effect in any order, so a single read does not determine the
+   * linearization.
+   */
   @Test
   void detectsInvalidReadAmongFiftyAppendingClients() {
     for (long seed = 1; seed <= 3; seed++) {

@@ -40,7 +40,7 @@ class ForcedRecoveryDiskStateTest {
   private static final long NOW = 1_800_000_000;
   private static final long FLOOR = NOW * RecoveryNumbering.PER_SECOND;
 
-  /** Implements only the method that the first release had. */
+  /** A backend that implements only the method that existed in the first release. */
   private static final Backend BACKEND =
       new Backend() {
         @Override
@@ -125,7 +125,7 @@ class ForcedRecoveryDiskStateTest {
     assertThatThrownBy(this::plan).hasMessageContaining("is already the only member");
   }
 
-  @Test // the replica died after it had received the snapshot
+  @Test // The replica died after it had received the snapshot.
   void aSnapshotThatIsAheadOfTheLogReplacesIt() throws Backend.CannotRecover {
     append(CommandKind.PLAIN, 0, true);
     ChainHash hash = new ChainHash(1, 2);

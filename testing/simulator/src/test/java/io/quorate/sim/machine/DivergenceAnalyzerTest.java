@@ -79,7 +79,10 @@ final class DivergenceAnalyzerTest {
     }
   }
 
-  /** A jump of 9 turns 12 into 21, which must not be mistaken for a change in iteration order. */
+  /**
+   * A clock jump of 9 changes the value from 12 to 21. The swapped digits must not be mistaken for
+   * a change in iteration order.
+   */
   @ParameterizedTest
   @ValueSource(longs = {1, 9, 5_000})
   void diagnosesClockReadDespiteClockJump(long jump) {

@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The kit's contexts and snapshots pass versions on to the state machine. */
+/**
+ * Tests that the test kit's contexts and snapshots pass the correct versions to the state machine.
+ */
 final class VersionContextTest {
   private final List<String> calls = new ArrayList<>();
   private final StateMachine machine =
