@@ -11,9 +11,11 @@ import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 
 /** {@code quorate help}: unlike picocli's own help command, supports nested commands. */
-@Command(name = "help", description = "Shows the help of a command.", helpCommand = true)
+@Command(name = "help", description = "Shows help for a command.", helpCommand = true)
 final class HelpCommand extends Subcommand {
-  @Parameters(paramLabel = "<command>", description = "A command, such as status or admin add.")
+  @Parameters(
+      paramLabel = "<command>",
+      description = "The command to show help for, such as 'status' or 'admin add'.")
   private List<String> names = new ArrayList<>();
 
   @Override

@@ -29,7 +29,7 @@ import picocli.CommandLine.IVersionProvider;
     description = "Runs and manages replicated state machines on Raft, VSR, Paxos or S3.",
     footer = {
       "",
-      "--config <file> may come before or after a command that takes it.",
+      "The --config <file> option can be placed before or after the command name.",
       "Exit status: 0 success, 1 failure, 2 usage or configuration error.",
       "Try: quorate serve --config samples/conf/raft-1.conf --node n1"
     },

@@ -33,7 +33,7 @@ class UsageErrorsTest {
           serve --config x.conf --node n1 --set raft.pre-vote ¦ Value for option option '--set' (<key=value>) should be in KEY=VALUE format but was raft.pre-vote
           serve --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
           serve --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
-          recover --config x.conf --node n1 ¦ pass --lost-disk to confirm that this replica's data is permanently lost. If its latest files still exist, put them back instead
+          recover --config x.conf --node n1 ¦ pass --lost-disk to confirm that this replica's data is permanently lost. If its latest files still exist, restore them to the data directory instead
           recover --amnesia --config x.conf ¦ Missing required option: '--node=<name>'
           recover --amnesia --config nowhere.conf --node n/1 ¦ --node: node id "n/1" must be 1 to 64 letters, digits, '.', '-' or '_', and not begin with '.'
           recover --amnesia --config nowhere.conf --node n1 ¦ the configuration file nowhere.conf does not exist
@@ -62,7 +62,7 @@ class UsageErrorsTest {
           compare --price pom.xml ¦ invalid price file pom.xml: error in line 1. See docs/results.md for the format
           compare --sweep cores=1 ¦ --sweep must be clients=, replicas=, payload= or linger= followed by comma-separated values, such as clients=1,16,64; was "cores=1"
           compare --sweep clients=1,many ¦ --sweep clients needs positive integers, was "many"
-          compare --sweep replicas=1,3 ¦ --fault kill-leader needs --replicas 3 or more. Pass --fault none for a smaller group
+          compare --sweep replicas=1,3 ¦ --fault kill-leader requires at least 3 replicas. Increase --replicas, or pass --fault none
           compare --against no/such ¦ results file no/such does not exist
           compare --against pom.xml ¦ pom.xml is not valid JSON. Pass the results.json of a comparison
           compare --peers etcd ¦ unknown peer "etcd". Use one of: ratis, jraft, aeron
@@ -73,7 +73,7 @@ class UsageErrorsTest {
           compare --layout moon ¦ --layout must be local or process, was "moon"
           compare --durability hope ¦ --durability must be fsync or os, was "hope"
           compare --consistency bounded ¦ --consistency must be linearizable, lease, bounded:MILLIS (such as bounded:100) or local, was "bounded"
-          compare --fault pause-leader ¦ --fault pause-leader pauses a whole process. Pass --layout process
+          compare --fault pause-leader ¦ --fault pause-leader requires each replica to run in its own process. Pass --layout process
           compare --fault stall-disk ¦ --fault stall-disk does not apply to s3, which has no local log. Pass --backends raft,vsr,paxos, or use --fault s3-503
           compare --backends raft --peers aeron --fault stall-disk ¦ --fault stall-disk is not supported for aeron, whose disk access cannot be intercepted. Remove --peers
           compare --fault rain ¦ --fault must be kill-leader, pause-leader, stall-disk, partition-leader, s3-503 or none, was "rain"

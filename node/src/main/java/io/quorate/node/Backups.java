@@ -208,7 +208,7 @@ public final class Backups {
   static BackupManifest manifest(BackupStore store, String name) throws IOException {
     byte[] found = store.manifest(name);
     if (found == null) {
-      throw new IOException("there is no backup " + store.describe(name));
+      throw new IOException("backup not found: " + store.describe(name));
     }
     return BackupManifest.decode(store.describe(name), found);
   }

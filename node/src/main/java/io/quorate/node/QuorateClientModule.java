@@ -77,7 +77,10 @@ public final class QuorateClientModule extends PrivateModule {
   private void exposeTypedLog(Class<?> machine, Optional<? extends Codecs<?, ?, ?>> derived) {
     Optional<Key<?>> key = TypedLogs.key(keys, TypeLiteral.get(machine));
     if (key.isEmpty()) {
-      addError("%s leaves type arguments of TypedStateMachine open. Pass a subclass.", machine);
+      addError(
+          "%s does not specify concrete type arguments for TypedStateMachine. Pass a"
+              + " subclass that does.",
+          machine);
       return;
     }
     Codecs<?, ?, ?> codecs =

@@ -555,7 +555,9 @@ public final class QuorateNode implements AutoCloseable {
     stopping.replica().saveResults(saved::countDown);
     try {
       if (!saved.await(SAVE_RESULTS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
-        LOG.debug("the last results were not verified before the shutdown");
+        LOG.debug(
+            "shutting down before the latest command results were verified against other"
+                + " replicas");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

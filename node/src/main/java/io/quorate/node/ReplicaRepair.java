@@ -74,9 +74,9 @@ public final class ReplicaRepair {
     if (plugins.storage().filesOfReplica(directory).isEmpty()) {
       throw new StartException(
           directory
-              + " holds no replica. Run this on the machine of "
+              + " contains no replica data. Run this command on the machine that hosts "
               + config.node()
-              + ", with its data-dir");
+              + ", with that replica's data-dir");
     }
     try (StorageEngine.Opened files = open(plugins, config);
         QuorateClient client = QuorateClient.connect(config.groupConfig())) {
@@ -196,7 +196,7 @@ public final class ReplicaRepair {
   private IOException otherGroup(NodeId peer) {
     return new IOException(
         peer
-            + " belongs to another group than "
+            + " belongs to a different group than "
             + config.dataDirectory()
             + ". Correct quorate.members or quorate.data-dir");
   }

@@ -143,8 +143,9 @@ final class ScheduledBackupTask implements Lead.Duty {
     }
     if (others > othersReported) {
       LOG.warn(
-          "{} has {} backups of a group {} without this group's id {}. They are kept: delete them"
-              + " when they are no longer needed",
+          "{} contains {} backups of a group named {} that do not have this group's id"
+              + " {}. They will not be deleted automatically; delete them when they are no"
+              + " longer needed",
           schedule.settings().to(),
           others,
           group.group(),

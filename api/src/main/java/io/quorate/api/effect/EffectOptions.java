@@ -28,7 +28,7 @@ public record EffectOptions(
   public EffectOptions {
     if (atOnce < 1 || attempts < 1) {
       throw new IllegalArgumentException(
-          "atOnce and attempts must be at least 1, were " + atOnce + " and " + attempts);
+          "atOnce and attempts must both be at least 1, but got " + atOnce + " and " + attempts);
     }
     positive(timeout, "timeout");
     positive(firstPause, "firstPause");

@@ -108,11 +108,11 @@ final class PromiseInvariant implements ProtocolInvariant {
               + proposal.proposer()
               + " leads ballot "
               + proposal.ballot()
-              + " with the promises of "
+              + " with valid promises from "
               + kept
-              + ", and of "
+              + " and lost promises from "
               + broken
-              + ", which went back to a lower ballot");
+              + ", which reverted to a lower ballot");
     }
   }
 

@@ -113,7 +113,7 @@ public final class S3BackupStore implements BackupStore {
   public InputStream content(String name) throws IOException {
     byte[] object = calls.get(base + name + MANIFEST);
     if (object == null) {
-      throw new IOException("there is no backup " + describe(name));
+      throw new IOException("backup not found: " + describe(name));
     }
     String[] words = firstLine(object).split(" ", -1);
     try {

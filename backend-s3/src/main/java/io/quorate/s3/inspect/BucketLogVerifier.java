@@ -161,7 +161,7 @@ final class BucketLogVerifier {
       return false;
     }
     findings.damage(
-        "object %s is a seal, but the root expects entries up to slot %s of epoch %s"
+        "object %s is a seal, but the root manifest expects log entries up to slot %s of epoch %s"
             .formatted(key, segment.end() - 1, segment.epoch()));
     last = null;
     return true;
@@ -198,7 +198,7 @@ final class BucketLogVerifier {
     byte[] object = reader.get(key);
     if (object == null) {
       findings.damage(
-          "object %s is missing: it is the seal that ends epoch %s and must never be deleted"
+          "object %s is missing: this seal marks the end of epoch %s and must never be deleted"
               .formatted(key, sealed.epoch()));
       return;
     }
@@ -208,7 +208,9 @@ final class BucketLogVerifier {
         count(seal.timeNanos());
       } else {
         findings.damage(
-            "object " + key + " is an entry, but the root expects the seal that ends its epoch");
+            "object "
+                + key
+                + " is a log entry, but the root manifest expects the seal that ends its epoch");
       }
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
@@ -252,7 +254,7 @@ final class BucketLogVerifier {
         orphans,
         "orphans: objects written after their epoch's seal, which are not part of the log");
     findings.note(leftovers, "objects below the truncation watermark, waiting to be deleted");
-    findings.note(forgotten, "objects from epochs that are no longer in the root's history");
+    findings.note(forgotten, "objects from epochs that are no longer listed in the root manifest");
     findings.note(unrecognized, "unrecognized keys under " + keys.log());
     checkGap(afterEnd);
   }

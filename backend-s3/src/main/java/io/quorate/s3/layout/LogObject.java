@@ -110,7 +110,7 @@ public sealed interface LogObject {
       case SEAL -> seal(key, envelope, object);
       case ROOT, MANIFEST, PART, NODE ->
           throw new CorruptObjectException(
-              key, "expected an entry or a seal, found " + envelope.kind());
+              key, "expected a log entry or a seal object, found " + envelope.kind());
     };
   }
 

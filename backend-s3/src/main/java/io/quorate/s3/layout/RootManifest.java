@@ -100,9 +100,9 @@ public record RootManifest(
     }
     if (fault == null && snapshot == null && (truncateSlot != 1 || previousSnapshot != null)) {
       fault =
-          "watermark "
+          "the root manifest has a truncation watermark ("
               + truncateSlot
-              + " or a previous snapshot is set, but there is no current snapshot";
+              + ") or a previous snapshot, but no current snapshot";
     }
     if (fault != null) {
       throw new IllegalArgumentException("invalid root of group " + name + ": " + fault);
@@ -112,7 +112,7 @@ public record RootManifest(
   private static @Nullable String fault(
       long epoch, List<EpochSegment> segments, List<SealedEpoch> history) {
     if (segments.isEmpty() || history.size() > HISTORY_MAX) {
-      return "no segments or too much history: "
+      return "the segment list is empty or the epoch history is too long: "
           + segments.size()
           + " segments, "
           + history.size()

@@ -50,7 +50,7 @@ final class RootManifestCodec {
       throws CorruptObjectException {
     ObjectHeader envelope = ObjectHeader.of(key, object);
     if (envelope.kind() != ObjectHeader.ObjectType.ROOT) {
-      throw new CorruptObjectException(key, "expected a root, found " + envelope.kind());
+      throw new CorruptObjectException(key, "expected a root manifest, found " + envelope.kind());
     }
     var fields = ObjectHeader.fields(key, object);
     try {

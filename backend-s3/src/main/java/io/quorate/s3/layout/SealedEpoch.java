@@ -16,7 +16,7 @@ public record SealedEpoch(long epoch, long end, ChainHash hash) {
   public SealedEpoch {
     if (epoch < 1 || end < 1) {
       throw new IllegalArgumentException(
-          "epoch and end slot must be positive, were " + epoch + " and " + end);
+          "epoch and end slot must be positive, but got " + epoch + " and " + end);
     }
   }
 }

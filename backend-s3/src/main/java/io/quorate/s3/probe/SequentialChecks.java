@@ -112,7 +112,7 @@ final class SequentialChecks {
           "creating an existing object returned: " + ProbeClient.describe(again.get(i)));
       requireBytes(keys.get(i), first, "after a second create");
     }
-    return "a second create returns 412";
+    return "creating an existing object returns 412";
   }
 
   String compareAndSet() throws CheckFailedException, InconclusiveException {
@@ -164,7 +164,7 @@ final class SequentialChecks {
               .formatted(etag, ProbeClient.describe(written)));
       require(etags.add(etag), "different contents have the same ETag " + etag);
     }
-    return "%s contents have distinct ETags".formatted(KEY_COUNT);
+    return "%s different payloads have distinct ETags".formatted(KEY_COUNT);
   }
 
   String conditionalRead() throws CheckFailedException, InconclusiveException {

@@ -298,7 +298,7 @@ final class ObjectFormatTest {
     assertThatThrownBy(() -> RootManifest.decode("k", ORDERS, data))
         .hasMessageContaining("expected a root");
     assertThatThrownBy(() -> LogObject.decode("k", GROUP, 5, 12, root().bytes()))
-        .hasMessageContaining("expected an entry or a seal");
+        .hasMessageContaining("expected a log entry or a seal");
     byte[] part = SnapshotPart.bytes(GROUP, WRITER, place(), 2, new byte[3]);
     assertThatThrownBy(() -> SnapshotPart.decode("k", GROUP, place(), 3, part))
         .isInstanceOf(CorruptObjectException.class);

@@ -120,7 +120,7 @@ public record CompareOptions(
         replicas >= 3 || fault == Fault.NONE || fault == Fault.S3_503,
         "--fault "
             + fault.optionValue()
-            + " needs --replicas 3 or more. Pass --fault none for a smaller group");
+            + " requires at least 3 replicas. Increase --replicas, or pass --fault none");
     require(clients >= 1 && clients <= 4096, "--clients must be 1 to 4096, was " + clients);
     require(
         ratePerSecond >= 0 && ratePerSecond <= 10_000_000,
@@ -137,7 +137,7 @@ public record CompareOptions(
     boolean noPeers = Collections.disjoint(backends, ContenderRegistry.PEERS);
     require(
         noPeers || deployment.roundTrip().isZero(),
-        "--rtt cannot delay the links of other libraries. Remove --peers");
+        "--rtt is not supported for third-party libraries. Remove --peers");
     require(
         noPeers || customMachine == null,
         "--machine runs only on Quorate's backends. Remove --peers");
@@ -145,7 +145,9 @@ public record CompareOptions(
         customMachine == null || readPercent == 0 || !customMachine.queriesClass().isEmpty(),
         "--reads with --machine needs a query generator. Pass --queries CLASS");
     if (deployment.runningGroup() != null) {
-      require(fault == Fault.NONE, "--config never injects faults. Remove --fault");
+      require(
+          fault == Fault.NONE,
+          "faults cannot be injected into a running group (--config). Remove --fault");
       require(
           payloadBytes <= EXTERNAL_PAYLOAD_BYTES_MAX,
           "--payload must be at most 4 KiB with --config, was " + payloadBytes + " B");
@@ -206,7 +208,8 @@ public record CompareOptions(
     List<String> peers = contenders.stream().filter(ContenderRegistry.PEERS::contains).toList();
     require(
         fault != Fault.PAUSE_LEADER || mode.layout() == RunMode.Layout.PROCESS,
-        "--fault pause-leader pauses a whole process. Pass --layout process");
+        "--fault pause-leader requires each replica to run in its own process. Pass"
+            + " --layout process");
     require(
         fault != Fault.PARTITION_LEADER || peers.isEmpty(),
         "--fault partition-leader is not supported for "
@@ -226,7 +229,8 @@ public record CompareOptions(
             + " raft,vsr,paxos, or use --fault s3-503");
     require(
         fault != Fault.S3_503 || contenders.equals(List.of("s3")) && store.url() == null,
-        "--fault s3-503 needs --backends s3, no peers, and the embedded object store");
+        "--fault s3-503 requires --backends s3 and the embedded object store, and"
+            + " cannot be combined with --peers");
     require(
         peers.isEmpty() || mode.reads().equals("linearizable"),
         "--consistency "

@@ -133,7 +133,7 @@ final class ExternalGroup implements ContenderGroup {
 
   @Override
   public boolean statesAgree() {
-    throw new UnsupportedOperationException("cannot read the state of each external replica");
+    throw new UnsupportedOperationException("cannot read the replica states of an external group");
   }
 
   @Override

@@ -122,7 +122,9 @@ final class HistoryCheck {
       case ANSWERED -> history.ok(id, Long.toString(event.calls.value(event.call)), 0, event.nanos);
       case NOT_APPLIED -> history.fail(id, "not applied", event.nanos);
       case INDETERMINATE -> history.info(id, "indeterminate", event.nanos);
-      case OPEN -> throw new IllegalStateException("an open call has no end");
+      case OPEN ->
+          throw new IllegalStateException(
+              "cannot record the completion of a call that is still in progress");
     }
   }
 

@@ -83,7 +83,9 @@ public record ParameterSweep(String option, List<Point> points) {
     if (base.deployment().runningGroup() != null
         && (option.equals("replicas") || option.equals("linger"))) {
       throw new IllegalArgumentException(
-          "--sweep " + option + " cannot change a running group. Sweep clients or payload");
+          "--sweep "
+              + option
+              + " is not supported for a running group. Use --sweep clients or --sweep payload");
     }
     if (base.customMachine() != null && option.equals("payload")) {
       throw new IllegalArgumentException("--sweep payload cannot be combined with --machine");

@@ -104,7 +104,8 @@ public final class Benchmarks {
       }
       requireSuccess(monitor);
       if (results.isEmpty()) {
-        throw new RunnerException("there are no results; -i must be at least 1");
+        throw new RunnerException(
+            "no results were produced; the number of iterations (-i) must be at least 1");
       }
     } finally {
       try {

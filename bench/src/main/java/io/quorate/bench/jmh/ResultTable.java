@@ -108,8 +108,8 @@ final class ResultTable {
     List<String> variants = results.stream().map(ResultTable::variant).toList();
     if (variants.contains(SharedBenchmark.MEMORY)) {
       notes.add(
-          "memory: not durable; no network or disk. A snapshot every 16 MiB of log bounds the"
-              + " heap.");
+          "memory: no network or disk, so nothing is durable. A snapshot is taken after"
+              + " every 16 MiB of log to limit heap usage.");
     }
     if (variants.contains(SharedBenchmark.GRPC)) {
       notes.add(

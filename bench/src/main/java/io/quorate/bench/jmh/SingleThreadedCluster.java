@@ -56,7 +56,8 @@ final class SingleThreadedCluster {
     // If the log is in an object store, the leader has nothing to commit until the first command.
     boolean commits = !backend.needs().objects();
     for (int turn = 0; leader < 0 || commits && commitOf(leader) == 0; turn++) {
-      Check.that(turn < ELECTION_TURNS_MAX, "no leader after %s turns", turn);
+      Check.that(
+          turn < ELECTION_TURNS_MAX, "no leader was elected after %s event loop iterations", turn);
       tickNext();
     }
     elected = true;
@@ -95,7 +96,8 @@ final class SingleThreadedCluster {
     step(leader, new Event.Submitted(proposal));
     drain();
     long after = commitOf(leader);
-    Check.that(after == before + 1, "commit went from %s to %s", before, after);
+    Check.that(
+        after == before + 1, "the commit slot changed unexpectedly from %s to %s", before, after);
     return after;
   }
 

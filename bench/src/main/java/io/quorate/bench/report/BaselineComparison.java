@@ -82,8 +82,8 @@ record BaselineComparison(
     List<String> different = differences(baseline.root(), planned);
     if (!different.isEmpty()) {
       throw new IllegalArgumentException(
-          ("--against: %s was measured with other options (%s). Use the same options, or compare"
-                  + " the files with 'quorate report'")
+          ("--against: %s was measured with different options (%s). Use the same options,"
+                  + " or compare the files with 'quorate report'")
               .formatted(baseline.file(), String.join("; ", different)));
     }
     List<JsonNode> before = baseline.root().at("/options/backends").valueStream().toList();
@@ -107,7 +107,7 @@ record BaselineComparison(
       String was = before.getOrDefault(key, "not set");
       String is = after.getOrDefault(key, "not set");
       if (!was.equals(is)) {
-        different.add("%s was %s and is %s".formatted(key, was, is));
+        different.add("%s changed from %s to %s".formatted(key, was, is));
       }
     }
     return different;
@@ -224,8 +224,8 @@ record BaselineComparison(
             .distinct()
             .toList();
     return worse.isEmpty()
-        ? "No contender got worse."
-        : "%s of %s contenders got worse: %s."
+        ? "No contender regressed."
+        : "%s of %s contenders regressed: %s."
             .formatted(worse.size(), all.size(), ReportFormat.list(worse));
   }
 
@@ -246,7 +246,7 @@ record BaselineComparison(
 
   /** Explains which changes affect the exit status. */
   static String rule() {
-    return "Only these metrics can cause exit status 1: %s."
+    return "Only a regression in one of these metrics causes exit status 1: %s."
         .formatted(
             ReportFormat.list(
                 Metric.ALL.stream().filter(Metric::gatesRegression).map(Metric::title).toList()));

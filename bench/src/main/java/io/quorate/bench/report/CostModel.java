@@ -188,7 +188,8 @@ record CostModel(
   static List<String> assumptions(SweepRun run) {
     if (run.options().deployment().runningGroup() != null) {
       return List.of(
-          "The machines and disks of a running group are unknown, so they are not priced.");
+          "Machine and disk costs are not included, because the hardware of an external"
+              + " group is unknown.");
     }
     PriceList prices = run.measured().prices();
     List<String> sentences = new ArrayList<>();
@@ -224,8 +225,8 @@ record CostModel(
                   ? ("S3 sends one PUT per command up to its limit of %s per second, and batches"
                           + " commands beyond that.")
                       .formatted(putLimit(run))
-                  : ("The PUT limit is off, so r commands per second take r / (1 + r × %s) PUTs per"
-                          + " second.")
+                  : ("The PUT rate limit is disabled, so a load of r commands per second causes r /"
+                          + " (1 + r × %s) PUT requests per second.")
                       .formatted(plain(linger(run).toNanos() / 1e9)))
               + " An idle group sends one GET every "
               + S3Config.Timing.defaults().rootPollInterval().toSeconds()

@@ -201,7 +201,8 @@ final class HtmlReport {
           html,
           "load-latency",
           "Latency by load",
-          "Latency p99 and throughput at each point of the sweep. Lower right is better.");
+          "p99 latency and throughput for each value of the swept parameter. Points"
+              + " toward the lower right are better.");
       plot(
           html,
           "load-cost",
@@ -213,7 +214,8 @@ final class HtmlReport {
           html,
           "months",
           "Monthly cost by load",
-          "Estimated from list prices; see Costs. Lines of equal cost overlap.");
+          "Estimated from list prices; see the Costs section. Lines overlap where costs"
+              + " are equal.");
     }
     html.end();
     if (!swept) {

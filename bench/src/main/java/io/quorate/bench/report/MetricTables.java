@@ -105,7 +105,7 @@ final class MetricTables {
             "span",
             (root.at("/options/repeat").asInt() > 1
                     ? "Mean ± 95% confidence interval."
-                    : "One round, so the error is unknown.")
+                    : "Only one round was run, so the measurement error is unknown.")
                 + " ★ best, or tied for best",
             "class",
             "range")

@@ -26,7 +26,7 @@ final class Recommendation {
     String at = ReportFormat.atPoint(root, point);
     List<String> sentences = new ArrayList<>();
     if (rows.getFirst().get("runs").size() == 1) {
-      sentences.add("One round cannot show a winner. Pass --repeat 4.");
+      sentences.add("A single round is not enough to determine a winner. Pass --repeat 4.");
     } else {
       advise(sentences, "throughput" + at, new Ranking(rows, Metric.throughput(root)));
       advise(sentences, "low latency" + at, new Ranking(rows, Metric.steady(root, "p50Millis")));

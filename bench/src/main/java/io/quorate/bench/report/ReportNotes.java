@@ -100,7 +100,8 @@ final class ReportNotes {
     notes.addAll(setup(root));
     if (embeddedLatency(root).equals("standard")) {
       notes.add(
-          "The S3 model has a median PUT latency of 30 ms. Others report 100 ms for Amazon S3.");
+          "The simulated S3 latency has a median of 30 ms per PUT. Third-party"
+              + " measurements of Amazon S3 report 100 ms.");
     } else if (embeddedLatency(root).equals("express")) {
       notes.add("S3 Express One Zone stores data in a single availability zone.");
     }

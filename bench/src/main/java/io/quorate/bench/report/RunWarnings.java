@@ -69,7 +69,7 @@ final class RunWarnings {
     if (growth >= WarmUpTrend.PERCENT_MIN) {
       remarks.add(
           COLD
-              + ": +%s %% within the measured time%s; use a longer --warmup"
+              + ": throughput rose by %s %% during the measurement%s; use a longer --warmup"
                   .formatted(
                       ReportFormat.number(Math.round(growth)),
                       withoutFault(runs) ? "" : " before the fault"));

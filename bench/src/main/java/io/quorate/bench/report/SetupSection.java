@@ -24,7 +24,8 @@ final class SetupSection {
     html.leaf(
         "p",
         root.get("options").has("runningGroup")
-            ? "Only the load generator ran here. The replicas use their own configuration."
+            ? "Only the load generator ran on this machine. The replicas use their own"
+                + " configuration."
             : "Replicas use their default settings, except for those listed under Options. All"
                 + " replicas and the load generator share this machine.",
         "class",

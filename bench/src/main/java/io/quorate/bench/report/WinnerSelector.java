@@ -177,7 +177,7 @@ final class WinnerSelector {
     }
     if (!contenders.isEmpty()) {
       add(Goal.LOW_LOAD_COST, List.copyOf(contenders), String.join(" ", byBreakEven.values()))
-          .put("caution", "Estimated from list prices; see Costs.");
+          .put("caution", "Estimated from list prices; see the Costs section.");
     }
   }
 

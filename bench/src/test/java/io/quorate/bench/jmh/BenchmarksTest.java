@@ -88,7 +88,7 @@ final class BenchmarksTest {
             "grpc: write throughput, 256 callers (ops/s)",
             "grpc: write latency, 1 caller (us/op)",
             "grpc: linearizable read, 1 caller (us/op)",
-            "not durable",
+            "nothing is durable",
             "fsync")
         .containsPattern("\\(ops/s\\) +[0-9,.]+ ± [0-9,.]+\\R")
         .doesNotContain("# JMH version", "Warm-up", "failed");

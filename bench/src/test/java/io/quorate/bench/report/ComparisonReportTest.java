@@ -224,10 +224,10 @@ final class ComparisonReportTest {
                 + " 36,300 (-20.0 %, beyond noise).");
     assertThat(report.table())
         .containsPattern("raft: commands/s .*33,000 +26,400 +-20.0 % +WORSE")
-        .endsWith("1 of 3 contenders got worse: raft.\n");
+        .endsWith("1 of 3 contenders regressed: raft.\n");
     assertThat(report.page())
         .contains("class=\"banner\"")
-        .contains("<p>1 of 3 contenders got worse: raft.</p>")
+        .contains("<p>1 of 3 contenders regressed: raft.</p>")
         .contains("<td class=\"bad\">WORSE</td>")
         .contains("id=\"against\"");
   }
@@ -253,7 +253,7 @@ final class ComparisonReportTest {
     assertThat(report.exitCode()).isZero();
     assertThat(report.table())
         .containsPattern("raft: commands/s .* \\+100.0 % +better")
-        .endsWith("No contender got worse.\n");
+        .endsWith("No contender regressed.\n");
   }
 
   @Test
@@ -272,7 +272,7 @@ final class ComparisonReportTest {
 
       assertThat(report.exitCode()).as(key).isEqualTo(1);
       assertThat(report.problems()).as(key).hasSize(3).allMatch(each -> each.contains("is worse"));
-      assertThat(report.table()).contains(" WORSE\n").contains("can cause exit status 1");
+      assertThat(report.table()).contains(" WORSE\n").contains("causes exit status 1");
     }
   }
 
@@ -318,7 +318,7 @@ final class ComparisonReportTest {
     Path old = before(report(NONE, three(33_000, SampleRuns.GOOD), null));
 
     assertThatThrownBy(() -> check(ParameterSweep.none(SampleRuns.options(16, 1)), old))
-        .hasMessageContaining("other options (clients was 64 and is 16)");
+        .hasMessageContaining("different options (clients changed from 64 to 16)");
     assertThatThrownBy(() -> check(swept(), old)).hasMessageContaining("sweep was not set");
     check(ParameterSweep.none(SampleRuns.options(64, 3)), old);
   }
@@ -419,7 +419,7 @@ final class ComparisonReportTest {
     ComparisonReport report =
         report(ParameterSweep.none(SampleRuns.options(16, 1)), three(9_000, SampleRuns.GOOD), old);
     assertThat(report.exitCode()).isZero();
-    assertThat(report.summary()).contains("clients was 64 and is 16", "lower (informational)");
+    assertThat(report.summary()).contains("clients changed from 64 to 16", "lower (informational)");
   }
 
   @Test

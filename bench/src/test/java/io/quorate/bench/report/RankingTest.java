@@ -60,7 +60,9 @@ final class RankingTest {
   void singleRoundHasNoWinner() {
     add("raft", 30_000);
     add("vsr", 90_000);
-    assertThat(text()).contains("One round cannot show a winner").doesNotContain("choose");
+    assertThat(text())
+        .contains("A single round is not enough to determine a winner")
+        .doesNotContain("choose");
   }
 
   @Test

@@ -68,7 +68,8 @@ final class RunWarningsTest {
             SampleRuns.withoutFault("raft", 0, timeline(20, -1, 100, 120, 138)),
             SampleRuns.withoutFault("vsr", 0, timeline(20, -1, 100, 107, 114)));
 
-    String warning = "still warming up: +38 % within the measured time; use a longer --warmup";
+    String warning =
+        "still warming up: throughput rose by 38 % during the measurement; use a longer --warmup";
     assertThat(report.exitCode()).isZero();
     assertThat(report.table()).endsWith("raft: " + warning + ".\n");
     assertThat(report.page())
@@ -88,8 +89,8 @@ final class RunWarningsTest {
             report(SampleRuns.faulty("raft", timeline(10, 30 * INTERVAL, 100, 110, 120, 0)))
                 .table())
         .endsWith(
-            "raft: still warming up: +20 % within the measured time before the fault; use a longer"
-                + " --warmup.\n");
+            "raft: still warming up: throughput rose by 20 % during the measurement before the"
+                + " fault; use a longer --warmup.\n");
   }
 
   @Test
@@ -98,7 +99,8 @@ final class RunWarningsTest {
     SweepRun warm = SampleRuns.withoutFault("raft", 0, STEADY);
 
     assertThat(report(cold, warm, warm).table()).doesNotContain("warming up");
-    assertThat(report(cold, warm, cold).table()).contains("raft: still warming up: +100 %");
+    assertThat(report(cold, warm, cold).table())
+        .contains("raft: still warming up: throughput rose by 100 %");
   }
 
   @Test

@@ -39,9 +39,10 @@ import picocli.CommandLine.Option;
     description = "Collects diagnostics about a group into a zip file.",
     footer = {
       "",
-      "The file contains versions, the effective configuration without secrets, status, members,"
-          + " and the output of admin check and of admin inspect for local data directories. It"
-          + " contains no commands or user data. Add the replicas' log output yourself."
+      "The file contains versions, the effective configuration with secrets removed,"
+          + " replica status, membership, the output of 'admin check', and the output of"
+          + " 'admin inspect' for local data directories. It does not contain commands,"
+          + " user data or the replicas' log output."
     })
 final class BundleCommand extends Subcommand {
   private static final Pattern SECRET_KEY =

@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
     description = "Checks whether a running group is fast enough for its configured timeouts.",
     footer = {
       "",
-      "Checks each replica's disk, network and clock, and changes nothing. Run it under normal"
-          + " load.",
+      "Checks the disk, network and clock of each replica without modifying anything."
+          + " Run it while the group is under normal load.",
       "Exits with status 1 if any check fails."
     })
 final class CheckCommand extends Subcommand {

@@ -101,7 +101,7 @@ final class EffectCommands extends CommandGroup {
 
     @Parameters(
         paramLabel = "<effect>",
-        description = "The effect id, as shown by admin effects list.")
+        description = "The effect id, as shown by 'admin effects list'.")
     private String effect;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -163,7 +163,7 @@ final class EffectCommands extends CommandGroup {
     @Parameters(
         paramLabel = "<effect>",
         arity = "0..*",
-        description = "The effect ids, as shown by admin effects list.")
+        description = "The effect ids, as shown by 'admin effects list'.")
     private List<String> effects = new ArrayList<>();
 
     @Option(names = "--dead", description = "Select all dead letters.")
@@ -172,7 +172,7 @@ final class EffectCommands extends CommandGroup {
     @Option(
         names = "--type",
         paramLabel = "<type>",
-        description = "With --dead: select only this type.")
+        description = "With --dead, select only dead letters of this effect type.")
     private @Nullable String type;
 
     interface EffectOperation {

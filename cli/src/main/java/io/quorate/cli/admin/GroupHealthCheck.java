@@ -211,7 +211,8 @@ final class GroupHealthCheck {
       unknown(
           node,
           "clock",
-          "there is no leader to compare with, or a replica runs an earlier release");
+          "cannot compare clocks, because there is no leader or a replica runs an earlier"
+              + " release");
       return;
     }
     long skewMillis = ahead - leaderAhead;

@@ -28,9 +28,10 @@ import picocli.CommandLine.Parameters;
     footer = {
       "",
       "With <data-dir>, inspects the files of that replica.",
-      "With --config, inspects the root, log, seals and snapshots in the group's object store.",
+      "With --config, inspects the root manifest, log objects and snapshots in the"
+          + " group's object store.",
       "It also estimates the cost of the objects written in the last hour.",
-      "Changes nothing. Exits with status 1 if any data is damaged."
+      "This command is read-only. It exits with status 1 if any data is damaged."
     })
 final class InspectCommand extends Subcommand {
   @Parameters(
@@ -51,7 +52,9 @@ final class InspectCommand extends Subcommand {
   @Option(
       names = "--commands",
       paramLabel = "<from..to>",
-      description = "List the commands with these indexes instead, such as 4700..4711.")
+      description =
+          "List the logged commands in this index range, such as 4700..4711, instead of"
+              + " the summary.")
   private @Nullable String commands;
 
   @Override
@@ -97,8 +100,8 @@ final class InspectCommand extends Subcommand {
     if (log.matches() == 0) {
       throw CommandFailure.failed(
           log.lastIndex() == 0
-              ? "the log holds no commands"
-              : "no command is in this range; the log holds "
+              ? "the log contains no commands"
+              : "no commands found in this range; the log contains indexes "
                   + log.firstIndex()
                   + ".."
                   + log.lastIndex());

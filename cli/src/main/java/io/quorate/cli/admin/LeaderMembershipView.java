@@ -132,7 +132,7 @@ record LeaderMembershipView(
   String describeFaultTolerance() {
     List<String> names = tolerableFailures().stream().map(NodeId::value).toList();
     return names.isEmpty()
-        ? "the group cannot tolerate a voter failure now"
+        ? "the group cannot currently tolerate the failure of a voter"
         : "the group tolerates the failure of any one of: " + String.join(", ", names);
   }
 }

@@ -128,7 +128,8 @@ final class MemberCommands {
 
   @Command(
       name = "add",
-      description = "Adds a replica to the group. Start it with quorate serve --join.",
+      description =
+          "Adds a replica to the group. Start the new replica with 'quorate serve --join'.",
       footer = {
         "",
         "The replica first copies the data, and becomes a voter once it has caught up. The change"
@@ -142,7 +143,9 @@ final class MemberCommands {
 
     @Option(
         names = "--learner",
-        description = "Add a non-voting member, which serves bounded and local reads.")
+        description =
+            "Add the replica as a non-voting member, which can serve bounded-staleness and"
+                + " local reads.")
     private boolean learner;
 
     @Override
@@ -157,8 +160,8 @@ final class MemberCommands {
       description = "Replaces a running or failed replica with a new one.",
       footer = {
         "",
-        "The new replica first copies the data, then atomically replaces the old one as a voter."
-            + " Start it with quorate serve --join."
+        "The new replica first copies the data, then atomically replaces the old one as"
+            + " a voter. Start the new replica with 'quorate serve --join'."
       })
   static final class ReplaceMember extends MembershipChangeCommand {
     @Parameters(index = "0", paramLabel = "<node>", description = "The replica to replace.")
@@ -179,7 +182,7 @@ final class MemberCommands {
 
   @Command(
       name = "remove",
-      description = "Removes a replica from the group. Its process then exits.")
+      description = "Removes a replica from the group. The removed replica shuts down.")
   static final class RemoveMember extends MembershipChangeCommand {
     @Parameters(paramLabel = "<node>", description = "The replica to remove.")
     private String removed;

@@ -26,8 +26,8 @@ import picocli.CommandLine.Parameters;
     description = "Configures the replicas to skip a command that crashes the state machine.",
     footer = {
       "",
-      "Adds the id to state-machine.skip in the configuration file. Give that setting to all"
-          + " replicas, and restart them. See docs/upgrading.md."
+      "Adds the command id to state-machine.skip in the configuration file. Apply the"
+          + " same setting to all replicas, then restart them. See docs/upgrading.md."
     })
 final class SkipCommand extends Subcommand {
   @Parameters(
@@ -55,7 +55,10 @@ final class SkipCommand extends Subcommand {
     } else {
       showCommand(id, out);
       out.println(
-          "Command " + id.index() + " will never be applied, and its caller gets a failure.");
+          "Command "
+              + id.index()
+              + " will never be applied, and the client that submitted it will receive an"
+              + " error.");
       out.println("Skip it only if no replica has applied it. Otherwise the replicas diverge.");
       if (!yes) {
         ConfirmationPrompt.require("Type yes to continue: ", out);
@@ -63,7 +66,9 @@ final class SkipCommand extends Subcommand {
       add(skipped, id);
       out.println("Updated " + config + ".");
     }
-    out.println("Give this setting to all replicas, including future ones, and restart them:");
+    out.println(
+        "Add this setting to the configuration of every replica, including any added"
+            + " later, then restart the replicas:");
     out.println("  " + skipped.lineWith(id));
     return 0;
   }
@@ -79,7 +84,9 @@ final class SkipCommand extends Subcommand {
     if (match.isPresent()) {
       new CommandListing(out).accept(match.get());
     } else if (found.isEmpty()) {
-      out.println("The id was not checked: no log that can be read from here has this index.");
+      out.println(
+          "The command id could not be verified, because no log that is readable from"
+              + " this machine contains its index.");
       problems.forEach(problem -> out.println("  " + problem));
     } else {
       throw CommandFailure.usageError(
@@ -101,7 +108,8 @@ final class SkipCommand extends Subcommand {
               + config
               + ": "
               + reason
-              + ". Add this line at the end of the file of all replicas, and restart them: "
+              + ". Append this line to the configuration file of every replica, then restart"
+              + " the replicas: "
               + skipped.lineWith(id));
     }
   }

@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
     description = "Activates a new version of the state machine.",
     footer = {
       "",
-      "Needed with state-machine.upgrade = manual, or while a voter is down. It cannot be undone:"
-          + " code that is older than the active version stops. See docs/upgrading.md."
+      "Use this command if state-machine.upgrade = manual, or to upgrade while a"
+          + " voter is down. Activation cannot be undone: a replica stops if its code does"
+          + " not support the active version. See docs/upgrading.md."
     })
 final class UpgradeCommand extends Subcommand {
   @Mixin private GroupOptions group;

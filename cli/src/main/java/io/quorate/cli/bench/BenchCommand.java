@@ -16,8 +16,9 @@ import picocli.CommandLine.Unmatched;
     customSynopsis = "quorate bench [--all | FILTER...] [JMH options]",
     description = {
       "Compares the backends with JMH benchmarks.",
-      "Without a filter it runs the shared suite, which takes about three minutes. A filter is a"
-          + " regular expression for benchmark names."
+      "Without a filter, runs the benchmarks that all backends share, which takes"
+          + " about three minutes. A filter is a regular expression that matches benchmark"
+          + " names."
     },
     footer = {
       "",

@@ -45,9 +45,10 @@ import picocli.CommandLine.ParseResult;
     description = {
       "Compares throughput, latency, failover time and cost of the backends.",
       "",
-      "Each backend runs as a group of real replicas, with gRPC and fsync. The leader is killed in"
-          + " every round, and the history is checked. A failed check exits with status 1. The"
-          + " default run takes about two minutes."
+      "Each backend runs as a group of real replicas, with gRPC and fsync. The leader"
+          + " is killed in every round, and the history of client operations is checked for"
+          + " consistency. Exits with status 1 if a check fails. The default run takes"
+          + " about two minutes."
     },
     sortOptions = false,
     abbreviateSynopsis = true)
@@ -112,8 +113,8 @@ public final class CompareCommand extends Subcommand {
       names = "--config",
       paramLabel = "FILE",
       description =
-          "Measure the running key-value group with this configuration. Uses temporary keys and"
-              + " injects no faults.")
+          "Benchmark the running key-value group that this configuration file describes."
+              + " The benchmark uses temporary keys and does not inject faults.")
   private @Nullable Path config;
 
   @Option(
@@ -135,8 +136,9 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "callback",
       paramLabel = "MODE",
       description =
-          "How clients wait: callback (default executor), blocking (join() on virtual threads) or"
-              + " direct (ClientSettings.DIRECT). Default: ${DEFAULT-VALUE}.")
+          "How clients wait for responses: callback (on the default executor), blocking"
+              + " (join() on virtual threads) or direct (ClientSettings.DIRECT). Default:"
+              + " ${DEFAULT-VALUE}.")
   private String callers;
 
   @Option(
@@ -173,8 +175,9 @@ public final class CompareCommand extends Subcommand {
       names = "--fault",
       paramLabel = "NAME",
       description =
-          "kill-leader (default), none, or a fault that lasts up to 5 s: pause-leader, stall-disk,"
-              + " partition-leader or s3-503.")
+          "Fault to inject: kill-leader (default), pause-leader, stall-disk,"
+              + " partition-leader, s3-503 or none. Faults other than kill-leader last up to 5"
+              + " s.")
   private @Nullable String fault;
 
   @Option(
@@ -182,14 +185,17 @@ public final class CompareCommand extends Subcommand {
       defaultValue = "local",
       paramLabel = "MODE",
       description =
-          "local (default) runs all replicas in this JVM; process starts one JVM per replica.")
+          "Process layout: local (default) runs all replicas in this JVM, and process"
+              + " starts one JVM per replica.")
   private String layout;
 
   @Option(
       names = "--durability",
       defaultValue = "fsync",
       paramLabel = "MODE",
-      description = "fsync (default) survives a power failure; os survives only process crashes.")
+      description =
+          "Durability of log writes: fsync (default) survives a power failure, and os"
+              + " survives only a process crash.")
   private String durability;
 
   @Option(

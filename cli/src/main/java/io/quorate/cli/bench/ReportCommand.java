@@ -20,22 +20,23 @@ import picocli.CommandLine.Parameters;
     description = {
       "Shows or compares saved results of 'quorate compare'.",
       "",
-      "With two files, shows the changes from the first to the second. Exits with status 1 if a"
-          + " history check failed, or if results with the same options got worse."
+      "Given two files, shows the changes from the first to the second. Exits with"
+          + " status 1 if a history check failed, or if both runs used the same options and"
+          + " the second shows a regression."
     },
     sortOptions = false)
 public final class ReportCommand extends Subcommand {
   @Parameters(
       index = "0",
       paramLabel = "RESULTS",
-      description = "A results.json, or its directory.")
+      description = "A results.json file, or the directory that contains it.")
   private Path first;
 
   @Parameters(
       index = "1",
       arity = "0..1",
       paramLabel = "NEWER",
-      description = "Results to compare with the first.")
+      description = "A second results file to compare with the first.")
   private @Nullable Path second;
 
   @Option(

@@ -27,14 +27,14 @@ final class StateMachineOptions {
       names = "--queries",
       defaultValue = "",
       paramLabel = "CLASS",
-      description = "Query generator of the same type, for --reads.")
+      description = "Query generator for --reads: a Function<RandomGenerator, byte[]>.")
   private String queries;
 
   @Option(
       names = "--jars",
       defaultValue = "",
       paramLabel = "PATH",
-      description = "Class path of these classes: jars or directories.")
+      description = "Jars or directories that contain the state machine and generator classes.")
   private String jars;
 
   /** Returns the user's state machine, or null for the built-in one. */

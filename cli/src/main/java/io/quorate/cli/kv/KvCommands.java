@@ -124,7 +124,7 @@ public final class KvCommands extends CommandGroup {
     int run(ReplicatedLog log) {
       Optional<Item> item = KvClient.reading(log).get(key, reads.consistency()).join();
       if (item.isEmpty()) {
-        return fail("there is no key " + key, Json.object().put("key", key).putNull("value"));
+        return fail("key not found: " + key, Json.object().put("key", key).putNull("value"));
       }
       print(item.get().value(), json(item.get()));
       return 0;
@@ -172,10 +172,13 @@ public final class KvCommands extends CommandGroup {
           names = "--expect",
           required = true,
           paramLabel = "<value>",
-          description = "The value that the key must have.")
+          description = "The expected current value of the key.")
       private @Nullable String value;
 
-      @Option(names = "--absent", required = true, description = "The key must not exist.")
+      @Option(
+          names = "--absent",
+          required = true,
+          description = "Set the key only if it does not exist.")
       private boolean absent;
     }
 
@@ -315,8 +318,8 @@ public final class KvCommands extends CommandGroup {
           return fail(
               "changes after revision "
                   + seen
-                  + " are no longer retained, or a recovery truncated the history. Scan, then watch"
-                  + " again",
+                  + " are no longer retained, or a recovery truncated the history. Run 'kv scan' to"
+                  + " read the current state, then start a new watch",
               null);
         }
         changes.changes().forEach(this::print);
@@ -327,7 +330,8 @@ public final class KvCommands extends CommandGroup {
           return fail(
               "a recovery truncated the history, and changes up to revision "
                   + seen
-                  + " may have been undone; scan, then watch again",
+                  + " may have been undone. Run 'kv scan' to read the current state, then start a"
+                  + " new watch",
               null);
         }
       }

@@ -62,7 +62,7 @@ import picocli.CommandLine.Parameters;
           + " sent. Data that cannot be loaded unchanged is rejected with its line number.",
       "To resume, run the same command again. The group tracks the progress and applies each line"
           + " exactly once, in file order.",
-      "Running a completed load again starts from the beginning."
+      "If the previous load completed, running the command again loads all the data again."
     })
 final class LoadCommand extends Subcommand {
   private static final int OUTSTANDING_MAX = 1024;

@@ -22,8 +22,9 @@ import picocli.CommandLine.Option;
     description = "Backs up a running group to a file or a bucket.",
     footer = {
       "",
-      "The backup includes all previously acknowledged commands: state, sessions, timers and"
-          + " effects. It is taken from a follower if possible, and the group stays available.",
+      "The backup contains the state, sessions, timers and effects, and reflects"
+          + " every command that was acknowledged before it started. It is taken from a"
+          + " follower if possible, and the group stays available.",
       "The bucket's region, endpoint and credentials come from the backup.s3 section of --config,"
           + " or else from its s3 section."
     })
@@ -34,7 +35,8 @@ public final class BackupCommand extends Subcommand {
       names = "--to",
       required = true,
       paramLabel = "<backup>",
-      description = "A file or s3://bucket/prefix that does not exist yet.")
+      description =
+          "The backup destination: a file or s3://bucket/prefix. It must not already exist.")
   private String to;
 
   @Option(names = "--dry-run", description = "Print the plan without changing anything.")

@@ -30,14 +30,18 @@ import picocli.CommandLine.Option;
     description = "Recovers a replica that lost its disk, or a group that lost its majority.",
     footer = {
       "",
-      "--lost-disk: a replica with an empty disk has lost writes that it acknowledged, so its peers"
-          + " reject it. After this command, it starts in recovery mode. It is excluded from the"
-          + " quorum until enough healthy replicas have responded and it has copied their log."
-          + " Never recover more replicas than the group can afford to lose.",
-      "--force-members: after the permanent loss of a majority, makes one surviving replica the"
-          + " only member. Writes that only the other replicas had are lost. Choose the survivor"
-          + " with the longest log. A backup may be newer: see quorate admin restore.",
-      "Groups with backend = s3 need no recovery."
+      "Use --lost-disk if a replica has lost its data directory. Its peers reject"
+          + " such a replica, because it no longer has the writes that it acknowledged."
+          + " This command prepares the replica to start in recovery mode, in which it is"
+          + " excluded from the quorum until enough healthy replicas have responded and it"
+          + " has copied their log. Never recover more replicas than the number of failures"
+          + " that the group tolerates.",
+      "Use --force-members if a majority of the replicas is permanently lost. It"
+          + " makes one surviving replica the only member of the group. Writes that this"
+          + " replica did not receive are lost, so choose the survivor with the longest"
+          + " log. If a backup is more recent, use 'quorate admin restore' instead.",
+      "Groups with backend = s3 do not need recovery, because their state is stored"
+          + " in the bucket."
     })
 public final class RecoverCommand extends Subcommand {
   @Option(
@@ -58,7 +62,9 @@ public final class RecoverCommand extends Subcommand {
   @Option(
       names = "--force-members",
       paramLabel = "<name>",
-      description = "The surviving replica that becomes the only member. Run this on its machine.")
+      description =
+          "The surviving replica that becomes the only member. Run the command on that"
+              + " replica's machine.")
   private @Nullable String survivor;
 
   @Option(
@@ -75,7 +81,7 @@ public final class RecoverCommand extends Subcommand {
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Override a setting, as for serve; repeatable.")
+      description = "Override a configuration setting. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Override
@@ -104,10 +110,11 @@ public final class RecoverCommand extends Subcommand {
               + " log entries, the last written at "
               + written);
       messages.println(
-          "it would be the only member, instead of "
+          "this replica would become the only member (current members: "
               + last.members()
-              + ". Any acknowledged write that it did not receive is permanently lost");
-      messages.println("epochs and indexes would continue above " + last.continuesAbove());
+              + "). Any acknowledged write that it did not receive would be permanently lost");
+      messages.println(
+          "new epochs and command indexes would be greater than " + last.continuesAbove());
       ClockWarning.ifBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
         ConfirmationPrompt.require("Type yes to continue: ", messages);
@@ -131,12 +138,13 @@ public final class RecoverCommand extends Subcommand {
     messages.println(
         dryRun
             ? "nothing was changed"
-            : "start it with: "
+            : "next steps:\n"
+                + "  1. Start this replica with: "
                 + serve(self)
                 + "\n"
-                + "then add members: start each with quorate serve --join and an empty data"
-                + " directory, and run quorate admin add. The old directories of former members are"
-                + " refused");
+                + "  2. Start each new member with 'quorate serve --join' and an empty data"
+                + " directory. The data directories of former members cannot be reused.\n"
+                + "  3. Add each new member with 'quorate admin add'.");
     return 0;
   }
 
@@ -152,8 +160,8 @@ public final class RecoverCommand extends Subcommand {
   private int recoverDisk() {
     if (!lostDisk) {
       throw CommandFailure.usageError(
-          "pass --lost-disk to confirm that this replica's data is permanently lost. If its latest"
-              + " files still exist, put them back instead");
+          "pass --lost-disk to confirm that this replica's data is permanently lost. If"
+              + " its latest files still exist, restore them to the data directory instead");
     }
     String name = node;
     if (name == null) {
@@ -165,8 +173,8 @@ public final class RecoverCommand extends Subcommand {
     PrintWriter out = out();
     out.println(lost + " of group " + effective.group() + " is prepared in " + directory + ":");
     out.println(
-        "after it starts, it is excluded from the quorum until enough healthy replicas, including"
-            + " the leader, have responded and it has copied their log");
+        "after the replica starts, it is excluded from the quorum until enough healthy"
+            + " replicas, including the leader, have responded and it has copied their log");
     out.println("start it with: " + serve(lost));
     return 0;
   }

@@ -29,8 +29,9 @@ import picocli.CommandLine.Option;
     description = "Replaces the state of a stopped, diverged replica with that of a healthy peer.",
     footer = {
       "",
-      "Run it on the replica's machine. The replica keeps its log and its votes. If the command is"
-          + " interrupted, run it again. See docs/upgrading.md."
+      "Run this command on the replica's machine. The replica's log and election"
+          + " state are preserved. If the command is interrupted, run it again. See"
+          + " docs/upgrading.md."
     })
 public final class RepairCommand extends Subcommand {
   @Option(
@@ -50,13 +51,14 @@ public final class RepairCommand extends Subcommand {
   @Option(
       names = "--from",
       paramLabel = "<name>",
-      description = "The peer to copy; default: a healthy one, preferably a follower.")
+      description =
+          "The peer to copy the state from; default: any healthy peer, preferably a follower.")
   private @Nullable String from;
 
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Override a setting, as for serve; repeatable.")
+      description = "Override a configuration setting. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Override
@@ -64,7 +66,7 @@ public final class RepairCommand extends Subcommand {
     NodeId self = Arguments.nodeId("--node", node);
     Optional<NodeId> peer = Optional.ofNullable(from).map(name -> Arguments.nodeId("--from", name));
     if (peer.equals(Optional.of(self))) {
-      throw CommandFailure.usageError("--from must name another replica than --node");
+      throw CommandFailure.usageError("--from and --node must name different replicas");
     }
     ReplicaRepair.Result result =
         ReplicaRepair.run(QuorateConfig.load(config, self, overrides), peer, BackupProgress.NONE);

@@ -30,9 +30,10 @@ import picocli.CommandLine.Parameters;
     description = "Creates a new group from a backup. The new group can use any backend.",
     footer = {
       "",
-      "With raft, vsr and paxos, prepares the data directories of all members on this machine."
-          + " Repeat it on the other machines with the printed --restore number, then start the"
-          + " group. With s3, restores the group into the bucket.",
+      "With raft, vsr and paxos, this command prepares the data directories of the"
+          + " members on this machine and prints a restore number. Run it on each of the"
+          + " other machines, passing that number to --restore, and then start the group."
+          + " With s3, it restores the group into the bucket.",
       "Fails if the directory or prefix already contains a group."
     })
 public final class RestoreCommand extends Subcommand {
@@ -55,13 +56,14 @@ public final class RestoreCommand extends Subcommand {
   @Option(
       names = "--restore",
       paramLabel = "<number>",
-      description = "The restore number that was printed for the first member.")
+      description =
+          "The restore number that this command printed when it prepared the first member.")
   private @Nullable Long restore;
 
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Override a setting, as for serve; repeatable.")
+      description = "Override a configuration setting. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(names = "--dry-run", description = "Print the plan without changing anything.")
@@ -117,7 +119,10 @@ public final class RestoreCommand extends Subcommand {
                     + " prepared in "
                     + folder));
     out.println(
-        "epochs continue above " + plan.epoch() + ", and command indexes above " + plan.index());
+        "new epochs will be greater than "
+            + plan.epoch()
+            + ", and new command indexes greater than "
+            + plan.index());
     List<NodeId> elsewhere = plan.elsewhere();
     if (!elsewhere.isEmpty()) {
       out.println("before you start any replica, prepare the other members on their machines:");

@@ -69,8 +69,9 @@ public final class S3Commands extends CommandGroup {
         paramLabel = "<profile>",
         defaultValue = "NONE",
         description =
-            "Delay of each request: none, standard or express (default: none). The last two are"
-                + " Quorate's own models of S3; a real bucket may be slower.")
+            "Latency added to each request: none, standard or express (default: none). The"
+                + " last two approximate S3 Standard and S3 Express One Zone; a real bucket may"
+                + " be slower.")
     private LatencyModel latency;
 
     @Option(

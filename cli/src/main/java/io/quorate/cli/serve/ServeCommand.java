@@ -71,14 +71,16 @@ public final class ServeCommand extends Subcommand {
       fallbackValue = "",
       paramLabel = "<host:port>",
       description =
-          "Join a running group and listen on this address; default: the configured address. Unless"
-              + " backend = s3, waits for quorate admin add or replace.")
+          "Join a running group and listen on this address; default: the configured"
+              + " address. Unless backend = s3, the replica waits until it is added with"
+              + " 'quorate admin add' or 'quorate admin replace'.")
   private @Nullable String join;
 
   @Option(
       names = "--set",
       paramLabel = "<key=value>",
-      description = "Override a setting, such as raft.pre-vote=false; repeatable.")
+      description =
+          "Override a configuration setting, such as raft.pre-vote=false. Can be repeated.")
   private Map<String, String> overrides = new LinkedHashMap<>();
 
   @Option(

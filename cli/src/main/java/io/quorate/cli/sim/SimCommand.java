@@ -80,15 +80,15 @@ public final class SimCommand extends Subcommand {
       paramLabel = "<name>",
       defaultValue = "raft",
       description =
-          "The protocol, or all to run each with the same workload and faults; default"
-              + " ${DEFAULT-VALUE}.")
+          "The backend to simulate, or 'all' to run every backend with the same workload"
+              + " and faults; default ${DEFAULT-VALUE}.")
   private String backend;
 
   @Option(
       names = "--seed",
       paramLabel = "<n|a..b>",
       converter = SeedRange.Converter.class,
-      description = "A seed, or a range with one simulation per seed; default 1.")
+      description = "A random seed, or a range of seeds to run one simulation for each; default 1.")
   private @Nullable SeedRange givenSeeds;
 
   @Option(
@@ -102,8 +102,9 @@ public final class SimCommand extends Subcommand {
       paramLabel = "<names>",
       completionCandidates = FaultFamilyNames.class,
       description =
-          "swarm (default; a random selection), none, or a comma-separated list of fault families."
-              + " Some apply only to certain backends: ${COMPLETION-CANDIDATES}.")
+          "Faults to inject: swarm (a random selection, the default), none, or a"
+              + " comma-separated list of fault families. Some families apply only to certain"
+              + " backends. Available: ${COMPLETION-CANDIDATES}.")
   private @Nullable String givenFaults;
 
   @Option(
@@ -117,7 +118,8 @@ public final class SimCommand extends Subcommand {
       names = "--without",
       paramLabel = "<rule|list>",
       description =
-          "Disable a protocol rule to see why it is needed. Pass list to print all rules.")
+          "Disable one of the protocol's safety rules to demonstrate the failure that it"
+              + " prevents. Pass 'list' to print the available rules.")
   private @Nullable String without;
 
   @Option(
@@ -209,7 +211,7 @@ public final class SimCommand extends Subcommand {
       throw CommandFailure.usageError("--jobs: must be from 1 to " + JOBS_MAX + ", was " + jobs);
     }
     if (givenTime != null && givenTime.isZero()) {
-      throw CommandFailure.usageError("--time: must be more than 0");
+      throw CommandFailure.usageError("--time: must be positive");
     }
     if (scenario != null && givenFaults != null) {
       throw CommandFailure.usageError("--faults cannot be combined with --scenario");

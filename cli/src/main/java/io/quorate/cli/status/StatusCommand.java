@@ -39,8 +39,8 @@ import picocli.CommandLine.Option;
       "",
       "LAG counts the log entries that the leader has committed and the replica has not"
           + " applied.",
-      "VERSION is the highest version that the replica's state machine supports, and ACTIVE the"
-          + " version that it runs.",
+      "VERSION is the highest version that the replica's state machine supports."
+          + " ACTIVE is the version that is currently in effect.",
       "Object store requests are counted during --sample-time. The cost assumes one hour of the"
           + " same load at Amazon's prices.",
       "Exits with status 1 if no leader is reachable."
@@ -61,8 +61,8 @@ public final class StatusCommand extends Subcommand {
       paramLabel = "<time>",
       defaultValue = "1s",
       description =
-          "How long to measure the object store load, if any. 0s uses each replica's uptime;"
-              + " default ${DEFAULT-VALUE}.")
+          "How long to sample object store requests, if the backend uses an object store."
+              + " Pass 0s to average over each replica's uptime; default ${DEFAULT-VALUE}.")
   private Duration sampleTime;
 
   @Override

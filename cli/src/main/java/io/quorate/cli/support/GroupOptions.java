@@ -42,7 +42,8 @@ public final class GroupOptions {
       names = "--timeout",
       paramLabel = "<time>",
       defaultValue = "10s",
-      description = "How long to wait and retry; default ${DEFAULT-VALUE}.")
+      description =
+          "Maximum time to wait for a response, including retries; default ${DEFAULT-VALUE}.")
   private Duration timeout = Duration.ofSeconds(10);
 
   @Option(
@@ -66,7 +67,9 @@ public final class GroupOptions {
         names = "--connect",
         paramLabel = "<host:port,...>",
         required = true,
-        description = "Comma-separated replica addresses. The other members are discovered.")
+        description =
+            "Comma-separated addresses of one or more replicas. The remaining members are"
+                + " discovered automatically.")
     private @Nullable String connect;
   }
 

@@ -37,7 +37,7 @@ class CommandListingTest {
         .hasLineCount(3)
         .containsPattern(id.index() + " +command +[0-9]+ +1 +4 +" + id + " +pay\\\\x0a");
     assertThat(CommandResult.of("admin", "inspect", log, "--commands", "900..999").err())
-        .contains("the log holds 1..");
+        .contains("the log contains indexes 1..");
     for (String bad : List.of("5..4", "x", "1...3", "99999999999999999999")) {
       assertThat(CommandResult.of("admin", "inspect", log, "--commands", bad).code()).isEqualTo(2);
     }

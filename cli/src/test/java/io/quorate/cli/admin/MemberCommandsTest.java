@@ -101,7 +101,7 @@ class MemberCommandsTest {
               "n2 ",
               "n4 ",
               "membership last changed at log entry",
-              "the group cannot tolerate a voter failure now")
+              "the group cannot currently tolerate the failure of a voter")
           .doesNotContain("n1 ");
       assertThat(admin(group, "add", "n2=127.0.0.1:1").err()).contains("n2 is already a member");
     }
@@ -140,7 +140,8 @@ class MemberCommandsTest {
       assertThat(tried.err()).contains("nothing was changed");
       CommandResult recovered = CommandResult.of(recover);
       assertThat(recovered.code()).as(recovered.err()).isZero();
-      assertThat(recovered.out()).contains("instead of n1, n2, n3", "is permanently lost");
+      assertThat(recovered.out())
+          .contains("current members: n1, n2, n3", "would be permanently lost");
 
       List.of(N1, N2, N3).forEach(group::start);
       try (KvClient store = KvClient.open(node(group, N1).log()).join()) {

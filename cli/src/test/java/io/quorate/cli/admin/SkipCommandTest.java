@@ -41,8 +41,8 @@ class SkipCommandTest {
     assertThat(file).hasContent(before);
 
     CommandResult first = skip(replica, id);
-    assertThat(first.out()).as(first.err()).contains("poison", "all replicas", "restart");
-    assertThat(skip(replica, "999-0000000a").out()).contains("was not checked");
+    assertThat(first.out()).as(first.err()).contains("poison", "every replica", "restart");
+    assertThat(skip(replica, "999-0000000a").out()).contains("could not be verified");
     assertThat(skip(replica, id).out()).contains("already skips");
     assertThat(Files.readString(file))
         .contains("# A comment.", "upgrade = manual")

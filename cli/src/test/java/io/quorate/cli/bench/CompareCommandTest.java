@@ -278,7 +278,7 @@ public final class CompareCommandTest {
     assertThat(run("report --output", html, saved)).as(output).isZero();
     assertThat(output).containsPattern("history check +passed");
     assertThat(run("report --output", html, saved, saved.resolve("results.json"))).isZero();
-    assertThat(html).content(StandardCharsets.UTF_8).contains("No contender got worse.");
+    assertThat(html).content(StandardCharsets.UTF_8).contains("No contender regressed.");
     // The warm-up, duration and S3 latency come from the baseline. Status 1 means a slower result.
     assertThat(
             run(
@@ -288,7 +288,7 @@ public final class CompareCommandTest {
                 directory))
         .as(output)
         .isIn(0, 1);
-    assertThat(output).contains("got worse");
+    assertThat(output).contains("regressed");
   }
 
   @ParameterizedTest

@@ -85,7 +85,7 @@ class GroupCommandsTest {
     assertThat(put.out()).contains(item.get("revision").asText());
     assertThat(run("kv", "delete", "greeting").out()).startsWith("deleted");
     assertThat(run("kv", "delete", "greeting").out()).isEqualTo("key not found\n");
-    assertThat(run("kv", "get", "greeting").err()).isEqualTo("quorate: there is no key greeting\n");
+    assertThat(run("kv", "get", "greeting").err()).isEqualTo("quorate: key not found: greeting\n");
     assertThat(run("kv", "get", "greeting").code()).isEqualTo(1);
   }
 
@@ -94,7 +94,7 @@ class GroupCommandsTest {
   void servesAllConsistencyLevels(String consistency) {
     CommandResult run = run("kv", "get", "nobody", "--consistency", consistency);
 
-    assertThat(run.err()).isEqualTo("quorate: there is no key nobody\n");
+    assertThat(run.err()).isEqualTo("quorate: key not found: nobody\n");
   }
 
   @Test

@@ -111,7 +111,7 @@ class BackupCommandsTest {
   @Test
   void reportsInvalidBackups() throws IOException {
     CommandResult missing = run("verify", tempDir.resolve("none").toString());
-    assertThat(missing.err()).contains("there is no backup " + tempDir.resolve("none"));
+    assertThat(missing.err()).contains("backup not found: " + tempDir.resolve("none"));
     assertThat(missing.code()).isEqualTo(1);
 
     Path other = Files.writeString(tempDir.resolve("other"), "something else");

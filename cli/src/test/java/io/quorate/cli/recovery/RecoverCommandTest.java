@@ -60,7 +60,7 @@ class RecoverCommandTest {
       textBlock =
 """
           raft ¦ 2 ¦ form a majority, which is impossible in a group of 2
-          s3 ¦ 3 ¦ backend = s3 needs no recovery: the state is in the bucket
+          s3 ¦ 3 ¦ backend = s3 does not need recovery, because the state is stored in the bucket
           paxos ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1
           vsr ¦ 1 ¦ requires 1 other healthy replicas, but a group of 1 has 0
           vsr ¦ 2 ¦ requires 2 other healthy replicas, but a group of 2 has 1

@@ -202,7 +202,7 @@ class RepairCommandTest {
     try (EmbeddedCluster other = new EmbeddedCluster(folder, "raft {}")) {
       other.nodes().values().forEach(node -> put(node, "key"));
       String data = "data-dir=" + first.resolve("data");
-      assertThat(repair(other, n1, "--set", data).err()).contains("belongs to another group");
+      assertThat(repair(other, n1, "--set", data).err()).contains("belongs to a different group");
       assertThat(repair(other, n1, "--set", data, "--from", "n9").err())
           .contains("n9 is not a healthy peer");
     }
@@ -214,11 +214,11 @@ class RepairCommandTest {
     String config = new SingleReplicaFixture(folder, "raft").config();
     CommandResult missing = CommandResult.of("admin", "repair", "--config", config, "--node", "n1");
     assertThat(missing.code()).isEqualTo(2);
-    assertThat(missing.err()).contains("holds no replica");
+    assertThat(missing.err()).contains("contains no replica data");
     assertThat(folder.resolve("data")).doesNotExist();
     assertThat(
             CommandResult.of("admin", "repair", "--config", config, "--node", "n1", "--from", "n1")
                 .err())
-        .contains("--from must name another replica");
+        .contains("must name different replicas");
   }
 }

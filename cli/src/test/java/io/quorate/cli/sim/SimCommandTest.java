@@ -269,7 +269,7 @@ class SimCommandTest {
             + " raft",
         "--seed 5..1               | Invalid value for option '--seed': \"5..1\" must be a seed",
         "--seed x                  | Invalid value for option '--seed': \"x\" must be a seed",
-        "--time 0s                 | --time: must be more than 0",
+        "--time 0s                 | --time: must be positive",
         "--time 5                  | Invalid value for option '--time': has no unit",
         "--time -5s                | Invalid value for option '--time': cannot be negative",
         "--faults rain             | --faults: fault family \"rain\" is unknown; use swarm, none",

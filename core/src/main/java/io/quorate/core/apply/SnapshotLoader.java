@@ -78,15 +78,15 @@ final class SnapshotLoader {
       throw new SnapshotFailedException(
           "snapshotVersion() is "
               + format
-              + ", above version(): no replica could read the snapshot");
+              + ", which is greater than version(), so no replica could read the snapshot");
     }
     if (!autoUpgrade && format > active) {
       throw SnapshotFailedException.postponed(
-          "snapshots are postponed, because one of version "
+          "snapshots are postponed, because a snapshot of version "
               + format
               + " would prevent a rollback to the active version "
               + active
-              + ". Run quorate admin upgrade, or override snapshotVersion()");
+              + ". Run 'quorate admin upgrade', or override snapshotVersion()");
     }
     return format;
   }

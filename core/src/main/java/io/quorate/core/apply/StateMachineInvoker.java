@@ -189,11 +189,12 @@ final class StateMachineInvoker {
       int unused = machine.requiredVersion(command.payload().clone());
     } catch (Exception | Error e) {
       throw new FatalApplyException(
-          "this code cannot decode "
+          "the state machine cannot decode "
               + command.describe(command.type())
               + ", which the leader accepted: "
               + textOf(e)
-              + ". Start this replica with the code that knows the command",
+              + ". Start this replica with a version of the application that supports the"
+              + " command",
           null);
     }
   }

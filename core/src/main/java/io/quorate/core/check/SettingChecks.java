@@ -82,7 +82,7 @@ public record SettingChecks(String section) {
     require(
         heartbeat.multipliedBy(3).compareTo(min) <= 0,
         "heartbeat-interval",
-        "must be at most a third of the lower election-timeout");
+        "must be at most a third of the minimum election-timeout");
   }
 
   private static String millis(Duration duration) {

@@ -53,7 +53,8 @@ final class ClientErrors {
   /** Returns the error for a rejected command that can still be resubmitted with its ticket. */
   static ConsensusException withTicket(Refusal refusal) {
     return new Indeterminate(
-        "the command may still be applied through its ticket: " + refusal.text());
+        "the command may still be applied if it is resubmitted with its retry ticket: "
+            + refusal.text());
   }
 
   /** Returns the error for a command whose outcome can no longer be determined. */

@@ -195,7 +195,7 @@ final class ClientSession implements Session {
     OpenSession opened = opening;
     if (opened == null) {
       throw new UnsupportedOperationException(
-          "a resumed session does not support tickets. Open a new session");
+          "a resumed session does not support retry tickets. Open a new session");
     }
     long now = clock.now().monotonicNanos();
     SessionCall call = new SessionCall(command, options, now + client.timeoutNanos());

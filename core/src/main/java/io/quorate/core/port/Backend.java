@@ -118,7 +118,10 @@ public interface Backend {
    */
   default Alone alone(NodeId self, DurableState found) throws CannotRecover {
     throw new CannotRecover(
-        "backend = " + name() + " needs no majority of replicas. Start any replica instead");
+        "backend = "
+            + name()
+            + " does not need forced recovery, because it does not depend on a majority of"
+            + " replicas. Start any replica instead");
   }
 
   /**

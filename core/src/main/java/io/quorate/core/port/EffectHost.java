@@ -19,7 +19,7 @@ public interface EffectHost {
 
         @Override
         public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
-          throw new IllegalStateException("there is no handler for " + type);
+          throw new IllegalStateException("no handler is registered for " + type);
         }
       };
 

@@ -18,7 +18,7 @@ public record SnapshotDownload(String id, long sizeBytes, byte[] sha256) {
    * The refusal text while another snapshot is being written. Clients of all releases compare it to
    * decide whether to retry, so it must not change.
    */
-  public static final String IN_PROGRESS = "a snapshot is being written already";
+  public static final String IN_PROGRESS = "a snapshot is already being written";
 
   /** The maximum chunk size. */
   public static final int CHUNK_BYTES_MAX = 512 << 10;

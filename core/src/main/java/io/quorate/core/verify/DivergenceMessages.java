@@ -15,9 +15,9 @@ public final class DivergenceMessages {
         + verdict.difference().describe()
         + " differs from that on "
         + verdict.majority().stream().map(NodeId::value).collect(Collectors.joining(" and "))
-        + ". If its code is new, start the previous code again, and make the change depend on"
-        + " context.version(). Otherwise remove the cause and restart it, or run quorate admin"
-        + " repair. See docs/upgrading.md";
+        + ". If you deployed new application code, roll it back, and make the new"
+        + " behavior conditional on context.version(). Otherwise, fix the cause and"
+        + " restart the replica, or run quorate admin repair. See docs/upgrading.md";
   }
 
   /**
@@ -30,7 +30,7 @@ public final class DivergenceMessages {
         + " differs from that on "
         + verdict.peer()
         + ", and no majority agrees with either replica. "
-        + (answered ? "This replica answered the command. " : "")
+        + (answered ? "This replica returned its result to the client. " : "")
         + "Start the missing voters, or see 'No majority agrees' in docs/upgrading.md";
   }
 
@@ -39,11 +39,12 @@ public final class DivergenceMessages {
    * results.
    */
   public static String ofReplay(Divergence difference) {
-    return "this code changes commands that were already answered: "
+    return "replaying the log produced different results: "
         + difference.describe()
-        + " differs from the first run. No data was changed, so you can start the previous code"
-        + " again. To change a rule or a result, raise StateMachine.version() and keep the old"
-        + " behavior while context.version() is lower. If the code is unchanged, see"
-        + " 'A replica has diverged' in docs/upgrading.md";
+        + " differs from the first run. No data was changed, so you can roll back to the"
+        + " previous application code. To change application logic, increase"
+        + " StateMachine.version() and keep the old behavior while context.version() is"
+        + " lower. If the code is unchanged, see 'A replica has diverged' in"
+        + " docs/upgrading.md";
   }
 }

@@ -51,7 +51,7 @@ public record UpgradeRequest(int version, boolean force, boolean dryRun) {
   public static UpgradeRequest decode(byte[] bytes) {
     if (bytes.length != BYTES) {
       throw new IllegalArgumentException(
-          "an upgrade request has " + bytes.length + " bytes, not " + BYTES);
+          "upgrade request has " + bytes.length + " bytes, expected " + BYTES);
     }
     return new UpgradeRequest(
         Bytes.getInt(bytes, 0), bytes[Integer.BYTES] == 1, bytes[Integer.BYTES + 1] == 1);

@@ -201,7 +201,7 @@ final class ApplierVersionTest {
 
     assertThatThrownBy(() -> applier(1).apply(entry, null))
         .isInstanceOf(FatalApplyException.class)
-        .hasMessageContaining("this code cannot decode command 1");
+        .hasMessageContaining("the state machine cannot decode command 1");
   }
 
   @Test

@@ -121,7 +121,7 @@ class LogClientTest {
     assertThat(answer.join().result()).isEqualTo(bytes("A"));
     assertThatThrownBy(() -> session.submitRepeatable(bytes("b"), ticket -> {}))
         .isInstanceOf(UnsupportedOperationException.class)
-        .hasMessageContaining("does not support tickets");
+        .hasMessageContaining("does not support retry tickets");
   }
 
   @Test

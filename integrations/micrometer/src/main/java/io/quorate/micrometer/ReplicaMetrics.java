@@ -237,12 +237,12 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       gauge(
           "quorate.active.version",
           null,
-          "Version that is active at the applied index",
+          "State machine version that is active at the last applied index",
           report -> counter(report, ReplicaReport.ACTIVE_VERSION));
       gauge(
           "quorate.verified.index",
           null,
-          "Index up to which a majority has the same results",
+          "Highest command index up to which a majority of replicas produced the same results",
           report -> counter(report, ReplicaReport.VERIFIED_INDEX));
     }
 
@@ -327,7 +327,8 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
             name + ".within",
             Tags.of("le", bound(i)),
             null,
-            "Cumulative histogram bucket: observations of at most le seconds",
+            "Cumulative number of observations at or below the bucket's upper bound (the le"
+                + " tag, in seconds)",
             sample -> durations.apply(sample.metrics()).countWithin(bound));
       }
     }

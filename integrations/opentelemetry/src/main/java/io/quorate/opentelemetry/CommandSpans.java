@@ -60,7 +60,7 @@ public final class CommandSpans implements CommandTracer {
   public CommandSpans(OpenTelemetry telemetry, double ratio) {
     if (!(ratio >= 0 && ratio <= 1)) {
       throw new IllegalArgumentException(
-          "the ratio of commands to trace must be from 0 to 1, was " + ratio);
+          "the trace sampling ratio must be between 0 and 1, was " + ratio);
     }
     this.tracer = telemetry.getTracer("io.quorate");
     this.samplingThreshold = (long) (ratio * Long.MAX_VALUE);

@@ -336,7 +336,7 @@ final class CommandSpansTest {
   void rejectsInvalidRatio() {
     assertThatThrownBy(() -> new CommandSpans(telemetry, 5))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the ratio of commands to trace must be from 0 to 1, was 5.0");
+        .hasMessage("the trace sampling ratio must be between 0 and 1, was 5.0");
     assertThatThrownBy(() -> new CommandSpans(telemetry, Double.NaN))
         .isInstanceOf(IllegalArgumentException.class);
   }

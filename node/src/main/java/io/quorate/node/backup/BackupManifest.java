@@ -146,9 +146,9 @@ public record BackupManifest(
           backup,
           "it has format "
               + facts.get(FIRST)
-              + ", and this release reads "
+              + ", but this release reads format "
               + FORMAT
-              + ": use a newer release");
+              + "; use a newer release");
     }
     try {
       return of(facts);

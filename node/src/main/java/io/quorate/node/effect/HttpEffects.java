@@ -111,7 +111,8 @@ public final class HttpEffects implements EffectHandler {
         throw new IllegalArgumentException(
             "status "
                 + status
-                + " cannot mean both done and refused: call refusedOn without it, then doneOn");
+                + " cannot mean both done and refused. Call refusedOn() without this status"
+                + " before passing it to doneOn()");
       }
     }
   }
@@ -166,7 +167,9 @@ public final class HttpEffects implements EffectHandler {
     for (int status : statuses) {
       if (status < 300 || status > 599) {
         throw new IllegalArgumentException(
-            "a status must be from 300 to 599, was " + status + "; 2xx always means done");
+            "the HTTP status must be from 300 to 599, was "
+                + status
+                + "; 2xx is always treated as success");
       }
       set.add(status);
     }

@@ -33,7 +33,7 @@ final class OrderAudit {
     reported.forEach((id, state) -> {
       Order order = orders.get(id);
       if (order == null) {
-        violations.add(id + " was " + state + " and is lost");
+        violations.add(id + " was reported as " + state + " but is missing from the final state");
       } else if (state == State.ACCEPTED && order.state() == State.EXPIRED) {
         violations.add(id + " expired although it was accepted");
       }

@@ -37,7 +37,7 @@ class OrderAuditTest {
     assertThat(faults(State.EXPIRED)).containsExactly("o1 expired although it was accepted");
     assertThat(faults(State.ACCEPTED)).containsExactly("o1 is still ACCEPTED");
     assertThat(OrderAudit.violations(Map.of("o1", State.RESERVED), Map.of(), List.of()))
-        .containsExactly("o1 was RESERVED and is lost");
+        .containsExactly("o1 was reported as RESERVED but is missing from the final state");
     assertThat(OrderAudit.violations(Map.of(), Map.of(), List.of(CHARGED))).hasSize(1);
   }
 }

@@ -294,7 +294,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private void deliver(RecordBatch responses) {
     int unmatched = table.answer(responses);
     if (unmatched > 0 && !closing) {
-      log.debug("{} responses from {} match no call", unmatched, endpoint);
+      log.debug("{} responses from {} do not match any pending call", unmatched, endpoint);
     }
   }
 

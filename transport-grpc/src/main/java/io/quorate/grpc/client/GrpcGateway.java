@@ -255,7 +255,7 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       case AdminCommand.ChangeMembers wanted ->
           offer(RecordBatch.RecordType.ADMIN, 3, 0, wanted.request().encode(), sink, tag, true);
       case AdminCommand.Leave leave ->
-          throw new IllegalArgumentException("Leave can only be sent to a local replica");
+          throw new IllegalArgumentException("a Leave request can only be sent to a local replica");
       case AdminCommand.TakeSnapshot snapshot ->
           offer(RecordBatch.RecordType.ADMIN, 2, 0, NOTHING, sink, tag, true);
     }

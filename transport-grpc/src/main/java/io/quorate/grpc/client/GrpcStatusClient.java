@@ -118,7 +118,7 @@ public final class GrpcStatusClient {
 
   private static ConnectionFailedException timeoutFailure(Endpoint endpoint) {
     return new ConnectionFailedException(
-        Kind.UNREACHABLE, "no answer from " + endpoint + " in time");
+        Kind.UNREACHABLE, "timed out waiting for a response from " + endpoint);
   }
 
   private <Q, R, T> void ask(
@@ -173,7 +173,7 @@ public final class GrpcStatusClient {
   private ConnectionFailedException failure(Endpoint endpoint, Throwable cause) {
     if (!(cause instanceof StatusRuntimeException refused)) {
       return new ConnectionFailedException(
-          Kind.UNREACHABLE, "no answer from " + endpoint + ": " + cause);
+          Kind.UNREACHABLE, "no response from " + endpoint + ": " + cause);
     }
     Refusal written = RefusalCodec.fromTrailers(refused.getStatus(), refused.getTrailers());
     if (written != null) {

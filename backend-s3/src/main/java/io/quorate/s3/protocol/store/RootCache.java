@@ -62,7 +62,7 @@ public final class RootCache {
   public RootManifest known() {
     RootManifest present = root;
     if (present == null) {
-      throw new IllegalStateException("the root has not been read yet");
+      throw new IllegalStateException("the root manifest has not been read yet");
     }
     return present;
   }

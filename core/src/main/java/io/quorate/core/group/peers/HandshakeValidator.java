@@ -118,8 +118,8 @@ record HandshakeValidator(
       return self
           + " and "
           + peer
-          + " continue from different runs of quorate recover --force-members. Stop the one that"
-          + " is from the earlier run, and have it join with an empty data directory";
+          + " were recovered by different runs of quorate recover --force-members. Stop the"
+          + " replica from the earlier run, and rejoin it with an empty data directory";
     }
     return (line == 0 ? self : peer)
         + " has data from before quorate recover --force-members. Move its data "

@@ -31,12 +31,15 @@ public final class ResultFile {
       byte[] bytes = file == null ? null : file.read();
       ResultRecord record = bytes == null ? null : ResultRecord.decode(bytes);
       if (bytes != null && record == null) {
-        LOG.warn("the file 'results' is damaged; this replay is compared with other replicas only");
+        LOG.warn(
+            "the 'results' file is damaged, so the results of replayed commands are"
+                + " verified only against other replicas");
       }
       return record;
     } catch (StorageFault e) {
       LOG.warn(
-          "cannot read the saved results; the replay is compared with other replicas " + "only: {}",
+          "cannot read the saved command results, so replayed commands are verified only"
+              + " against other replicas: {}",
           e.getMessage());
       return null;
     }
@@ -50,7 +53,9 @@ public final class ResultFile {
       warned = false;
     } catch (StorageFault e) {
       if (!warned) {
-        LOG.warn("the latest results could not be saved for the next start: {}", e.getMessage());
+        LOG.warn(
+            "failed to save the latest command results for verification after a restart: {}",
+            e.getMessage());
       }
       warned = true;
     }

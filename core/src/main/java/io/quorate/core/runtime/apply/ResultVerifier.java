@@ -334,7 +334,7 @@ public final class ResultVerifier implements Actor {
     } else if (!wasDisputed) {
       suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
     } else if (nowNanos >= suspendNanos && suspension == null) {
-      LOG.error("this replica refuses clients: {}", dispute);
+      LOG.error("this replica is rejecting client requests: {}", dispute);
       suspension = dispute;
       onChange.run();
     }

@@ -45,7 +45,11 @@ final class RoleChangeQueue {
       try {
         listener.accept(next);
       } catch (Throwable e) { // Even an Error in user code fails only this call.
-        LOG.warn("a listener failed on the change to {} in epoch {}", next.role(), next.epoch(), e);
+        LOG.warn(
+            "a role change listener failed on the transition to {} in epoch {}",
+            next.role(),
+            next.epoch(),
+            e);
       }
     }
   }

@@ -38,7 +38,7 @@ public final class VirtualThreadEffectHost implements EffectHost {
   public Running begin(String type, byte[] payload, Attempt attempt, Listener listener) {
     Registration registered = handlers.get(type);
     if (registered == null) {
-      throw new IllegalArgumentException("there is no handler for effects of type " + type);
+      throw new IllegalArgumentException("no handler is registered for effects of type " + type);
     }
     return new Call(type, registered.handler(), payload, attempt, listener).start();
   }
@@ -106,7 +106,7 @@ public final class VirtualThreadEffectHost implements EffectHost {
       }
       if (permanent || attempt.last()) {
         LOG.warn(
-            "effect {} of type {} is a dead letter after attempt {}: {}",
+            "effect {} of type {} became a dead letter after attempt {}: {}",
             attempt.key(),
             type,
             attempt.number(),

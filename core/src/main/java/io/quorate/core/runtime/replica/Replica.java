@@ -320,7 +320,10 @@ public final class Replica implements AutoCloseable {
                 limits.commandBytesMax());
 
     if (!parts.applyOptions().skipped().isEmpty()) {
-      LOG.warn("state-machine.skip skips these commands: {}", parts.applyOptions().skipped());
+      LOG.warn(
+          "the following commands will be skipped because they are listed in"
+              + " state-machine.skip: {}",
+          parts.applyOptions().skipped());
     }
     loop.restore(durable, parts.clock().now());
     storage.members().begin(loop::status);
@@ -487,7 +490,7 @@ public final class Replica implements AutoCloseable {
         watchdog.stallReason() == null ? parts.applyOptions().applyTimeout() : Duration.ZERO;
     while (!applyHandle.close(timeout)) {
       if (call != 0 && call == applier.running()) {
-        LOG.warn("closing although the state machine has not returned");
+        LOG.warn("closing the replica while a call to the state machine is still running");
         return false;
       }
       call = applier.running();

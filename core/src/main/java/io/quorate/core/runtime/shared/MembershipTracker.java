@@ -112,6 +112,7 @@ public final class MembershipTracker {
         : Refusal.of(
             RefusalCode.UNSUPPORTED,
             older.getFirst()
-                + " runs a release that cannot change members. Upgrade all replicas first");
+                + " runs a release that does not support membership changes. Upgrade all replicas"
+                + " first");
   }
 }

@@ -136,7 +136,7 @@ public final class DamagedLogStories {
     long lostEnd = old.disk().lastSlot();
     assertThat(old.disk().undoLastTruncation()).isTrue();
     assertThat(old.disk().lastSlot() > lostEnd)
-        .as("the revived log is longer")
+        .as("the restarted replica has the longer log")
         .isEqualTo(uncommitted > committed);
     assertThat(old.disk().hashAt(slot)).isEqualTo(neverCommitted);
     return old;

@@ -133,7 +133,10 @@ public interface DivergenceContract {
     first.expectHaltWithoutRestart();
     group.deploy(first, Variant.CHANGED_RULE);
     assertThat(group.awaitHalt(first))
-        .contains("already answered", "command " + index, "context.version()");
+        .contains(
+            "replaying the log produced different results",
+            "command " + index,
+            "context.version()");
     group.add(1);
     group.deploy(first, Variant.VERSION_1);
     group.awaitHealthy(9);
@@ -184,8 +187,8 @@ public interface DivergenceContract {
     group.run(Duration.ofSeconds(3));
     assertThat(read).isNotCompleted();
     assertThat(List.of(correct, broken)).allMatch(SimNode::isLive);
-    assertThat(reportOf(correct).health()).contains("This replica answered");
-    assertThat(reportOf(broken).health()).doesNotContain("This replica answered");
+    assertThat(reportOf(correct).health()).contains("This replica returned its result");
+    assertThat(reportOf(broken).health()).doesNotContain("This replica returned its result");
     absent.start();
     assertThat(group.awaitHalt(broken)).contains("diverged");
     group.until("the correct replica resumes", () -> !isSuspended(correct));

@@ -27,7 +27,8 @@ public final class FreePorts {
 
   /** Returns a port that is free at this moment, and that this JVM has not returned before. */
   public static int one() {
-    IOException failure = new IOException("all ports tried were returned before");
+    IOException failure =
+        new IOException("could not find a port that this JVM has not already allocated");
     for (int attempt = 0; attempt < 100; attempt++) {
       int port = ThreadLocalRandom.current().nextInt(20_000, 32_000);
       if (!RETURNED.add(port)) {

@@ -78,12 +78,12 @@ public final class LostConnectionStories {
     s.until(
         () -> replies.values().stream().anyMatch(RecordingReplySink::hasReply),
         timeout,
-        "one command has a response");
+        "one command has received a response");
     boolean early = followers.stream().allMatch(LostConnectionStories::hasNoLeader);
     s.until(
         () -> replies.values().stream().allMatch(RecordingReplySink::hasReply),
         timeout,
-        "both commands have a response");
+        "both commands have received a response");
     SimNode leader = s.untilAnotherLeads(timeout, old);
     replies.forEach((node, answer) -> {
       if (node == leader) {

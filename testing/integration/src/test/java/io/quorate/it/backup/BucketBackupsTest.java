@@ -57,7 +57,7 @@ class BucketBackupsTest {
         assertThat(Thread.interrupted()).isTrue();
         assertThat(keys(bucket, "of/")).isEmpty();
         assertThatThrownBy(() -> backups.describe(BACKUP_URI))
-            .hasMessage("there is no backup " + BACKUP_URI);
+            .hasMessage("backup not found: " + BACKUP_URI);
         backups.take(client, BACKUP_URI, BackupProgress.NONE);
         assertThatThrownBy(() -> backups.take(client, BACKUP_URI, BackupProgress.NONE))
             .hasMessageStartingWith(BACKUP_URI + " already exists");

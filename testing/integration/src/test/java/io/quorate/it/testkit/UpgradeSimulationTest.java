@@ -120,7 +120,7 @@ final class UpgradeSimulationTest {
       }
     }
     assertThat(report(BuggyUpgrade::new))
-        .contains(DivergenceCause.CHANGED_RULE.text(), "the answer to the query total");
+        .contains(DivergenceCause.CHANGED_RULE.text(), "the result of the query total");
   }
 
   @Test

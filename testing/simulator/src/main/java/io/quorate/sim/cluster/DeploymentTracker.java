@@ -89,17 +89,16 @@ public final class DeploymentTracker {
     if (given > code || given != expected || state != expected) {
       world.fail(
           node
-              + " applies command "
+              + " applied command "
               + index
-              + " under version "
+              + " with context version "
               + given
-              + " with code of version "
+              + ", code version "
               + code
-              + " and state of version "
+              + " and state version "
               + state
-              + ", while version "
-              + expected
-              + " is active");
+              + ", but the active version is "
+              + expected);
     }
   }
 

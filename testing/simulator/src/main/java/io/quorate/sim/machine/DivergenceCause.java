@@ -41,21 +41,21 @@ public enum DivergenceCause {
    * machine cannot apply it.
    */
   NEW_COMMAND(
-      "the old code cannot decode or apply a new command; return the new version for it"
-          + " from requiredVersion() or requiredVersionTyped()"),
+      "the old code cannot decode or apply a new command; make requiredVersion() or"
+          + " requiredVersionTyped() return the new version for that command"),
   /** The new state machine cannot decode a command from the old version. */
   OLD_COMMAND(
-      "the new code cannot decode an old command, which stays in the log; keep its type"
-          + " and its encoding"),
+      "the new code cannot decode an old command that may still be in the log; keep"
+          + " the command's type and encoding unchanged"),
   /** The two versions behave differently while the old one is active. */
   CHANGED_RULE(
-      "the new code changes a rule or a result while the old version is active; keep the"
-          + " old behavior until context.version() is the new version, and declare new commands in"
-          + " requiredVersion()"),
+      "the new code behaves differently while the old version is active; keep the old"
+          + " behavior until context.version() is the new version, and declare new commands"
+          + " in requiredVersion()"),
   /** The new state machine cannot read a snapshot written by the old one. */
   OLD_SNAPSHOT(
-      "the new code cannot read a snapshot of the old code; make restore() read the format"
-          + " that its version parameter names"),
+      "the new code cannot read a snapshot of the old code; make restore() select the"
+          + " format based on its version parameter"),
   /** The old state machine cannot read a snapshot written by the new one. */
   NEW_SNAPSHOT(
       "the old code cannot read a snapshot of the new code, which prevents a rollback;"

@@ -51,7 +51,7 @@ public final class TestContext implements ApplyContext {
   /** Sets the active version, which is 1 at first, without migrating a state machine. */
   public TestContext version(int active) {
     if (active < 1) {
-      throw new IllegalArgumentException("a version must be at least 1, not " + active);
+      throw new IllegalArgumentException("version must be at least 1, was " + active);
     }
     version = active;
     return this;

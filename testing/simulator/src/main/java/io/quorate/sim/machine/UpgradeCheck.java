@@ -154,7 +154,7 @@ final class UpgradeCheck {
       if (!Arrays.equals(ofOld, ofNew)) {
         return new StateMachineDefect(
             DivergenceCause.CHANGED_RULE,
-            "the answer to the query "
+            "the result of the query "
                 + log.formatters().query().apply(question.query())
                 + " differs after command "
                 + question.index());

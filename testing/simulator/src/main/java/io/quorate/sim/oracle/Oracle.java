@@ -404,7 +404,12 @@ public final class Oracle {
   public void onState(NodeId node, long index, long digest) {
     if (index > committedIndex) {
       world.fail(
-          node + " applies command " + index + ", but only " + committedIndex + " are committed");
+          node
+              + " applies command "
+              + index
+              + ", but only "
+              + committedIndex
+              + " commands are committed");
     }
     Long known = digests.putIfAbsent(index, digest);
     if (known != null && known != digest) {

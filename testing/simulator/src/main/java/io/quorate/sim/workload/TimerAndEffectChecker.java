@@ -122,7 +122,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     String name = "e" + command.chain().name();
     Request.Schedule timer = timers.get(name);
     if (timer == null || timer.command().id() != command.id()) {
-      world.fail("timer " + name + " fires, but was cancelled, replaced or fired before");
+      world.fail("timer " + name + " fired after it had already been cancelled, replaced or fired");
       return;
     }
     if (timeNanos < timer.dueNanos()) {
@@ -158,7 +158,11 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     long before = cluster.oracle().lastSlotBefore(attempt.epoch());
     ReplicaReport report = cluster.node(from).report();
     if (report == null || report.appliedSlot() < before) {
-      world.fail(what + " without having applied slot " + before + ", committed before it led");
+      world.fail(
+          what
+              + " without having applied slot "
+              + before
+              + ", which was committed before it became leader");
     }
     if (!tracked.pending && tracked.settledIn <= attempt.epoch()) {
       world.fail(what + ", but epoch " + tracked.settledIn + " already settled it");

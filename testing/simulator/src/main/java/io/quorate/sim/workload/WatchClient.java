@@ -61,7 +61,7 @@ final class WatchClient {
     Event next = events.firstFrom(index, ordinal);
     return next == null || next.index() > targetIndex
         ? null
-        : "the watch never gets event " + next.index() + "." + next.ordinal();
+        : "the watch never received event " + next.index() + "." + next.ordinal();
   }
 
   private void poll() {
