@@ -3,6 +3,7 @@
 package io.quorate.s3.folder;
 
 import io.quorate.core.log.Checksums;
+import io.quorate.node.files.OperatingSystem;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -225,6 +226,9 @@ public final class ObjectFiles {
 
   /** Syncs a file or a directory. */
   public static void sync(Path path) throws IOException {
+    if (!OperatingSystem.canSyncDirectories() && Files.isDirectory(path)) {
+      return;
+    }
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       force(channel);
     }
@@ -240,8 +244,7 @@ public final class ObjectFiles {
 
   /** Returns true if the exception indicates a full disk or an exceeded quota. */
   public static boolean isFull(Exception e) {
-    String reason = reason(e);
-    return reason.contains("No space left") || reason.contains("quota exceeded");
+    return OperatingSystem.isDiskFull(reason(e));
   }
 
   /** Returns the exception's message, or its class name if it has none. */

@@ -2,6 +2,7 @@
 
 package io.quorate.node.backup;
 
+import io.quorate.node.files.OperatingSystem;
 import io.quorate.node.plugin.BackupStore;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -11,13 +12,11 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -115,13 +114,7 @@ public final class FileBackups implements BackupStore {
     if (parent != null && !Files.isDirectory(directory)) {
       createDurably(parent);
       Files.createDirectories(directory);
-      sync(parent);
-    }
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
+      OperatingSystem.syncDirectory(parent);
     }
   }
 
@@ -249,7 +242,7 @@ public final class FileBackups implements BackupStore {
         out.getFD().sync();
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-        sync(backupDirectory.toAbsolutePath());
+        OperatingSystem.syncDirectory(backupDirectory.toAbsolutePath());
         // Other temporary files for this backup are now obsolete.
         deleteParts(String.valueOf(file.getFileName()));
       } catch (IOException e) {

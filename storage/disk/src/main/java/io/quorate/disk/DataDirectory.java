@@ -7,6 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.disk.files.DiskSpace;
 import io.quorate.disk.files.DurableFiles;
+import io.quorate.node.files.OperatingSystem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileLock;
@@ -370,7 +371,7 @@ public final class DataDirectory implements AutoCloseable {
     } else if (cause instanceof FileSystemException && notADirectory(path) != null) {
       reason = notADirectory(path) + " is a file";
       remedy = "choose another data directory";
-    } else if (reason.contains("No space left") || reason.contains("quota exceeded")) {
+    } else if (OperatingSystem.isDiskFull(reason)) {
       reason = "the disk is full";
       remedy = "free some space";
     } else if (reason.contains("Read-only file system")) {

@@ -2,6 +2,7 @@
 
 package io.quorate.disk.files;
 
+import io.quorate.node.files.OperatingSystem;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -61,7 +62,6 @@ public final class DiskSpace {
 
   /** Returns true if an operation failed because the disk is full or a quota is exceeded. */
   public static boolean isFull(IOException e) {
-    String message = String.valueOf(e.getMessage());
-    return message.contains("No space left") || message.contains("quota exceeded");
+    return OperatingSystem.isDiskFull(String.valueOf(e.getMessage()));
   }
 }

@@ -2,13 +2,12 @@
 
 package io.quorate.disk.files;
 
+import io.quorate.node.files.OperatingSystem;
 import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -74,9 +73,7 @@ public final class DurableFiles {
 
   /** Makes a directory's entries durable. */
   public static void syncDirectory(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
+    OperatingSystem.syncDirectory(directory);
   }
 
   private static Path directoryOf(Path file) {

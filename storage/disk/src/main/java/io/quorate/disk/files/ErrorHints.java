@@ -2,6 +2,7 @@
 
 package io.quorate.disk.files;
 
+import io.quorate.node.files.OperatingSystem;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +39,7 @@ public final class ErrorHints {
 
   /** Returns the fix for an operating system error message, or null if it is not recognized. */
   public static @Nullable String ofText(String message) {
-    if (message.contains("No space left") || message.contains("File too large")) {
+    if (OperatingSystem.isDiskFull(message) || message.contains("File too large")) {
       return SPACE;
     }
     if (message.contains("Permission denied")) {
