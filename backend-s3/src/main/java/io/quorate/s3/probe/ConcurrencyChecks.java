@@ -14,12 +14,18 @@ import io.quorate.s3.probe.ProbeClient.CheckFailedException;
 import io.quorate.s3.probe.ProbeClient.InconclusiveException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /**
  * Checks that the store behaves correctly when several requests access one key concurrently. Only
  * definite results count as violations, because a writer with an unknown outcome may or may not
  * have won.
+ *
+ * <p>Rounds run one after another, in batches with one key per round. The objects of a batch are
+ * read together, which saves round trips.
  */
 final class ConcurrencyChecks {
   /**
@@ -62,6 +68,10 @@ final class ConcurrencyChecks {
           && (rounds < ROUNDS_MIN || spentNanos < options.raceTime().toNanos());
     }
 
+    int nextBatchSize() {
+      return Math.min(OBJECTS, options.rounds() - rounds);
+    }
+
     /** Evaluates a round from the writers' results and the object's final content. */
     void recordRound(List<byte[]> bodies, List<ObjectResult> results, byte[] existing) {
       rounds++;
@@ -99,17 +109,24 @@ final class ConcurrencyChecks {
   String atomicCreate() throws CheckFailedException, InconclusiveException {
     RaceResults tally = new RaceResults();
     while (tally.more()) {
-      String key = calls.key("race-create-" + tally.rounds);
-      List<byte[]> bodies = bodies(tally.rounds);
-      List<ObjectRequest> requests = new ArrayList<>();
-      bodies.forEach(body -> requests.add(new Create(key, body)));
-      List<ObjectResult> results = calls.attempts(requests);
-      if (results.stream().noneMatch(Stored.class::isInstance)
-          && calls.sendWithRetries(new Get(key, null)) instanceof ObjectResult.Absent) {
-        refuseIfRefused(results);
-        tally.recordRound(bodies, results, new byte[0]);
-      } else {
-        tally.recordRound(bodies, results, calls.read(key).bytes());
+      List<String> keys =
+          IntStream.range(0, tally.nextBatchSize())
+              .mapToObj(i -> calls.key("race-create-" + (tally.rounds + i)))
+              .toList();
+      List<List<ObjectResult>> results = new ArrayList<>();
+      for (String key : keys) {
+        results.add(race(tally.rounds + results.size(), body -> new Create(key, body)));
+      }
+      List<ObjectResult> after = calls.getAll(keys);
+      for (int i = 0; i < keys.size(); i++) {
+        byte[] content = new byte[0];
+        if (after.get(i) instanceof ObjectResult.Absent
+            && results.get(i).stream().noneMatch(Stored.class::isInstance)) {
+          refuseIfRefused(results.get(i));
+        } else {
+          content = ProbeClient.requireFound(after.get(i)).bytes();
+        }
+        tally.recordRound(bodies(tally.rounds), results.get(i), content);
       }
     }
     return tally.verdict("create one key");
@@ -119,47 +136,59 @@ final class ConcurrencyChecks {
     List<String> keys = written("race-replace-");
     RaceResults tally = new RaceResults();
     while (tally.more()) {
-      String key = keys.get(tally.rounds % OBJECTS);
-      String etag = calls.read(key).etag();
-      List<byte[]> bodies = bodies(tally.rounds);
-      List<ObjectRequest> requests = new ArrayList<>();
-      bodies.forEach(body -> requests.add(new Replace(key, body, etag)));
-      List<ObjectResult> results = calls.attempts(requests);
-      refuseIfRefused(results);
-      tally.recordRound(bodies, results, calls.read(key).bytes());
+      List<Found> before = calls.readAll(keys);
+      List<List<ObjectResult>> results = new ArrayList<>();
+      for (int i = 0; i < tally.nextBatchSize(); i++) {
+        String key = keys.get(i);
+        String etag = before.get(i).etag();
+        results.add(race(tally.rounds + i, body -> new Replace(key, body, etag)));
+        refuseIfRefused(results.getLast());
+      }
+      List<Found> after = calls.readAll(keys);
+      for (int i = 0; i < results.size(); i++) {
+        tally.recordRound(bodies(tally.rounds), results.get(i), after.get(i).bytes());
+      }
     }
     return tally.verdict("replace one object");
+  }
+
+  private List<ObjectResult> race(int round, Function<byte[], ObjectRequest> write)
+      throws InconclusiveException {
+    return calls.attempts(bodies(round).stream().map(write).toList());
   }
 
   /** Checks that a read during a write returns the complete old or new content and its ETag. */
   String wholeReads() throws CheckFailedException, InconclusiveException {
     RaceResults tally = new RaceResults();
     List<String> keys = written("race-read-");
+    int readers = options.writers() / 2;
+    int writeIndex = readers / 2;
     while (tally.more()) {
-      int turn = tally.rounds % OBJECTS;
-      String key = keys.get(turn);
-      Found before = calls.read(key);
-      Put write = new Put(key, body(tally.rounds, 1 + tally.rounds));
-      List<ObjectRequest> requests = new ArrayList<>();
-      for (int reader = 0; reader < options.writers() / 2; reader++) {
-        requests.add(new Get(key, null));
+      List<Found> before = calls.readAll(keys);
+      List<List<ObjectResult>> results = new ArrayList<>();
+      for (int i = 0; i < tally.nextBatchSize(); i++) {
+        int round = tally.rounds + i;
+        List<ObjectRequest> requests =
+            new ArrayList<>(Collections.nCopies(readers, new Get(keys.get(i), null)));
+        requests.add(writeIndex, new Put(keys.get(i), body(round, 1 + round)));
+        results.add(calls.attempts(requests));
+        refuseIfRefused(results.getLast());
       }
-      requests.add(requests.size() / 2, write);
-      List<ObjectResult> results = calls.attempts(requests);
-      refuseIfRefused(results);
-      Found after = calls.read(key);
-      for (ObjectResult result : results) {
-        requireWhole(result, before, new Found(write.bytes(), after.etag()));
+      List<Found> after = calls.readAll(keys);
+      for (int i = 0; i < results.size(); i++) {
+        int round = tally.rounds++;
+        Found written = new Found(body(round, 1 + round), after.get(i).etag());
+        for (ObjectResult result : results.get(i)) {
+          requireWhole(result, before.get(i), written);
+        }
+        if (results.get(i).get(writeIndex).isTransient()) {
+          // The write may still be executed, so later rounds use a new key.
+          keys.set(i, calls.key("race-read-again-" + round));
+          calls.sendOnce(new Put(keys.get(i), ProbeClient.bytes("before")));
+        }
       }
-      if (results.get(options.writers() / 4).isTransient()) {
-        // The write may still be executed, so later rounds use a new key.
-        String fresh = calls.key("race-read-again-" + tally.rounds);
-        calls.sendOnce(new Put(fresh, ProbeClient.bytes("before")));
-        keys.set(turn, fresh);
-      }
-      tally.rounds++;
     }
-    return "%s rounds of %s readers and one writer".formatted(tally.rounds, options.writers() / 2);
+    return "%s rounds of %s readers and one writer".formatted(tally.rounds, readers);
   }
 
   /** Creates the objects that concurrent requests will compete for, and returns their keys. */

@@ -14,6 +14,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sends a probe's requests under its own prefix and tracks the keys that need cleanup. */
@@ -39,7 +40,14 @@ final class ProbeClient {
   private final ObjectStore store;
   private final String prefix;
   private final long timeMaxNanos;
-  private final long startNanos = System.nanoTime();
+  private final LongSupplier nanoClock;
+
+  /**
+   * Total time spent on steps in which no request had a definite result. Only this counts towards
+   * the time limit, so a store that is merely slow completes the probe.
+   */
+  private long stalledNanos;
+
   private long timeoutNanos;
   private final TreeSet<String> written = new TreeSet<>();
   private final Map<String, Long> lastWriteNanos = new HashMap<>();
@@ -50,7 +58,8 @@ final class ProbeClient {
   /** The first error since the last definite result, or null if there has been none. */
   private @Nullable String lastError;
 
-  ProbeClient(ObjectStore store, String prefix, ProbeOptions options) {
+  ProbeClient(ObjectStore store, String prefix, ProbeOptions options, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.store = store;
     this.prefix = prefix;
     this.timeoutNanos = options.attemptTimeout().toNanos();
@@ -108,12 +117,17 @@ final class ProbeClient {
    * call always sends, so that there is something to report.
    */
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
-    if (hasTried && System.nanoTime() - startNanos >= timeMaxNanos) {
+    if (hasTried && stalledNanos >= timeMaxNanos) {
       throw new InconclusiveException(
           "the probe timed out" + (lastError == null ? "" : "; error: " + lastError), true);
     }
     hasTried = true;
-    return submitted(requests);
+    long startNanos = nanoClock.getAsLong();
+    List<ObjectResult> results = submitted(requests);
+    if (results.stream().allMatch(ObjectResult::isTransient)) {
+      stalledNanos += nanoClock.getAsLong() - startNanos;
+    }
+    return results;
   }
 
   private List<ObjectResult> submitted(List<ObjectRequest> requests) {
@@ -146,7 +160,7 @@ final class ProbeClient {
   /** Returns the request's timeout. A large write may use all of the probe's remaining time. */
   private long timeoutNanos(ObjectRequest request) {
     boolean large = request instanceof ObjectRequest.Put put && put.bytes().length >= LARGE_BYTES;
-    long leftNanos = timeMaxNanos - (System.nanoTime() - startNanos);
+    long leftNanos = timeMaxNanos - stalledNanos;
     return large ? Math.max(timeoutNanos, leftNanos) : timeoutNanos;
   }
 
@@ -198,7 +212,12 @@ final class ProbeClient {
 
   /** Retries an idempotent request, a limited number of times, until it has a definite result. */
   ObjectResult sendWithRetries(ObjectRequest request) throws InconclusiveException {
-    ObjectResult result = attempt(request);
+    return retry(request, attempt(request));
+  }
+
+  private ObjectResult retry(ObjectRequest request, ObjectResult firstResult)
+      throws InconclusiveException {
+    ObjectResult result = firstResult;
     for (int attempt = 1; attempt < ATTEMPTS_MAX && result.isTransient(); attempt++) {
       result = attempt(request);
     }
@@ -223,7 +242,31 @@ final class ProbeClient {
 
   /** Reads an object that must exist. */
   ObjectResult.Found read(String key) throws InconclusiveException, CheckFailedException {
-    ObjectResult result = sendWithRetries(new ObjectRequest.Get(key, null));
+    return readAll(List.of(key)).getFirst();
+  }
+
+  /** Concurrently reads objects that must exist. */
+  List<ObjectResult.Found> readAll(List<String> keys)
+      throws InconclusiveException, CheckFailedException {
+    List<ObjectResult.Found> objects = new ArrayList<>();
+    for (ObjectResult result : getAll(keys)) {
+      objects.add(requireFound(result));
+    }
+    return objects;
+  }
+
+  /** Concurrently reads keys that may be absent, and retries reads without a definite result. */
+  List<ObjectResult> getAll(List<String> keys) throws InconclusiveException {
+    List<ObjectRequest> reads =
+        keys.stream().<ObjectRequest>map(key -> new ObjectRequest.Get(key, null)).toList();
+    List<ObjectResult> results = new ArrayList<>(attempts(reads));
+    for (int i = 0; i < reads.size(); i++) {
+      results.set(i, retry(reads.get(i), results.get(i)));
+    }
+    return results;
+  }
+
+  static ObjectResult.Found requireFound(ObjectResult result) throws CheckFailedException {
     if (result instanceof ObjectResult.Found found) {
       return found;
     }

@@ -11,13 +11,14 @@ import java.time.Duration;
  * @param rounds the maximum number of rounds in each race
  * @param raceTime the time limit of each race; a minimum number of rounds always runs
  * @param attemptTimeout the timeout of one request
- * @param timeMax the approximate time limit of the probe; unfinished checks are reported as unknown
+ * @param timeMax the total time that the probe may spend without getting definite results; after
+ *     that, the remaining checks are reported as unknown
  */
 public record ProbeOptions(
     int writers, int rounds, Duration raceTime, Duration attemptTimeout, Duration timeMax) {
 
   /**
-   * Options for a probe that takes about two seconds. A node uses them before it creates a group.
+   * Options for a probe that takes a few seconds. A node uses them before it creates a group.
    */
   public static final ProbeOptions QUICK =
       new ProbeOptions(

@@ -13,6 +13,8 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A store wrapper that allows a group to be created only after a successful probe. If the group's
@@ -23,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * the outage. Thread-safe.
  */
 public final class ProbingObjectStore implements ObjectStore {
+  private static final Logger LOG = LoggerFactory.getLogger(ProbingObjectStore.class);
   private static final int ATTEMPTS_MAX = 4;
   private static final long ATTEMPT_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
@@ -80,6 +83,7 @@ public final class ProbingObjectStore implements ObjectStore {
           return Optional.empty();
         }
         case ObjectResult.Absent absent -> {
+          LOG.info("probing {} before creating the group", location);
           return probe();
         }
         case ObjectResult.Refused no -> {

@@ -45,16 +45,13 @@ final class SequentialChecks {
    */
   String readAfterWrite() throws CheckFailedException, InconclusiveException {
     // Read the keys before they exist, to detect negative caching.
-    for (int turn = 0; turn < KEY_COUNT; turn++) {
-      require(
-          calls.sendWithRetries(new Get(readKey(turn), null)) instanceof Absent,
-          "a key that was never written already exists");
+    for (ObjectResult result : calls.getAll(readKeys())) {
+      require(result instanceof Absent, "a key that was never written already exists");
     }
     writeAndRead("first", "after its first write");
     writeAndRead("second, which is longer", "after it was overwritten");
     calls.sendOnce(onEach(turn -> new Delete(readKey(turn))));
-    for (int turn = 0; turn < KEY_COUNT; turn++) {
-      ObjectResult gone = calls.sendWithRetries(new Get(readKey(turn), null));
+    for (ObjectResult gone : calls.getAll(readKeys())) {
       require(
           gone instanceof Absent,
           "reading a deleted object returned: " + ProbeClient.describe(gone));
@@ -65,9 +62,14 @@ final class SequentialChecks {
   private void writeAndRead(String text, String when)
       throws CheckFailedException, InconclusiveException {
     calls.sendOnce(onEach(turn -> new Put(readKey(turn), ProbeClient.bytes(text + turn))));
+    List<Found> objects = calls.readAll(readKeys());
     for (int turn = 0; turn < KEY_COUNT; turn++) {
-      requireBytes(readKey(turn), ProbeClient.bytes(text + turn), when);
+      requireBytes(objects.get(turn), ProbeClient.bytes(text + turn), when);
     }
+  }
+
+  private List<String> readKeys() {
+    return IntStream.range(0, KEY_COUNT).mapToObj(this::readKey).toList();
   }
 
   private String readKey(int turn) {
@@ -93,7 +95,11 @@ final class SequentialChecks {
 
   private void requireBytes(String key, byte[] bytes, String when)
       throws CheckFailedException, InconclusiveException {
-    Found found = calls.read(key);
+    requireBytes(calls.read(key), bytes, when);
+  }
+
+  private static void requireBytes(Found found, byte[] bytes, String when)
+      throws CheckFailedException {
     require(Arrays.equals(found.bytes(), bytes), "an object had the wrong content " + when);
   }
 
@@ -151,20 +157,28 @@ final class SequentialChecks {
   }
 
   String etags() throws CheckFailedException, InconclusiveException {
-    String key = calls.key("etag");
+    List<ObjectRequest> writes =
+        onEach(turn -> new Put(calls.key("etag-" + turn), ProbeClient.bytes("turn " + turn)));
     Set<String> etags = new HashSet<>();
-    for (int turn = 0; turn < KEY_COUNT; turn++) {
-      // Overwrite only one key, because some stores limit the write rate per key.
-      String name = turn < 2 ? key : key + turn;
-      ObjectResult written = calls.sendOnce(new Put(name, ProbeClient.bytes("turn " + turn)));
-      String etag = calls.read(name).etag();
+    requireNewEtags(writes, etags);
+    requireNewEtags(
+        List.of(new Put(writes.getFirst().key(), ProbeClient.bytes("turn " + KEY_COUNT))), etags);
+    return "%s different payloads have distinct ETags".formatted(etags.size());
+  }
+
+  private void requireNewEtags(List<ObjectRequest> writes, Set<String> etags)
+      throws CheckFailedException, InconclusiveException {
+    List<ObjectResult> results = calls.sendOnce(writes);
+    List<Found> objects = calls.readAll(writes.stream().map(ObjectRequest::key).toList());
+    for (int i = 0; i < writes.size(); i++) {
+      ObjectResult written = results.get(i);
+      String etag = objects.get(i).etag();
       require(
           written instanceof Stored stored && stored.etag().equals(etag),
           "a read returned ETag %s, which does not match the write's result: %s"
               .formatted(etag, ProbeClient.describe(written)));
       require(etags.add(etag), "different contents have the same ETag " + etag);
     }
-    return "%s different payloads have distinct ETags".formatted(KEY_COUNT);
   }
 
   String conditionalRead() throws CheckFailedException, InconclusiveException {

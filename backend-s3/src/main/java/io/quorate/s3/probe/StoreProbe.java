@@ -13,6 +13,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 
 /**
  * Tests whether a store provides the guarantees that the backend needs, using temporary keys that
@@ -51,10 +52,20 @@ public final class StoreProbe {
    */
   public static ProbeReport run(
       ObjectStore store, String prefix, ProbeOptions options, Consumer<StoreRequirement> onStart) {
+    return run(store, prefix, options, onStart, System::nanoTime);
+  }
+
+  /** Probes a store, and measures {@link ProbeOptions#timeMax} with the given clock. */
+  static ProbeReport run(
+      ObjectStore store,
+      String prefix,
+      ProbeOptions options,
+      Consumer<StoreRequirement> onStart,
+      LongSupplier nanoClock) {
     byte[] nonce = new byte[NONCE_BYTES];
     new SecureRandom().nextBytes(nonce);
     String scratch = prefix + HexFormat.of().formatHex(nonce) + "/";
-    ProbeClient calls = new ProbeClient(store, scratch, options);
+    ProbeClient calls = new ProbeClient(store, scratch, options, nanoClock);
     SequentialChecks sequential = new SequentialChecks(calls);
     ConcurrencyChecks races = new ConcurrencyChecks(calls, options);
     List<CheckResult> lines = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -207,5 +208,35 @@ final class StoreProbeTest {
         assertThat(objects).isEmpty();
       }
     }
+  }
+
+  /** Probes a store on which every request takes the given amount of virtual time. */
+  private static ProbeReport probeWithLatency(Defect defect, Duration latency) {
+    AtomicLong clock = new AtomicLong();
+    ObjectStore store = new FaultyObjectStore(defect);
+    ObjectStore slow =
+        new ObjectStore() {
+          @Override
+          public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+            clock.addAndGet(latency.toNanos());
+            store.submit(request, timeoutNanos, listener);
+          }
+
+          @Override
+          public void close() {}
+        };
+    return StoreProbe.run(slow, "probe/", SHORT, requirement -> {}, clock::get);
+  }
+
+  @Test
+  void slowStorePasses() {
+    assertThat(probeWithLatency(Defect.NONE, Duration.ofMillis(800)).refusal("orders")).isEmpty();
+  }
+
+  @Test
+  void unresponsiveStoreReachesTimeLimit() {
+    ProbeReport report = probeWithLatency(Defect.NOTHING_IS_ANSWERED, SHORT.attemptTimeout());
+
+    assertThat(report.refusal("orders").orElseThrow()).contains("the probe timed out");
   }
 }
