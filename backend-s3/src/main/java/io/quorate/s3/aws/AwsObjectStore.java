@@ -316,6 +316,11 @@ public final class AwsObjectStore implements ObjectStore {
                 .array());
   }
 
+  /** Returns warnings about missing or harmful lifecycle rules for a key prefix. Blocks. */
+  public List<String> lifecycleWarnings(String prefix) {
+    return LifecycleCheck.run(client, access.bucket(), prefix);
+  }
+
   /** Returns an executor for blocking work, which is shut down with this store. */
   public Executor blockingExecutor() {
     return senders;

@@ -24,6 +24,7 @@ import java.io.PrintWriter;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -155,7 +156,7 @@ public final class S3Commands extends CommandGroup {
 
     @Option(
         names = "--quick",
-        description = "Run only the short probe that a node runs at startup (about two seconds).")
+        description = "Run only the short probe that a node runs at startup.")
     private boolean quick;
 
     @Option(names = "--json", description = "Print one JSON object.")
@@ -166,6 +167,7 @@ public final class S3Commands extends CommandGroup {
       BucketConfig access =
           access().withRegion(region).withChecksums(!noChecksums).withQuotedEtags(quotedEtags);
       ProbeReport report;
+      List<String> warnings;
       try (AwsObjectStore store = AwsObjectStore.open(access)) {
         report =
             StoreProbe.run(
@@ -173,15 +175,17 @@ public final class S3Commands extends CommandGroup {
                 prefix,
                 quick ? ProbeOptions.QUICK : ProbeOptions.THOROUGH,
                 this::printProgress);
+        warnings = report.passed() ? store.lifecycleWarnings(prefix) : List.of();
       } catch (IllegalArgumentException e) {
         throw CommandFailure.usageError(String.valueOf(e.getMessage()));
       }
       PrintWriter out = out();
       Optional<String> refusal = report.refusal(access.location());
       if (json) {
-        out.println(json(report, refusal));
+        out.println(json(report, refusal, warnings));
       } else {
         print(report, access, refusal, out);
+        warnings.forEach(warning -> out.println("warning: " + warning));
       }
       return report.passed() ? 0 : 1;
     }
@@ -233,7 +237,8 @@ public final class S3Commands extends CommandGroup {
       }
     }
 
-    private static ObjectNode json(ProbeReport report, Optional<String> refusal) {
+    private static ObjectNode json(
+        ProbeReport report, Optional<String> refusal, List<String> warnings) {
       ObjectNode object = Json.object();
       object.put("fit", report.passed());
       object.put("refusal", refusal.orElse(null));
@@ -249,6 +254,7 @@ public final class S3Commands extends CommandGroup {
       }
       ArrayNode left = object.putArray("left_behind");
       report.leftBehind().forEach(left::add);
+      warnings.forEach(object.putArray("warnings")::add);
       return object;
     }
   }
