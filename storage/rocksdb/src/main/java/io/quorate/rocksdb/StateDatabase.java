@@ -18,6 +18,7 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -78,6 +79,11 @@ final class StateDatabase implements AutoCloseable {
           new BlockBasedTableConfig()
               .setBlockCache(cache)
               .setFilterPolicy(filter)
+              // Partitions of indexes and filters live in the block cache, which bounds their
+              // memory. cacheIndexAndFilterBlocks stays off, because the unpartitioned filters in
+              // files of older releases can be too large to cache and would be read on each lookup.
+              .setIndexType(IndexType.kTwoLevelIndexSearch)
+              .setPartitionFilters(true)
               .setBlockSize(16 << 10));
       WriteOptions write = track(natives, new WriteOptions().setDisableWAL(true));
       RocksDB db = track(natives, RocksDB.open(options, path.toString()));
@@ -177,6 +183,15 @@ final class StateDatabase implements AutoCloseable {
         () ->
             db.getLongProperty("rocksdb.total-sst-files-size")
                 + db.getLongProperty("rocksdb.cur-size-all-mem-tables"));
+  }
+
+  /** Returns the memory used by the block cache and by the indexes and filters outside it. */
+  long readMemoryBytes() {
+    return guarded(
+        "measure",
+        () ->
+            db.getLongProperty("rocksdb.block-cache-usage")
+                + db.getLongProperty("rocksdb.estimate-table-readers-mem"));
   }
 
   /** Visits a consistent view of the entries in key order until the visitor returns false. */
