@@ -43,3 +43,15 @@ groups:
         expr: max by (group) (quorate_effects_oldest_seconds) > 300
         annotations:
           summary: "an effect of {{ $labels.group }} has been pending for {{ $value }} s"
+      - alert: QuorateCertificateExpiring
+        expr: quorate_certificate_remaining_seconds < clamp_max(quorate_certificate_lifetime_seconds / 4, 30 * 86400)
+        annotations:
+          summary: "the certificate of {{ $labels.group }}/{{ $labels.node }} expires soon or has expired. Renew it"
+      - alert: QuorateBackupFailing
+        expr: max by (group) (quorate_backup_failures) >= 3
+        annotations:
+          summary: "backups of {{ $labels.group }} are failing. Run quorate status"
+      - alert: QuorateBackupOverdue
+        expr: min by (group) (quorate_backup_age_seconds) > 2 * 86400
+        annotations:
+          summary: "the newest backup of {{ $labels.group }} is more than two days old"

@@ -2,6 +2,7 @@
 #   prometheus --config.file=samples/monitoring/prometheus.yml --web.listen-address=127.0.0.1:9090
 global:
   scrape_interval: 5s
+  evaluation_interval: 5s
 rule_files:
   - alerts.yml
 scrape_configs:

@@ -480,7 +480,8 @@ public final class QuorateNode implements AutoCloseable {
    * {@link io.quorate.api.ReplicaSummary} methods of the result; the rest is for tools.
    */
   public ReplicaReport status() {
-    return running().replica().gateway().report();
+    RunningReplica current = running();
+    return current.network().withNetworkStatus(current.replica().gateway().report());
   }
 
   /** Returns a live view of this replica's counters and latencies. */

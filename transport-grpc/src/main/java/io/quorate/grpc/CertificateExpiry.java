@@ -9,6 +9,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,23 +19,16 @@ import org.jspecify.annotations.Nullable;
  * Holds the expiry time of a certificate and generates expiry warnings.
  *
  * @param subject a description such as "the certificate of 10.0.0.1:7101"
+ * @param lifetime the length of the certificate's validity period
  */
-record CertificateExpiry(String subject, Instant end) {
-  /**
-   * The thresholds of remaining validity at which a warning is logged. Each threshold triggers one
-   * warning.
-   */
-  private static final List<Duration> WARNINGS =
-      List.of(Duration.ofDays(30), Duration.ofDays(7), Duration.ofDays(1), Duration.ZERO);
-
+record CertificateExpiry(String subject, Instant end, Duration lifetime) {
   /** Returns the earliest expiry in a certificate chain. */
   static CertificateExpiry of(String subject, X509Certificate... chain) {
-    Instant end = Instant.MAX;
-    for (X509Certificate each : chain) {
-      Instant its = each.getNotAfter().toInstant();
-      end = its.isBefore(end) ? its : end;
-    }
-    return new CertificateExpiry(subject, end);
+    X509Certificate first =
+        Collections.min(List.of(chain), Comparator.comparing(X509Certificate::getNotAfter));
+    Instant end = first.getNotAfter().toInstant();
+    return new CertificateExpiry(
+        subject, end, Duration.between(first.getNotBefore().toInstant(), end));
   }
 
   /**
@@ -72,10 +67,26 @@ record CertificateExpiry(String subject, Instant end) {
   /** Returns the number of warning thresholds that have been reached. */
   int warningsDue(Instant now) {
     int due = 0;
-    for (Duration before : WARNINGS) {
+    for (Duration before : warningThresholds()) {
       due += now.isBefore(end.minus(before)) ? 0 : 1;
     }
     return due;
+  }
+
+  /**
+   * Returns the remaining times at which a warning is logged, once each. cert-manager renews a
+   * certificate when a third of its lifetime remains, so a timely renewal causes no warning.
+   */
+  private List<Duration> warningThresholds() {
+    return List.of(
+        min(lifetime.dividedBy(4), Duration.ofDays(30)),
+        min(lifetime.dividedBy(10), Duration.ofDays(7)),
+        min(lifetime.dividedBy(50), Duration.ofDays(1)),
+        Duration.ZERO);
+  }
+
+  private static Duration min(Duration a, Duration b) {
+    return a.compareTo(b) < 0 ? a : b;
   }
 
   /** Returns a warning if the certificate has expired or expires soon. */

@@ -61,9 +61,9 @@ public record ConnectionProblem(Kind kind, String text) {
         !has(cause, ConnectException.class) && !has(cause, UnknownHostException.class);
     if (tls != null && answered) {
       // The remote side rarely reports why it rejected a certificate.
-      String expired = TlsIdentity.expired(tls, cause, endpoint);
-      if (expired != null) {
-        return new ConnectionProblem(Kind.TLS, "cannot connect to " + endpoint + ": " + expired);
+      String diagnosis = TlsIdentity.diagnose(tls, cause, endpoint);
+      if (diagnosis != null) {
+        return new ConnectionProblem(Kind.TLS, "cannot connect to " + endpoint + ": " + diagnosis);
       }
     }
     if (has(cause, SSLException.class) || details.contains("ssl") || details.contains("tls")) {

@@ -2,14 +2,14 @@
 
 package io.quorate.grpc;
 
-import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ApplicationProtocolNegotiator;
 import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
-import io.quorate.grpc.TlsIdentity.KeyMaterial;
-import java.io.ByteArrayInputStream;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
@@ -48,12 +48,11 @@ public final class ServerTls extends SslContext {
   }
 
   private SslContext context(KeyMaterial material) throws SSLException {
-    return GrpcSslContexts.forServer(
-            new ByteArrayInputStream(material.certificate()),
-            new ByteArrayInputStream(material.key()))
-        .trustManager(new ByteArrayInputStream(material.trusted()))
-        .clientAuth(clients)
-        .build();
+    // These are not fatal, because a replica without peers may never need one of the roles.
+    for (CertificateUsage usage : CertificateUsage.values()) {
+      material.check(usage).ifPresent(problem -> log.warn("{}", problem));
+    }
+    return material.serverContext(clients);
   }
 
   /** Reloads the files if they have changed. May block briefly. */
@@ -75,9 +74,17 @@ public final class ServerTls extends SslContext {
     return identity.notice();
   }
 
-  /** Returns true if the current certificate has expired. */
-  public boolean hasExpired() {
-    return identity.hasExpired();
+  /** Returns an error message if clients would reject the current certificate. */
+  public Optional<String> fault() {
+    return identity.fault(CertificateUsage.SERVER);
+  }
+
+  /** Returns the status counters that describe the certificate's validity period. */
+  public Map<String, Long> counters() {
+    CertificateExpiry expiry = identity.material().expiry();
+    return Map.of(
+        "certificate_remaining_ms", Duration.between(Instant.now(), expiry.end()).toMillis(),
+        "certificate_lifetime_ms", expiry.lifetime().toMillis());
   }
 
   @Override

@@ -20,8 +20,7 @@ import javax.net.ssl.SSLSession;
  *
  * @param certificate this node's certificate chain, leaf first, or an empty path for a client
  *     without one. It must name the host at which other nodes reach this one.
- * @param key the certificate's unencrypted PKCS #8 private key, or an empty path if there is no
- *     certificate
+ * @param key the certificate's unencrypted private key, or an empty path if there is no certificate
  * @param trusted the certificates of the CAs that sign the group's certificates
  * @param clientCertificates whether clients without a certificate are rejected
  */

@@ -2,9 +2,6 @@
 
 package io.quorate.grpc;
 
-import io.grpc.ChannelCredentials;
-import io.grpc.TlsChannelCredentials;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +10,6 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,31 +47,6 @@ final class TlsIdentity {
   private final Map<String, Integer> warned = new ConcurrentHashMap<>();
   private volatile KeyMaterial material;
   private @Nullable String lastError; // guarded by reading
-
-  /**
-   * The contents of the three files. Certificate and key are empty for a client without a
-   * certificate.
-   */
-  record KeyMaterial(byte[] certificate, byte[] key, byte[] trusted, CertificateExpiry expiry) {
-    ChannelCredentials channel() {
-      try {
-        TlsChannelCredentials.Builder builder =
-            TlsChannelCredentials.newBuilder().trustManager(new ByteArrayInputStream(trusted));
-        if (certificate.length > 0) {
-          builder.keyManager(new ByteArrayInputStream(certificate), new ByteArrayInputStream(key));
-        }
-        return builder.build();
-      } catch (IOException e) {
-        throw new IllegalStateException("reading from memory failed", e);
-      }
-    }
-
-    private boolean sameAs(KeyMaterial other) {
-      return Arrays.equals(certificate, other.certificate)
-          && Arrays.equals(key, other.key)
-          && Arrays.equals(trusted, other.trusted);
-    }
-  }
 
   private TlsIdentity(TlsFiles files) {
     this.files = files;
@@ -115,7 +86,7 @@ final class TlsIdentity {
     try {
       KeyMaterial found = read();
       lastError = null;
-      if (!found.sameAs(material)) {
+      if (!found.equals(material)) {
         material = found;
         log.info("new connections use the renewed TLS files: {}", found.expiry().message(now()));
       }
@@ -131,17 +102,17 @@ final class TlsIdentity {
   }
 
   /**
-   * Describes an expired certificate that may have caused a connection failure, or returns null.
+   * Describes a certificate problem that may have caused a connection failure, or returns null.
    *
    * @param failure the cause of the connection failure
    */
-  static @Nullable String expired(TlsFiles files, @Nullable Throwable failure, Endpoint endpoint) {
+  static @Nullable String diagnose(TlsFiles files, @Nullable Throwable failure, Endpoint endpoint) {
     Optional<CertificateExpiry> theirs = CertificateExpiry.in(failure, endpoint);
     if (theirs.isPresent()) {
       return theirs.get().message(now());
     }
     TlsIdentity own = ALL.get(files); // absent if the files were never valid
-    return own != null && own.hasExpired() ? own.material().expiry().message(now()) : null;
+    return own == null ? null : own.fault(CertificateUsage.CLIENT).orElse(null);
   }
 
   /** Records the expiry time of a remote certificate. */
@@ -156,8 +127,12 @@ final class TlsIdentity {
     return material.expiry().notice(now());
   }
 
-  boolean hasExpired() {
-    return material.expiry().isExpired(now());
+  /** Returns an error message if the local certificate has expired or forbids the given role. */
+  Optional<String> fault(CertificateUsage usage) {
+    KeyMaterial current = material;
+    return current.expiry().isExpired(now())
+        ? Optional.of(current.expiry().message(now()))
+        : current.check(usage);
   }
 
   /** Returns the expiry warnings for the local certificate and all recorded remote ones. */
@@ -192,7 +167,7 @@ final class TlsIdentity {
         parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
     CertificateExpiry expiry =
         CertificateExpiry.of("the CA certificate " + files.trusted(), authorities);
-    return new KeyMaterial(new byte[0], new byte[0], trusted, expiry);
+    return new KeyMaterial(List.of(), null, List.of(authorities), expiry);
   }
 
   private KeyMaterial readAll() {
@@ -201,10 +176,11 @@ final class TlsIdentity {
     byte[] trusted = bytes("tls.authority", files.trusted());
     X509Certificate[] chain =
         parsed("tls.certificate", files.certificate(), () -> PemParser.certificates(certificate));
-    PrivateKey secret = parsed("tls.key", files.key(), () -> PemParser.key(key));
-    X509Certificate[] unused =
+    PrivateKey secret =
+        parsed("tls.key", files.key(), () -> PrivateKeys.parse(key, chain[0].getPublicKey()));
+    X509Certificate[] authorities =
         parsed("tls.authority", files.trusted(), () -> PemParser.certificates(trusted));
-    if (!PemParser.keysMatch(secret, chain[0].getPublicKey())) {
+    if (!PrivateKeys.matches(secret, chain[0].getPublicKey())) {
       throw new IllegalArgumentException(
           "tls.key: "
               + files.key().toAbsolutePath()
@@ -213,9 +189,9 @@ final class TlsIdentity {
               + ". Use the key for which the certificate was issued");
     }
     return new KeyMaterial(
-        certificate,
-        key,
-        trusted,
+        List.of(chain),
+        secret,
+        List.of(authorities),
         CertificateExpiry.of("the certificate " + files.certificate(), chain));
   }
 
@@ -233,13 +209,7 @@ final class TlsIdentity {
       return parser.get();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(
-          setting
-              + ": the file "
-              + file.toAbsolutePath()
-              + " "
-              + e.getMessage()
-              + ". Use a complete PEM file; keys must not be encrypted",
-          e);
+          setting + ": the file " + file.toAbsolutePath() + " " + e.getMessage(), e);
     }
   }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 final class CertificateExpiryTest {
   private static final Instant END = Instant.parse("2026-12-29T08:00:00.5Z");
   private static final CertificateExpiry EXPIRY =
-      new CertificateExpiry("the certificate tls/node.pem", END);
+      new CertificateExpiry("the certificate tls/node.pem", END, Duration.ofDays(365));
 
   private static Instant before(Duration left) {
     return END.minus(left);
@@ -39,5 +39,15 @@ final class CertificateExpiryTest {
         .isEqualTo(
             "the certificate tls/node.pem expired at 2026-12-29T08:00:00Z. Renew it; no restart is"
                 + " needed");
+  }
+
+  @Test
+  void scalesWarningsToShortLifetime() {
+    CertificateExpiry daily = new CertificateExpiry("the certificate", END, Duration.ofDays(1));
+
+    assertThat(daily.notice(before(Duration.ofHours(7)))).isEmpty();
+    assertThat(daily.warningsDue(before(Duration.ofHours(6)))).isEqualTo(1);
+    assertThat(daily.warningsDue(before(Duration.ofHours(2)))).isEqualTo(2);
+    assertThat(daily.warningsDue(before(Duration.ofMinutes(20)))).isEqualTo(3);
   }
 }

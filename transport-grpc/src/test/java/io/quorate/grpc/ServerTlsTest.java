@@ -141,8 +141,7 @@ final class ServerTlsTest {
     Files.createSymbolicLink(next, version(renewed, "2"));
     Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
     identity.refresh();
-    assertThat(identity.material().certificate())
-        .isEqualTo(Files.readAllBytes(renewed.certificate()));
+    assertThat(identity.material().chain()).containsExactly(inFile(renewed.certificate()));
   }
 
   private Path version(TlsFiles held, String name) throws IOException {

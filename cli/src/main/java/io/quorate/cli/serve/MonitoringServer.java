@@ -137,7 +137,8 @@ final class MonitoringServer implements AutoCloseable {
   private static boolean isHealthy(ReplicaReport report) {
     ReplicaStatus status = report.protocol();
     boolean stopped = status.role() == Role.HALTED || status.phase().equals(ReplicaStatus.ASIDE);
-    return report.healthy() || (status.leader() == null && !stopped);
+    boolean networkFault = report.counters().getOrDefault(ReplicaReport.NETWORK_FAULTS, 0L) > 0;
+    return report.healthy() || (status.leader() == null && !stopped && !networkFault);
   }
 
   private static Response state(boolean good, String why, @Nullable ReplicaReport report) {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitoringServerTest {
   @TempDir private Path tempDir;
 
-  private static HttpResponse<String> get(Endpoint at, String path)
+  static HttpResponse<String> get(Endpoint at, String path)
       throws IOException, InterruptedException {
     try (HttpClient client = HttpClient.newHttpClient()) {
       HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + at + path)).build();

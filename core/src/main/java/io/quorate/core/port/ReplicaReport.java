@@ -56,6 +56,9 @@ public record ReplicaReport(
   /** The name of the counter for the last index whose results a majority has confirmed. */
   public static final String VERIFIED_INDEX = "verified_index";
 
+  /** The name of the counter for current certificate and peer problems that need an operator. */
+  public static final String NETWORK_FAULTS = "network_faults";
+
   /** Creates a report without role history. */
   public ReplicaReport(
       GroupId group,

@@ -88,6 +88,8 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     to.stateMachine();
     to.effects();
     to.messages();
+    to.certificate();
+    to.backups();
     if (usesObjects) {
       to.objects();
     }
@@ -282,6 +284,32 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
           "messages_dropped");
     }
 
+    void certificate() {
+      gauge(
+          "quorate.certificate.remaining",
+          SECONDS,
+          "Time until the TLS certificate expires; negative once it has expired",
+          report -> counterOrNaN(report, "certificate_remaining_ms") / 1000);
+      gauge(
+          "quorate.certificate.lifetime",
+          SECONDS,
+          "Length of the TLS certificate's validity period",
+          report -> counterOrNaN(report, "certificate_lifetime_ms") / 1000);
+    }
+
+    void backups() {
+      gauge(
+          "quorate.backup.age",
+          SECONDS,
+          "Age of the newest scheduled backup",
+          report -> counterOrNaN(report, "backup_age_ms") / 1000);
+      gauge(
+          "quorate.backup.failures",
+          null,
+          "Number of failed attempts since the newest scheduled backup",
+          report -> counterOrNaN(report, "backups_failed"));
+    }
+
     void objects() {
       for (String request : REQUESTS) {
         count(
@@ -403,6 +431,11 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
 
   private static long counter(ReplicaReport report, String name) {
     return report.counters().getOrDefault(name, 0L);
+  }
+
+  private static double counterOrNaN(ReplicaReport report, String name) {
+    Long value = report.counters().get(name);
+    return value == null ? Double.NaN : value.doubleValue();
   }
 
   private static long requests(ReplicaReport report, String request) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.FunctionTimer;
+import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -18,6 +19,7 @@ import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.EchoMachine;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
@@ -39,6 +41,10 @@ final class ReplicaMetricsTest {
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
   private QuorateNode start(String backend) throws IOException {
+    return start(backend, "");
+  }
+
+  private QuorateNode start(String backend, String config) throws IOException {
     int port = FreePorts.one();
     Map<String, String> settings =
         Map.of(
@@ -54,7 +60,8 @@ final class ReplicaMetricsTest {
             "folder",
             "s3.folder",
             directory.resolve("bucket").toString());
-    return QuorateNode.start(QuorateConfig.parse("", NodeId.of("n1"), settings), new EchoMachine());
+    return QuorateNode.start(
+        QuorateConfig.parse(config, NodeId.of("n1"), settings), new EchoMachine());
   }
 
   private static void work(QuorateNode node) {
@@ -100,6 +107,25 @@ final class ReplicaMetricsTest {
         assertThat(timer.count()).as(name).isGreaterThanOrEqualTo(5).isEqualTo(all.count());
         assertThat(timer.totalTime(TimeUnit.NANOSECONDS)).as(name).isPositive();
       }
+    }
+  }
+
+  @Test
+  void reportsBackupFailuresAndAge() throws Exception {
+    Path notADirectory = Files.createFile(directory.resolve("backups"));
+    String config =
+        "quorate.backup { to = \"%s\", every = 10 s }".formatted(notADirectory.resolve("orders"));
+    try (QuorateNode node = start("vsr", config);
+        ReplicaMetrics metrics = new ReplicaMetrics(node)) {
+      metrics.bindTo(registry);
+      Gauge failures = registry.get("quorate.backup.failures").gauge();
+      Gauge age = registry.get("quorate.backup.age").gauge();
+      Await.until("a backup fails", () -> failures.value() > 0);
+      assertThat(age.value()).isNaN();
+
+      Files.delete(notADirectory);
+
+      Await.until("a backup succeeds", () -> age.value() >= 0 && failures.value() == 0);
     }
   }
 

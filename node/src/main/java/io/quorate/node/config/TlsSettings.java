@@ -9,7 +9,7 @@ import java.nio.file.Path;
  *
  * @param certificate PEM file with this node's certificate chain; an empty path for a client that
  *     has none
- * @param key PEM file with its private key, PKCS #8; an empty path without a certificate
+ * @param key PEM file with its unencrypted private key; an empty path without a certificate
  * @param authority PEM file with the certificates that peers and clients must be signed by
  */
 public record TlsSettings(Path certificate, Path key, Path authority) {

@@ -63,6 +63,14 @@ public interface Network {
     /** Starts serving remote clients. Until then, they must retry later or at another replica. */
     void serve(ReplicaDoor door);
 
+    /**
+     * Adds the network's counters and problems, such as an expired certificate, to the replica's
+     * report. Local and remote callers must see the same result. Never blocks.
+     */
+    default ReplicaReport withNetworkStatus(ReplicaReport report) {
+      return report;
+    }
+
     /** Disconnects remote clients after responding to their in-flight requests. */
     void stopServing();
 

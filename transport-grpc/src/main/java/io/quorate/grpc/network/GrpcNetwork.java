@@ -187,6 +187,11 @@ public final class GrpcNetwork implements Network {
     }
 
     @Override
+    public ReplicaReport withNetworkStatus(ReplicaReport report) {
+      return server.withNetworkStatus(report);
+    }
+
+    @Override
     public void stopServing() {
       try {
         server.drainClients().get(DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);

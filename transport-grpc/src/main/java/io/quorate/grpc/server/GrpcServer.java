@@ -14,8 +14,11 @@ import io.quorate.grpc.access.AccessControl;
 import io.quorate.grpc.codec.QuorateMethods;
 import io.quorate.grpc.peer.GrpcTransport;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.List;
 import java.util.SortedMap;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +53,7 @@ public final class GrpcServer implements AutoCloseable {
             .build());
     services.add(
         ServerInterceptors.intercept(
-            new StatusService(config, clients, this::complete),
+            new StatusService(config, clients, this::withNetworkStatus),
             new StatusAccessInterceptor(config, clients)));
     services.add(new HealthService(clients));
     port = SharedServerPort.open(config, services, every);
@@ -112,25 +115,31 @@ public final class GrpcServer implements AutoCloseable {
   }
 
   /** Adds the transport's counters and health to a report. */
-  private ReplicaReport complete(ReplicaReport report) {
+  public ReplicaReport withNetworkStatus(ReplicaReport report) {
     GrpcTransport peers = transport;
     ServerTls tls = port.tls();
     SortedMap<String, Long> counters = new TreeMap<>(report.counters());
-    boolean healthy = report.healthy();
-    StringBuilder health = new StringBuilder(report.health());
+    List<String> faults = new ArrayList<>();
+    List<String> warnings = new ArrayList<>();
     if (tls != null) {
-      healthy &= !tls.hasExpired();
-      tls.notice().ifPresent(notice -> health.append("; ").append(notice));
+      counters.putAll(tls.counters());
+      tls.fault().ifPresentOrElse(faults::add, () -> tls.notice().ifPresent(warnings::add));
     }
     if (peers != null) {
       counters.putAll(peers.stats().counters());
       for (ConnectionProblem problem : peers.peerProblems().values()) {
         if (problem.isPersistent()) {
-          healthy = false;
-          health.append("; ").append(problem.text());
+          faults.add(problem.text());
         }
       }
     }
+    counters.put(ReplicaReport.NETWORK_FAULTS, (long) faults.size());
+    StringJoiner health = new StringJoiner("; ");
+    if (!report.healthy() || faults.isEmpty()) {
+      health.add(report.health());
+    }
+    faults.forEach(health::add);
+    warnings.forEach(health::add);
     return new ReplicaReport(
         report.group(),
         report.backend(),
@@ -140,7 +149,7 @@ public final class GrpcServer implements AutoCloseable {
         report.logBytes(),
         report.snapshot(),
         report.sessions(),
-        healthy,
+        report.healthy() && faults.isEmpty(),
         health.toString(),
         Collections.unmodifiableSortedMap(counters),
         report.roles());

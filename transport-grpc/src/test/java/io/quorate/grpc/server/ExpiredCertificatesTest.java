@@ -39,7 +39,7 @@ final class ExpiredCertificatesTest {
   static void makeCertificates(@TempDir Path common) throws Exception {
     TestCertificates certificates = new TestCertificates(common);
     good = certificates.issue("good", "authority", true, "-1d", 90);
-    ending = certificates.issue("ending", "authority", true, "-1d", 12);
+    ending = certificates.issue("ending", "authority", true, "-1908H", 90);
     expired = certificates.issue("expired", "authority", true, "-3d", 1);
     foreign = certificates.issue("foreign", "successor", true, "-1d", 90);
   }

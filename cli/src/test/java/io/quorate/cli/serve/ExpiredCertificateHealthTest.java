@@ -1,0 +1,86 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.serve;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that an expired certificate shows in the node's status, health endpoint and metrics. */
+final class ExpiredCertificateHealthTest {
+  private static Path keyAndCertificate;
+
+  @BeforeAll
+  static void createExpiredCertificate(@TempDir Path directory) throws Exception {
+    String arguments =
+        "-genkeypair -alias n1 -keyalg EC -dname CN=n1 -startdate -3d -validity 1"
+            + " -storetype JKS -keystore store -storepass changeit -keypass changeit";
+    List<String> command = new ArrayList<>(List.of(arguments.split(" ", -1)));
+    command.addFirst(Path.of(System.getProperty("java.home"), "bin", "keytool").toString());
+    assertThat(new ProcessBuilder(command).directory(directory.toFile()).start().waitFor())
+        .isZero();
+    char[] password = "changeit".toCharArray();
+    KeyStore store = KeyStore.getInstance(directory.resolve("store").toFile(), password);
+    keyAndCertificate =
+        Files.writeString(
+            directory.resolve("node.pem"),
+            pem("CERTIFICATE", store.getCertificate("n1").getEncoded())
+                + pem("PRIVATE KEY", store.getKey("n1", password).getEncoded()));
+  }
+
+  private static String pem(String label, byte[] der) {
+    String body = Base64.getMimeEncoder().encodeToString(der);
+    return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
+  }
+
+  /** Only n1 runs, so the group of three has no leader. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 3})
+  void replicaIsUnhealthyWithOrWithoutLeader(int members, @TempDir Path data) throws Exception {
+    Map<String, String> settings =
+        new HashMap<>(Map.of("group", "orders", "backend", "raft", "data-dir", data.toString()));
+    for (String key : List.of("tls.certificate", "tls.key", "tls.authority")) {
+      settings.put(key, keyAndCertificate.toString());
+    }
+    for (int i = 1; i <= members; i++) {
+      settings.put("members.n" + i, FreePorts.address());
+    }
+    QuorateConfig config = QuorateConfig.parse("", NodeId.of("n1"), settings);
+    Endpoint http = Endpoint.parse(FreePorts.address());
+    try (MonitoringServer server = MonitoringServer.open(http);
+        QuorateNode node = QuorateNode.start(config, new KvStateMachine())) {
+      server.attach(node, () -> false);
+      if (members == 1) {
+        Await.until("n1 is the leader", () -> node.status().isServed());
+      }
+
+      assertThat(node.status().healthy()).isFalse();
+      HttpResponse<String> health = MonitoringServerTest.get(http, "/health");
+      assertThat(health.statusCode()).isEqualTo(503);
+      assertThat(health.body()).contains("node.pem expired at");
+      assertThat(MonitoringServerTest.get(http, "/metrics").body())
+          .containsPattern("quorate_healthy\\{.*} 0.0")
+          .containsPattern("quorate_certificate_remaining_seconds\\{.*} -\\d")
+          .containsPattern("quorate_certificate_lifetime_seconds\\{.*} 86400.0");
+    }
+  }
+}

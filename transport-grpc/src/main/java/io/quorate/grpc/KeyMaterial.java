@@ -1,0 +1,73 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc;
+
+import io.grpc.ChannelCredentials;
+import io.grpc.netty.shaded.io.grpc.netty.GrpcSslContexts;
+import io.grpc.netty.shaded.io.grpc.netty.NettySslContextChannelCredentials;
+import io.grpc.netty.shaded.io.netty.handler.ssl.ClientAuth;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslContextBuilder;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslProvider;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.EdECKey;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parsed contents of a set of {@link TlsFiles}.
+ *
+ * @param chain the certificate chain, leaf first; empty for a client without a certificate
+ * @param key the leaf's private key, or null if the chain is empty
+ */
+record KeyMaterial(
+    List<X509Certificate> chain,
+    @Nullable PrivateKey key,
+    List<X509Certificate> trusted,
+    CertificateExpiry expiry) {
+
+  ChannelCredentials channel() {
+    SslContextBuilder builder = SslContextBuilder.forClient();
+    if (key != null) {
+      builder.keyManager(key, chain);
+    }
+    try {
+      return NettySslContextChannelCredentials.create(build(builder));
+    } catch (SSLException e) {
+      throw new IllegalArgumentException("invalid TLS files: " + e.getMessage(), e);
+    }
+  }
+
+  SslContext serverContext(ClientAuth clients) throws SSLException {
+    return build(SslContextBuilder.forServer(key, chain).clientAuth(clients));
+  }
+
+  private SslContext build(SslContextBuilder builder) throws SSLException {
+    builder.trustManager(trusted);
+    // gRPC prefers Netty's BoringSSL engine, which does not support EdDSA handshakes.
+    boolean usesEdDsa =
+        Stream.concat(chain.stream(), trusted.stream())
+            .anyMatch(certificate -> certificate.getPublicKey() instanceof EdECKey);
+    return usesEdDsa
+        ? GrpcSslContexts.configure(builder, SslProvider.JDK).build()
+        : GrpcSslContexts.configure(builder).build();
+  }
+
+  /** Returns an error message if the remote side would reject the certificate in this role. */
+  Optional<String> check(CertificateUsage usage) {
+    // The JDK ignores the key usage of a certificate that is trusted directly.
+    return chain.isEmpty() || trusted.contains(chain.getFirst())
+        ? Optional.empty()
+        : usage.check(expiry.subject(), chain.getFirst());
+  }
+
+  /** Omits the private key. */
+  @Override
+  public String toString() {
+    return expiry.subject();
+  }
+}
