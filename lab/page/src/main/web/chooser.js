@@ -16,7 +16,7 @@ export function estimate({load, trip, machines, prices}) {
   const {hosting} = prices;
   const others = machines - 1;
   const hosts = machines * hosting.machinePerHour * 730;
-  const traffic = load * others * BYTES * SECONDS / 1e9 * hosting.perGigabyteBetweenZones;
+  const traffic = load * others * BYTES * SECONDS / 2 ** 30 * hosting.perGigabyteBetweenZones;
   // The next batch accumulates while the current one is being synced.
   const batches = load / (1 + load * SYNC_MS / 1000);
   const puts = Math.min(load, PUTS_MAX);

@@ -45,6 +45,9 @@ public record PriceList(
     double perGigabyteDown,
     @Nullable Hosting hosting) {
 
+  /** The number of bytes that AWS bills as one GB. */
+  public static final double GIGABYTE = 1 << 30;
+
   /**
    * Prices in dollars for running replicas on rented machines.
    *
@@ -141,7 +144,7 @@ public record PriceList(
     return (writes(counts) * perMillionWrites + reads(counts) * perMillionReads) / 1e6
         + (counts.getOrDefault("object_bytes_up", 0L) * perGigabyteUp
                 + counts.getOrDefault("object_bytes_down", 0L) * perGigabyteDown)
-            / 1e9;
+            / GIGABYTE;
   }
 
   /** Returns the number of requests billed as writes. */

@@ -82,7 +82,7 @@ record CostModel(
         (PriceList.writes(counts) * prices.perMillionWrites()
                 + PriceList.reads(counts) * prices.perMillionReads())
             / 1e6;
-    double gigabytes = (run.options().payloadBytes() + OVERHEAD_BYTES) / 1e9;
+    double gigabytes = (run.options().payloadBytes() + OVERHEAD_BYTES) / PriceList.GIGABYTE;
     // The overhead is known only for Quorate's backends. They are the only contenders that report
     // traffic counters.
     double sent =

@@ -38,7 +38,7 @@ final class CostModelTest {
   @Test
   void commandCostIncludesMachinesAndTraffic() {
     double machines = 3 * (MACHINE + DISK) / SECONDS / RAFT.measured().perSecondBeforeFault();
-    double traffic = 580e-9 * 0.02;
+    double traffic = 580 * 0.02 / (1 << 30);
     assertThat(CostModel.of(RAFT).orElseThrow().perMillionAtThisLoad())
         .isCloseTo(1e6 * (machines + traffic), within(1e-6));
   }
@@ -97,7 +97,7 @@ final class CostModelTest {
             "S3 on one machine" + row(S3, 1));
   }
 
-  /** The lab's browser test expects the same $472. */
+  /** The lab's browser test expects the same $470. */
   @Test
   void labMatchesModel() {
     assertThat(source("lab/page/src/main/web/chooser.js"))
@@ -106,7 +106,7 @@ final class CostModelTest {
             "BYTES = " + (256 + CostModel.OVERHEAD_BYTES) + ";",
             "PUTS_MAX = " + S3Config.Append.defaults().putsPerSecondMax() + ";",
             "POLL_SECONDS = " + S3Config.Timing.defaults().rootPollInterval().toSeconds() + ";");
-    assertThat(Math.round(CostModel.of(S3).orElseThrow().perMonth(1000))).isEqualTo(472);
+    assertThat(Math.round(CostModel.of(S3).orElseThrow().perMonth(1000))).isEqualTo(470);
   }
 
   private static Path source(String file) {

@@ -307,7 +307,7 @@ class BrowserTest {
     chromium.setViewport(1366, 900, false);
     open("index.html");
     chromium.await("document.querySelector('#chooser .source').textContent !== ''");
-    assertThat(text("chooser")).contains("S3 Standard", "$472");
+    assertThat(text("chooser")).contains("S3 Standard", "$470");
     chromium.evaluate("document.querySelector('[name=budget]').value = 250");
     chromium.evaluate(
         "document.querySelector('[name=budget]').dispatchEvent(new Event('input', {bubbles:"
