@@ -10,6 +10,7 @@ import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.port.DiskRoom.Level;
 import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.disk.files.DiskSpace;
 import io.quorate.sim.contract.LogFixture;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -93,7 +94,7 @@ final class FullDiskTest {
         out.write(new byte[4096]);
       }
     } catch (IOException full) {
-      assertThat(full).hasMessageContaining("No space left");
+      assertThat(full).matches(DiskSpace::isFull);
     }
     return filler;
   }
