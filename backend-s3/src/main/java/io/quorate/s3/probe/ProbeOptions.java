@@ -17,9 +17,7 @@ import java.time.Duration;
 public record ProbeOptions(
     int writers, int rounds, Duration raceTime, Duration attemptTimeout, Duration timeMax) {
 
-  /**
-   * Options for a probe that takes a few seconds. A node uses them before it creates a group.
-   */
+  /** Options for a probe that takes a few seconds. A node uses them before it creates a group. */
   public static final ProbeOptions QUICK =
       new ProbeOptions(
           16, 60, Duration.ofMillis(600), Duration.ofSeconds(5), Duration.ofSeconds(30));
