@@ -10,6 +10,7 @@ import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.Quantities;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,8 +43,8 @@ public final class ConfigBuilder {
    * Sets a configuration value.
    *
    * @param key the key relative to {@code quorate}, such as {@code raft.pre-vote}
-   * @param value a {@link Duration}, or any object whose string form is valid in a file, such as
-   *     {@code true}, {@code 7}, {@code "64 MiB"} or a path
+   * @param value a {@link Duration}, a {@link Collection} of names, or any object whose string form
+   *     is valid in a file, such as {@code true}, {@code 7}, {@code "64 MiB"} or a path
    */
   public ConfigBuilder set(String key, Object value) {
     try {
@@ -52,8 +53,28 @@ public final class ConfigBuilder {
       throw new IllegalArgumentException(
           "\"" + key + "\" is not a valid key. Use a path such as raft.pre-vote", e);
     }
-    settings.put(key, value instanceof Duration time ? Quantities.format(time) : value.toString());
+    settings.put(
+        key,
+        switch (value) {
+          case Duration time -> Quantities.format(time);
+          case Collection<?> names -> joinNames(key, names);
+          default -> value.toString();
+        });
     return this;
+  }
+
+  private static String joinNames(String key, Collection<?> values) {
+    List<String> names = values.stream().map(Object::toString).toList();
+    for (String name : names) {
+      if (name.isBlank() || name.contains(",")) {
+        throw new IllegalArgumentException(
+            key
+                + " contains the invalid name \""
+                + name
+                + "\". Use non-empty names without commas");
+      }
+    }
+    return String.join(",", names);
   }
 
   /**

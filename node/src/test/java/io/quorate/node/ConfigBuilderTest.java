@@ -10,6 +10,7 @@ import io.quorate.api.NodeId;
 import io.quorate.node.config.ConfigurationException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,16 @@ class ConfigBuilderTest {
     assertThat(built.agreement()).isEqualTo(parsed.agreement());
     assertThat(built.dataDirectory()).isEqualTo(tempDir.resolve("orders").resolve("n.1"));
     assertThat(orders().clients().members()).isEqualTo(parsed.members());
+  }
+
+  @Test
+  void acceptsListsOfNames() {
+    ConfigBuilder builder = orders().set("access.write", List.of("shop", "billing"));
+
+    assertThat(builder.values().getString("quorate.access.write")).isEqualTo("shop,billing");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> builder.set("access.write", List.of("CN=shop,anybody")))
+        .withMessageContainingAll("access.write", "CN=shop,anybody");
   }
 
   @Test
