@@ -952,6 +952,14 @@
         <module>lab/page</module>
       </modules>
     </profile>
+    <!-- Builds the Spring Boot sample. In testing/integration, it also runs MinimumVersionsTest. -->
+    <profile>
+      <id>frameworks</id>
+      <modules>
+        <module>samples/spring-boot</module>
+      </modules>
+    </profile>
+
     <!-- Quick iteration: no formatter, Error Prone, NullAway or Enforcer; builds into target/fast. -->
     <profile>
       <id>fast</id>

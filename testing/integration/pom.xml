@@ -142,4 +142,70 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Replaces protobuf and gRPC without recompiling Quorate, as a framework's BOM does. -->
+    <profile>
+      <id>frameworks</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>minimum-versions</id>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>MinimumVersionsTest</test>
+                  <excludedGroups>slow</excludedGroups>
+                  <classpathDependencyExcludes>
+                    <exclude>com.google.protobuf:protobuf-java</exclude>
+                    <exclude>io.grpc:*</exclude>
+                    <!-- The older gRPC brings its own versions of these libraries. -->
+                    <exclude>com.google.api.grpc:*</exclude>
+                    <exclude>com.google.code.gson:*</exclude>
+                    <exclude>com.google.errorprone:*</exclude>
+                    <exclude>com.google.guava:*</exclude>
+                    <exclude>org.codehaus.mojo:*</exclude>
+                    <exclude>org.jspecify:*</exclude>
+                  </classpathDependencyExcludes>
+                  <additionalClasspathDependencies>
+                    <dependency>
+                      <groupId>com.google.protobuf</groupId>
+                      <artifactId>protobuf-java</artifactId>
+                      <version>${protobuf.minimum.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-netty-shaded</artifactId>
+                      <version>${grpc.minimum.version}</version>
+                    </dependency>
+                    <dependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-protobuf</artifactId>
+                      <version>${grpc.minimum.version}</version>
+                      <exclusions>
+                        <exclusion>
+                          <groupId>com.google.protobuf</groupId>
+                          <artifactId>protobuf-java</artifactId>
+                        </exclusion>
+                      </exclusions>
+                    </dependency>
+                    <dependency>
+                      <groupId>io.grpc</groupId>
+                      <artifactId>grpc-stub</artifactId>
+                      <version>${grpc.minimum.version}</version>
+                    </dependency>
+                  </additionalClasspathDependencies>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

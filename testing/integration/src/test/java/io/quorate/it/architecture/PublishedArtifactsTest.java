@@ -20,6 +20,7 @@ final class PublishedArtifactsTest {
       Set.of(
           "quorate-bom",
           "quorate-samples",
+          "quorate-sample-spring-boot",
           "quorate-bench",
           "quorate-browser-shims",
           "quorate-browser",

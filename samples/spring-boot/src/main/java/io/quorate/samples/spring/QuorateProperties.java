@@ -1,0 +1,39 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.samples.spring;
+
+import io.quorate.node.ConfigBuilder;
+import io.quorate.node.QuorateConfig;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/** Builds the replica's configuration from Spring properties. Quorate validates the settings. */
+final class QuorateProperties {
+  private static final String PREFIX = "quorate.settings";
+  private static final List<String> LIST_KEYS =
+      List.of("access.read", "access.write", "access.operate");
+
+  private QuorateProperties() {}
+
+  static QuorateConfig read(Environment environment) {
+    Binder binder = Binder.get(environment);
+    Map<String, Object> settings =
+        new TreeMap<>(
+            binder.bind(PREFIX, Bindable.mapOf(String.class, String.class)).orElseGet(Map::of));
+    // Map binding merges list elements from all property sources by index. Bind each list
+    // separately, so that overriding it with a shorter list revokes the omitted clients' access.
+    for (String key : LIST_KEYS) {
+      settings.keySet().removeIf(name -> name.replaceFirst("\\.\\d+$", "").equals(key));
+      binder
+          .bind(PREFIX + "." + key, Bindable.listOf(String.class))
+          .ifBound(names -> settings.put(key, names));
+    }
+    ConfigBuilder builder = QuorateConfig.builder();
+    settings.forEach(builder::set);
+    return builder.node(environment.getRequiredProperty("quorate.node"));
+  }
+}
