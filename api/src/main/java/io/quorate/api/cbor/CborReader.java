@@ -24,6 +24,9 @@ import java.util.Arrays;
 /**
  * Reads untrusted CBOR (RFC 8949). Malformed input causes an {@link IllegalArgumentException}, and
  * every length is checked against the remaining input.
+ *
+ * <p>Do not accept additional encodings. A log may contain commands that failed because they could
+ * not be decoded, and they must fail again on replay and on replicas of every release.
  */
 final class CborReader {
   private static final String[] KINDS = {
@@ -131,7 +134,11 @@ final class CborReader {
    */
   double readFloat(boolean wide) {
     int major = head();
-    if (major == SIMPLE && info == DOUBLE && wide) {
+    if (major == SIMPLE && info == DOUBLE) {
+      if (!wide) {
+        throw new IllegalArgumentException(
+            "expected a 32-bit floating-point number, found a 64-bit one");
+      }
       return Double.longBitsToDouble(argument);
     }
     if (major == SIMPLE && info == FLOAT) {
@@ -216,7 +223,8 @@ final class CborReader {
         argument = argument << 8 | next();
       }
     } else {
-      throw new IllegalArgumentException("indefinite-length values are not supported");
+      throw new IllegalArgumentException(
+          "indefinite-length values are not supported. Configure the encoder to write lengths");
     }
     return first >> 5;
   }

@@ -283,7 +283,10 @@ class CodecTest {
         "cannot decode Open: Open.currency: unknown enum constant \"USD\"; expected "
             + "one of CHF, EUR");
     assertRejected("8161 6100", "cannot decode Open: found 1 trailing bytes");
-    assertRejected("9f6161ff", "cannot decode Open: indefinite-length values are not supported");
+    assertRejected(
+        "9f6161ff",
+        "cannot decode Open: indefinite-length values are not supported. Configure the encoder"
+            + " to write lengths");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Command.class).decode(bytes("81644c6f636b")))
         .withMessage(
@@ -300,6 +303,21 @@ class CodecTest {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Codec.of(Positive.class).decode(bytes("81f6")))
         .withMessage("cannot decode Positive: Positive.amount: expected a number, found null");
+  }
+
+  record Reading(float rough, double exact) {}
+
+  /** Accepting these would change the outcome of commands that are already in users' logs. */
+  @Test
+  void doesNotConvertNumbersToFloatingPoint() {
+    Codec<Reading> codec = Codec.of(Reading.class);
+    assertThat(codec.decode(bytes("82 f93c00 fa3f800000"))).isEqualTo(new Reading(1, 1));
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> codec.decode(bytes("82 f93c00 01")))
+        .withMessageContaining("Reading.exact: expected a floating-point number");
+    assertThatIllegalArgumentException()
+        .isThrownBy(() -> codec.decode(bytes("81 fb3ff0000000000000")))
+        .withMessageEndingWith("expected a 32-bit floating-point number, found a 64-bit one");
   }
 
   private static void assertRejected(String hex, String message) {
