@@ -8,7 +8,10 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  *     }))
  * }</pre>
  *
- * <p>You must create the table yourself. In PostgreSQL, use {@code bytea} for the last column:
+ * <p>You must create the table yourself. For the last column, use {@code bytea} in PostgreSQL and
+ * {@code varbinary(max)} in SQL Server:
  *
  * <pre>{@code
  * create table effects (
@@ -46,6 +50,10 @@ import org.jspecify.annotations.Nullable;
  * row is inserted first, so a concurrent attempt waits for this one. The fence row is locked last,
  * so its lock is held only during the commit. Higher isolation levels cause more attempts to fail
  * and be retried.
+ *
+ * <p>The database must be SQL Server or SQLite, or support {@code select for update}. The handler
+ * has been tested with H2, PostgreSQL and SQLite. If the driver supports it, the connection's
+ * network timeout is limited to the attempt's timeout.
  */
 public final class JdbcEffects implements EffectHandler {
   private static final Pattern TABLE =
@@ -89,8 +97,37 @@ public final class JdbcEffects implements EffectHandler {
   @Override
   public byte @Nullable [] handle(byte[] payload, Attempt attempt) throws Exception {
     try (Connection connection = source.getConnection();
-        Transaction transaction = Transaction.begin(connection)) {
+        NetworkTimeout timeout = NetworkTimeout.limit(connection, attempt.timeout());
+        Transaction transaction = Transaction.begin(timeout.connection)) {
       return handle(transaction.connection, payload, attempt);
+    }
+  }
+
+  /**
+   * Limits how long the driver waits for the database, because an interrupt does not end a socket
+   * read. On close, restores the previous limit.
+   */
+  private record NetworkTimeout(Connection connection, OptionalInt previousMillis)
+      implements AutoCloseable {
+    static NetworkTimeout limit(Connection connection, Duration timeout) {
+      int millis = Math.clamp(TimeUnit.MILLISECONDS.convert(timeout), 1, Integer.MAX_VALUE);
+      try {
+        int previous = connection.getNetworkTimeout();
+        connection.setNetworkTimeout(
+            Runnable::run, previous == 0 ? millis : Math.min(previous, millis));
+        return new NetworkTimeout(connection, OptionalInt.of(previous));
+      } catch (SQLException | UnsupportedOperationException | AbstractMethodError e) {
+        // Drivers report a missing feature in different ways. A broken connection fails on next
+        // use.
+        return new NetworkTimeout(connection, OptionalInt.empty());
+      }
+    }
+
+    @Override
+    public void close() throws SQLException {
+      if (previousMillis.isPresent()) {
+        connection.setNetworkTimeout(Runnable::run, previousMillis.getAsInt());
+      }
     }
   }
 
@@ -125,7 +162,7 @@ public final class JdbcEffects implements EffectHandler {
     } catch (SQLException e) {
       // Duplicate key errors differ between databases, so look for the row.
       connection.rollback();
-      Row done = find(connection, attempt.key(), "");
+      Row done = find(connection, query(table), attempt.key());
       if (done == null) {
         throw e;
       }
@@ -149,7 +186,7 @@ public final class JdbcEffects implements EffectHandler {
   private void checkFence(Connection connection, Attempt attempt) throws SQLException {
     String key = attempt.key();
     String fence = key.substring(0, key.lastIndexOf('/') + 1) + "fence";
-    Row last = find(connection, fence, " for update");
+    Row last = find(connection, lockingQuery(connection), fence);
     if (last == null) {
       insert(connection, fence, attempt.epoch());
     } else if (last.epoch > attempt.epoch()) {
@@ -167,6 +204,19 @@ public final class JdbcEffects implements EffectHandler {
     }
   }
 
+  /** Returns a query that reads a row and locks it until the transaction ends. */
+  private String lockingQuery(Connection connection) throws SQLException {
+    return switch (connection.getMetaData().getDatabaseProductName()) {
+      case "Microsoft SQL Server" -> query(table + " with (updlock, rowlock)");
+      case "SQLite" -> query(table); // The transaction's first insert has locked the database.
+      default -> query(table) + " for update";
+    };
+  }
+
+  private static String query(String from) {
+    return "select epoch, answer from " + from + " where name = ?";
+  }
+
   private void insert(Connection connection, String name, long epoch) throws SQLException {
     try (PreparedStatement insert =
         connection.prepareStatement("insert into " + table + " (name, epoch) values (?, ?)")) {
@@ -178,10 +228,8 @@ public final class JdbcEffects implements EffectHandler {
 
   private record Row(long epoch, byte @Nullable [] answer) {}
 
-  private @Nullable Row find(Connection connection, String name, String lock) throws SQLException {
-    try (PreparedStatement select =
-        connection.prepareStatement(
-            "select epoch, answer from " + table + " where name = ?" + lock)) {
+  private @Nullable Row find(Connection connection, String query, String name) throws SQLException {
+    try (PreparedStatement select = connection.prepareStatement(query)) {
       select.setString(1, name);
       try (ResultSet rows = select.executeQuery()) {
         return rows.next() ? new Row(rows.getLong(1), rows.getBytes(2)) : null;

@@ -13,6 +13,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -22,6 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.sqlite.SQLiteDataSource;
+import org.sqlite.jdbc4.JDBC4Connection;
 
 @Timeout(60)
 class JdbcEffectsTest {
@@ -134,6 +138,53 @@ class JdbcEffectsTest {
       assertThat(database.queryColumn("select name from effects order by 1"))
           .containsExactly("shop/1.0", "shop/fence");
     }
+  }
+
+  @Test
+  void supportsDatabaseWithoutSelectForUpdate(@TempDir Path tempDir) throws Exception {
+    JdbcEffects invoices =
+        JdbcEffects.in(
+            withTables(new SQLiteDataSource(), tempDir), "effects", JdbcEffectsTest::invoice);
+    byte[] first = OrderEffectMachine.bytes("o1");
+    byte[] second = OrderEffectMachine.bytes("o2");
+    invoices.handle(first, OrderEffectMachine.attempt("shop/1.0", 7));
+    assertThat(invoices.handle(second, OrderEffectMachine.attempt("shop/1.0", 7)))
+        .asString()
+        .isEqualTo("o1 invoiced");
+    assertThatThrownBy(() -> invoices.handle(second, OrderEffectMachine.attempt("shop/2.0", 6)))
+        .hasMessageContaining("epoch 6 is stale");
+  }
+
+  @Test
+  void networkTimeoutIsSetAndRestored(@TempDir Path tempDir) throws Exception {
+    List<Integer> timeouts = new ArrayList<>();
+    SQLiteDataSource source =
+        new SQLiteDataSource() {
+          @Override
+          public Connection getConnection() throws SQLException {
+            return new JDBC4Connection(
+                getUrl(), tempDir.resolve("shop.db").toString(), new Properties()) {
+              @Override
+              public void setNetworkTimeout(Executor executor, int millis) {
+                timeouts.add(millis);
+              }
+            };
+          }
+        };
+    JdbcEffects.in(withTables(source, tempDir), "effects", JdbcEffectsTest::invoice)
+        .handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 7));
+    assertThat(timeouts).containsExactly(5000, 0);
+  }
+
+  private static SQLiteDataSource withTables(SQLiteDataSource source, Path directory)
+      throws SQLException {
+    source.setUrl("jdbc:sqlite:" + directory.resolve("shop.db"));
+    try (Connection connection = source.getConnection();
+        var statement = connection.createStatement()) {
+      statement.execute("create table invoices (customer text)");
+      statement.execute("create table effects (name text primary key, epoch bigint, answer blob)");
+    }
+    return source;
   }
 
   @Test
