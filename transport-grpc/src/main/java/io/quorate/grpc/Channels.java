@@ -74,7 +74,7 @@ public final class Channels {
       return;
     }
     try {
-      Thread.ofVirtual().name("quorate-grpc-open").start(work);
+      Thread.ofPlatform().daemon().name("quorate-connect").start(work);
     } catch (OutOfMemoryError e) { // cannot create more threads
       failed.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
     }

@@ -70,7 +70,7 @@ final class TlsIdentity {
 
   /** Reloads the files and logs any expiry warning that is due. May block briefly. */
   void refresh() {
-    Thread reader = Thread.ofVirtual().name("quorate-tls-files").start(this::reload);
+    Thread reader = Thread.ofPlatform().daemon().name("quorate-tls-files").start(this::reload);
     try {
       boolean unused = reader.join(RELOAD_TIMEOUT);
     } catch (InterruptedException e) {

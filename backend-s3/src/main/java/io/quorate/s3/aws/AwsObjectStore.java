@@ -6,6 +6,7 @@ import io.quorate.core.log.Checksums;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.s3.request.InFlightRequests;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -16,7 +17,6 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +56,7 @@ public final class AwsObjectStore implements ObjectStore {
   private static final int CONNECTIONS_MAX = 128;
   private static final int WAITING_MAX = 10_000;
   private static final int NETWORK_THREADS = 2;
+  private static final int SENDER_THREADS = 8;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /** A network timeout long enough that the attempt's own timeout expires first. */
@@ -71,8 +72,7 @@ public final class AwsObjectStore implements ObjectStore {
    * Sends requests in the background, because signing takes time, and loading credentials may block
    * on I/O.
    */
-  private final ExecutorService senders =
-      Executors.newThreadPerTaskExecutor(Thread.ofVirtual().name("s3-send-", 0).factory());
+  private final ExecutorService senders = ThreadPools.bounded("s3-send", SENDER_THREADS);
 
   private AwsObjectStore(BucketConfig access) {
     this.access = access;

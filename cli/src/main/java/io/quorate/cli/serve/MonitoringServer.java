@@ -17,6 +17,7 @@ import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Json;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.micrometer.ReplicaMetrics;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
@@ -25,7 +26,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -41,7 +41,7 @@ final class MonitoringServer implements AutoCloseable {
   private record Response(int status, String type, String text) {}
 
   private final HttpServer server;
-  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService threads = ThreadPools.bounded("quorate-http", 256);
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private volatile @Nullable MonitoredNode monitored;

@@ -9,6 +9,7 @@ import io.quorate.core.port.MessageCodec.MalformedMessage;
 import io.quorate.core.port.MessageCodec.WireMessage;
 import io.quorate.core.port.Transport.Listener;
 import io.quorate.core.protocol.ProtocolMessage;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.grpc.codec.PeerFrame;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
@@ -19,7 +20,9 @@ import org.slf4j.LoggerFactory;
 /** Decodes inbound messages and delivers them to the replica on the receiving event loop. */
 final class PeerInbox {
   private static final Logger log = LoggerFactory.getLogger(PeerInbox.class);
+  private static final int HANDSHAKE_THREADS = 8;
 
+  private final Executor handshakes = ThreadPools.bounded("quorate-handshake", HANDSHAKE_THREADS);
   private final MessageCodec codec;
   private final TransportStats stats;
   private volatile @Nullable Listener listener;
@@ -61,16 +64,14 @@ final class PeerInbox {
       boolean dialed,
       Executor loop,
       Consumer<@Nullable String> then) {
-    Thread.ofVirtual()
-        .name("quorate-grpc-handshake")
-        .start(() -> {
-          Listener known = listener;
-          String refused =
-              known == null
-                  ? "the replica is closing"
-                  : dialed ? known.meet(from, theirs) : known.meetCaller(from, theirs);
-          loop.execute(() -> then.accept(refused));
-        });
+    handshakes.execute(() -> {
+      Listener known = listener;
+      String refused =
+          known == null
+              ? "the replica is closing"
+              : dialed ? known.meet(from, theirs) : known.meetCaller(from, theirs);
+      loop.execute(() -> then.accept(refused));
+    });
   }
 
   /** Notifies the replica that an established connection has ended. */
@@ -79,7 +80,7 @@ final class PeerInbox {
     if (known != null) {
       known.lost(from);
       known.flush();
-      Thread.ofVirtual().name("quorate-grpc-disconnect").start(() -> known.parted(from));
+      handshakes.execute(() -> known.parted(from));
     }
   }
 

@@ -27,7 +27,7 @@ final class PeriodicReloader implements AutoCloseable {
     ScheduledFuture<?> unused =
         EventLoops.shared()
             .schedule(
-                () -> Thread.ofVirtual().name("quorate-reload").start(this::reload),
+                () -> Thread.ofPlatform().daemon().name("quorate-reload").start(this::reload),
                 interval.toNanos());
   }
 

@@ -64,7 +64,7 @@ final class LeaderTerm implements Lead {
       return;
     }
     threads.removeIf(thread -> !thread.isAlive());
-    threads.add(Thread.ofVirtual().name("quorate-lead").start(() -> attempt(work)));
+    threads.add(Thread.ofPlatform().daemon().name("quorate-lead").start(() -> attempt(work)));
   }
 
   private void repeat(long periodNanos, Task task) throws InterruptedException {

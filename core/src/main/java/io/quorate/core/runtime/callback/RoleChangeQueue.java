@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Delivers role changes to one listener in order, on a virtual thread that runs only while changes
- * are queued. A slow listener misses the oldest changes, but never the latest.
+ * Delivers role changes to one listener in order, on a thread that runs only while changes are
+ * queued. A slow listener misses the oldest changes, but never the latest.
  */
 final class RoleChangeQueue {
   private static final Logger LOG = LoggerFactory.getLogger(RoleChangeQueue.class);
@@ -36,7 +36,7 @@ final class RoleChangeQueue {
     }
     waiting.addLast(change);
     if (worker == null) {
-      worker = Thread.ofVirtual().name("quorate-role").start(this::deliver);
+      worker = Thread.ofPlatform().daemon().name("quorate-role").start(this::deliver);
     }
   }
 

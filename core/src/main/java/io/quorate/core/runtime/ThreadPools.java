@@ -1,0 +1,62 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime;
+
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Creates pools of daemon platform threads. Idle threads exit, so a pool need not be shut down.
+ *
+ * <p>A replica avoids virtual threads because the whole JVM shares their carriers. A few virtual
+ * threads that compute or block in native code would keep all others from running.
+ */
+public final class ThreadPools {
+  private static final long KEEP_ALIVE_SECONDS = 2;
+
+  private ThreadPools() {}
+
+  /** Returns a pool that runs up to {@code threadsMax} tasks concurrently and queues the rest. */
+  public static ExecutorService bounded(String name, int threadsMax) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            threadsMax,
+            threadsMax,
+            KEEP_ALIVE_SECONDS,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            factory(name));
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /** Returns a pool that starts every task immediately. The caller must limit their number. */
+  public static ExecutorService cached(String name) {
+    return new ThreadPoolExecutor(
+        0,
+        Integer.MAX_VALUE,
+        KEEP_ALIVE_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        factory(name));
+  }
+
+  /** Returns a single-threaded scheduler for tasks that do not block. */
+  public static ScheduledExecutorService timer(String name) {
+    ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, factory(name));
+    timer.setRemoveOnCancelPolicy(true);
+    timer.setKeepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
+    timer.allowCoreThreadTimeOut(true);
+    return timer;
+  }
+
+  private static ThreadFactory factory(String name) {
+    return Thread.ofPlatform().daemon().name(name + "-", 0).factory();
+  }
+}
