@@ -3,6 +3,7 @@
 package io.quorate.api.effect;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Concurrency, timeout and retry options for one effect type.
@@ -12,13 +13,20 @@ import java.time.Duration;
  * @param attempts the number of failed attempts after which an effect becomes a dead letter
  * @param firstPause the backoff after the first failure, which doubles with each further failure
  * @param longestPause the maximum backoff
+ * @param maxAge the age after which an effect is attempted only with an operator's approval, or
+ *     empty for no limit; see {@link #withMaxAge}
  */
 public record EffectOptions(
-    int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
+    int atOnce,
+    Duration timeout,
+    int attempts,
+    Duration firstPause,
+    Duration longestPause,
+    Optional<Duration> maxAge) {
 
   /**
    * The defaults: 8 concurrent attempts, a 30 s timeout, and 25 attempts with a backoff from 200 ms
-   * to 5 minutes (about 70 minutes in total).
+   * to 5 minutes (about 70 minutes in total). There is no maximum age.
    */
   public static final EffectOptions DEFAULT =
       new EffectOptions(
@@ -33,21 +41,40 @@ public record EffectOptions(
     positive(timeout, "timeout");
     positive(firstPause, "firstPause");
     positive(longestPause, "longestPause");
+    maxAge.ifPresent(age -> positive(age, "maxAge"));
+  }
+
+  /** Creates options without a maximum age. */
+  public EffectOptions(
+      int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
+    this(atOnce, timeout, attempts, firstPause, longestPause, Optional.empty());
   }
 
   /** Returns a copy with the given maximum number of concurrent attempts. */
   public EffectOptions withAtOnce(int limit) {
-    return new EffectOptions(limit, timeout, attempts, firstPause, longestPause);
+    return new EffectOptions(limit, timeout, attempts, firstPause, longestPause, maxAge);
   }
 
   /** Returns a copy with the given timeout per attempt. */
   public EffectOptions withTimeout(Duration time) {
-    return new EffectOptions(atOnce, time, attempts, firstPause, longestPause);
+    return new EffectOptions(atOnce, time, attempts, firstPause, longestPause, maxAge);
   }
 
   /** Returns a copy with the given attempt limit, initial backoff and maximum backoff. */
   public EffectOptions withAttempts(int limit, Duration first, Duration longest) {
-    return new EffectOptions(atOnce, timeout, limit, first, longest);
+    return new EffectOptions(atOnce, timeout, limit, first, longest, maxAge);
+  }
+
+  /**
+   * Returns a copy with a maximum age, for receivers whose idempotency keys expire. An older effect
+   * becomes a dead letter instead of being attempted, because the receiver might execute it a
+   * second time. Retrying that dead letter approves one more attempt.
+   *
+   * @param age the consensus time since the effect was emitted. It should be less than the time for
+   *     which the receiver retains keys, minus {@link #timeout}
+   */
+  public EffectOptions withMaxAge(Duration age) {
+    return new EffectOptions(atOnce, timeout, attempts, firstPause, longestPause, Optional.of(age));
   }
 
   /** Returns the backoff after the given attempt fails. Attempts are numbered from 1. */

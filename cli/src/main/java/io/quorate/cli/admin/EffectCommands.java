@@ -138,11 +138,22 @@ final class EffectCommands extends CommandGroup {
 
   @Command(
       name = "retry",
-      description = "Retries effects immediately and resets their attempt count.")
+      description = {
+        "Retries effects immediately and resets their attempt count.",
+        "Check old effects at the receiver first, because idempotency keys may expire."
+      })
   static final class RetryEffects extends EffectUpdateCommand {
     @Override
     public Integer call() {
       return applyToEach(GroupAdmin::retryEffect, "will be retried");
+    }
+
+    @Override
+    void printWarning() {
+      err()
+          .println(
+              "warning: a receiver whose idempotency keys have expired may execute an effect"
+                  + " twice");
     }
   }
 
@@ -179,6 +190,9 @@ final class EffectCommands extends CommandGroup {
       CompletableFuture<Boolean> on(GroupAdmin admin, String effect);
     }
 
+    /** Called once if any effect was changed. */
+    void printWarning() {}
+
     int applyToEach(EffectOperation action, String done) {
       try (QuorateClient client = group.connect()) {
         return applyToEach(client, action, done);
@@ -205,6 +219,9 @@ final class EffectCommands extends CommandGroup {
       }
       if (ids.isEmpty()) {
         out.println("there are no dead letters");
+      }
+      if (missing < ids.size()) {
+        printWarning();
       }
       return missing == 0 ? 0 : 1;
     }

@@ -114,7 +114,9 @@ class EffectCommandsTest {
         .contains("1 effects pending, the oldest for ", "2 dead letters (admin effects list)");
 
     open = true;
-    assertThat(run("retry", first).out()).isEqualTo(first + " will be retried\n");
+    CommandResult retry = run("retry", first);
+    assertThat(retry.err()).contains("may execute an effect twice");
+    assertThat(retry.out()).isEqualTo(first + " will be retried\n");
     awaitDead(1);
     Await.until("the retried effect completes", () -> run("show", first).code() == 1);
     assertThat(run("drop", "--dead").out()).endsWith(" was dropped\n");

@@ -28,6 +28,9 @@ final class DueEffectsQuery implements OutboxQuery {
   /** The value of {@link Outbox#effectChanges} when the query ran. */
   long changes;
 
+  /** The consensus time when the query ran. */
+  long timeNanos;
+
   /** Creates a query with a limit for each effect type. */
   DueEffectsQuery(Map<String, Integer> wanted) {
     this.wanted = wanted;
@@ -35,7 +38,7 @@ final class DueEffectsQuery implements OutboxQuery {
 
   @Override
   public byte[] answer(Outbox outbox, QueryContext now) {
-    long timeNanos = now.timeNanos();
+    timeNanos = now.timeNanos();
     wanted.forEach((type, most) -> {
       due.addAll(outbox.effects().due(type, timeNanos, most));
       long nextNanos = outbox.effects().nextNanos(type, timeNanos);

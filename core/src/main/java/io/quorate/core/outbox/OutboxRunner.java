@@ -14,6 +14,7 @@ import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RoleChange;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -259,10 +260,25 @@ public final class OutboxRunner implements Actor {
       if (options == null || inFlight.containsKey(effect.origin())) {
         continue;
       }
-      if (attempted.merge(type, 1, Integer::sum) <= options.atOnce()) {
+      if (attempted.merge(type, 1, Integer::sum) > options.atOnce()) {
+        continue;
+      }
+      if (RetryPolicy.isExpired(effect, options, answer.timeNanos)) {
+        expire(effect);
+      } else {
         begin(effect, options);
       }
     }
+  }
+
+  /** Turns an effect into a dead letter without calling its handler. */
+  private void expire(WaitingEffect effect) {
+    String reason = RetryPolicy.expiryReason(effect);
+    InFlightEffect expired = new InFlightEffect(effect.effect().type());
+    expired.settlement = new Settlement.Died(effect.origin(), effect.failures() + 1, reason);
+    inFlight.put(effect.origin(), expired);
+    host.onExpired(expired.type, effect.idempotencyKey(group), reason);
+    submitOutcome(effect.origin(), expired);
   }
 
   private void begin(WaitingEffect effect, EffectOptions options) {
@@ -296,11 +312,19 @@ public final class OutboxRunner implements Actor {
 
               @Override
               public void failed(String trouble, boolean permanent) {
+                reportFailure(trouble, permanent, options.pauseAfter(number));
+              }
+
+              @Override
+              public void retryAfter(String trouble, Duration delay) {
+                reportFailure(trouble, false, RetryPolicy.backoff(options, number, delay));
+              }
+
+              private void reportFailure(String trouble, boolean permanent, Duration backoff) {
                 Settlement settlement =
                     last || permanent
                         ? new Settlement.Died(origin, number, trouble)
-                        : new Settlement.Failed(
-                            origin, number, options.pauseAfter(number).toNanos(), trouble);
+                        : new Settlement.Failed(origin, number, backoff.toNanos(), trouble);
                 report(new Completion.AttemptEnded(origin, leaderEpoch, settlement));
               }
             });

@@ -4,6 +4,7 @@ package io.quorate.core.port;
 
 import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.EffectOptions;
+import java.time.Duration;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public interface EffectHost {
 
     /** Reports a failure. If {@code permanent} is true, the effect must not be retried. */
     void failed(String trouble, boolean permanent);
+
+    /** Reports a failure after which the receiver has asked for a delay before the next attempt. */
+    default void retryAfter(String trouble, Duration delay) {
+      failed(trouble, false);
+    }
   }
 
   /** An attempt in progress. */
@@ -46,4 +52,7 @@ public interface EffectHost {
 
   /** Starts an attempt to execute a side effect, and reports its outcome to the listener. */
   Running begin(String type, byte[] payload, Attempt attempt, Listener listener);
+
+  /** Called instead of {@link #begin} for an effect that has exceeded its maximum age. */
+  default void onExpired(String type, String key, String reason) {}
 }

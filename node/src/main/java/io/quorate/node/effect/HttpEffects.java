@@ -5,12 +5,18 @@ package io.quorate.node.effect;
 import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.EffectHandler;
 import io.quorate.api.effect.GivenUp;
+import io.quorate.api.effect.RetryLater;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.net.http.HttpHeaders;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeParseException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -33,9 +39,11 @@ import org.jspecify.annotations.Nullable;
  *         .onRefused((charge, answer) -> declined(charge)))
  * }</pre>
  *
- * <p>The key is quoted, as the IETF draft specifies. If the receiver expects it elsewhere, get it
- * from {@link Attempt#key}. The fencing token, {@link Attempt#epoch}, is sent in the {@value
- * #FENCE} header. It lets a receiver reject a stale leader, but does not prevent duplicates.
+ * <p>The key is quoted, as the IETF draft specifies. If the receiver expects another format, derive
+ * it from {@link Attempt#key} and set the header yourself. If its keys expire, set a {@linkplain
+ * io.quorate.api.effect.EffectOptions#withMaxAge maximum age}. The fencing token, {@link
+ * Attempt#epoch}, is sent in the {@value #FENCE} header. It lets a receiver reject a stale leader,
+ * but does not prevent duplicates.
  *
  * <p>The response status determines the outcome:
  *
@@ -43,9 +51,10 @@ import org.jspecify.annotations.Nullable;
  *   <li>Done: 2xx and the statuses passed to {@link #doneOn}.
  *   <li>Refused: 400, 402, 410, 412 and 422, or the statuses passed to {@link #refusedOn}. The
  *       effect becomes a dead letter, unless {@link #onRefused} handles it.
- *   <li>Unknown: any other status, or no response. The request is retried after {@code Retry-After}
- *       seconds if that fits within the attempt's timeout, and otherwise after the configured
- *       backoff. After the last attempt, the effect becomes a dead letter.
+ *   <li>Unknown: any other status, or no response. The request is retried after the configured
+ *       backoff. A {@code Retry-After} delay is awaited within the attempt if it fits the timeout,
+ *       and otherwise extends the backoff (see {@link RetryLater}). After the last attempt, the
+ *       effect becomes a dead letter.
  * </ul>
  *
  * <p>A refusal must be the receiver's final decision for the idempotency key, because an earlier
@@ -60,6 +69,7 @@ public final class HttpEffects implements EffectHandler {
   /** The header that carries the fencing token. */
   public static final String FENCE = "Fencing-Token";
 
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
   private static final int BODY_EXCERPT_BYTES = 160;
   private static final int SEE_OTHER = 303;
 
@@ -72,7 +82,10 @@ public final class HttpEffects implements EffectHandler {
   /** Builds the HTTP request for an effect. The request must be the same for every attempt. */
   @FunctionalInterface
   public interface Requests {
-    /** Returns the request. The caller adds the idempotency key and fencing token headers. */
+    /**
+     * Returns the request. The idempotency key and fencing token headers are added unless it has
+     * them.
+     */
     HttpRequest.Builder request(byte[] payload, Attempt attempt) throws Exception;
   }
 
@@ -179,12 +192,7 @@ public final class HttpEffects implements EffectHandler {
   @Override
   public byte @Nullable [] handle(byte[] payload, Attempt attempt) throws Exception {
     long deadlineNanos = System.nanoTime() + attempt.timeout().toNanos();
-    HttpRequest request =
-        requests
-            .request(payload, attempt)
-            .setHeader("Idempotency-Key", quoted(attempt.key()))
-            .setHeader(FENCE, Long.toString(attempt.epoch()))
-            .build();
+    HttpRequest request = withDefaultHeaders(requests.request(payload, attempt), attempt);
     while (true) {
       HttpResponse<byte[]> answer = client.send(request, BodyHandlers.ofByteArray());
       int status = answer.statusCode();
@@ -197,13 +205,29 @@ public final class HttpEffects implements EffectHandler {
       if (refusedStatuses.contains(status)) {
         return refused.command(payload, answer);
       }
-      long pauseNanos = TimeUnit.SECONDS.toNanos(retryAfterSeconds(answer));
-      if (pauseNanos <= 0 || pauseNanos >= deadlineNanos - System.nanoTime()) {
-        throw new IOException(
-            "the response is neither a success nor a refusal: " + describe(answer));
+      String failure = "the response is neither a success nor a refusal: " + describe(answer);
+      Duration delay = retryAfter(answer.headers());
+      if (!delay.isPositive()) {
+        throw new IOException(failure);
       }
-      TimeUnit.NANOSECONDS.sleep(pauseNanos);
+      if (delay.compareTo(Duration.ofNanos(deadlineNanos - System.nanoTime())) >= 0) {
+        throw new RetryLater(failure, delay);
+      }
+      TimeUnit.NANOSECONDS.sleep(delay.toNanos());
     }
+  }
+
+  private static HttpRequest withDefaultHeaders(HttpRequest.Builder original, Attempt attempt) {
+    // The application may reuse its builder, which must not retain this effect's key.
+    HttpRequest.Builder request = original.copy();
+    HttpHeaders headers = request.build().headers();
+    if (headers.firstValue(IDEMPOTENCY_KEY).isEmpty()) {
+      request.header(IDEMPOTENCY_KEY, quoted(attempt.key()));
+    }
+    if (headers.firstValue(FENCE).isEmpty()) {
+      request.header(FENCE, Long.toString(attempt.epoch()));
+    }
+    return request.build();
   }
 
   /**
@@ -233,10 +257,24 @@ public final class HttpEffects implements EffectHandler {
     return earlier.map(HttpResponse::statusCode).orElse(0);
   }
 
-  /** Returns the {@code Retry-After} delay, or 0 if the header is missing or is a date. */
-  private static long retryAfterSeconds(HttpResponse<?> answer) {
-    String value = answer.headers().firstValue("Retry-After").orElse("");
-    return value.matches("[0-9]{1,9}") ? Long.parseLong(value) : 0;
+  /**
+   * Returns the {@code Retry-After} delay, or zero if the header is missing or malformed. A date is
+   * compared with the response's {@code Date}, so that clock skew does not matter.
+   */
+  private static Duration retryAfter(HttpHeaders headers) {
+    String value = headers.firstValue("Retry-After").orElse("");
+    if (value.matches("[0-9]{1,18}")) {
+      return Duration.ofSeconds(Long.parseLong(value));
+    }
+    try {
+      return Duration.between(parseDate(headers.firstValue("Date").orElse("")), parseDate(value));
+    } catch (DateTimeParseException e) {
+      return Duration.ZERO;
+    }
+  }
+
+  private static Instant parseDate(String text) {
+    return DateTimeFormatter.RFC_1123_DATE_TIME.parse(text, Instant::from);
   }
 
   /** Formats the key as a structured field string (RFC 9651). */

@@ -39,6 +39,9 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
  * that an earlier attempt succeeded. Objects are never overwritten: if another writer created the
  * object, the effect fails permanently and becomes a dead letter. A late attempt may recreate an
  * object that has since been deleted.
+ *
+ * <p>The client needs the {@code s3:PutObject} permission, and {@code s3:GetObject} to read the
+ * metadata.
  */
 public final class S3Effects implements EffectHandler {
   /** The metadata key that identifies the effect that created an object. */

@@ -56,6 +56,11 @@ public interface BackendContract extends DivergenceContract {
   }
 
   @Test
+  default void effectExpiresDuringOutage() {
+    OutboxStories.effectExpiresDuringOutage(backend().ordinarily());
+  }
+
+  @Test
   default void aTimerFiresInAnIdleGroupWhereverClocksAreSet() {
     OutboxStories.aTimerFiresInAnIdleGroupWhereverClocksAreSet(backend().ordinarily());
   }

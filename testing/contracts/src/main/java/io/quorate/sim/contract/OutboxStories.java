@@ -45,6 +45,23 @@ public final class OutboxStories {
     assertThat(s.count("effect.repeated")).isZero();
   }
 
+  /** Checks that an outage of the whole group counts toward the maximum age of an effect. */
+  public static void effectExpiresDuringOutage(SimBackend backend) {
+    Scenario s =
+        Scenario.of(backend).effects(FIXED_BACKOFF.withMaxAge(Duration.ofMinutes(1))).start();
+    s.receiver().refuse();
+    s.await(s.client(1).emit(1));
+    s.until(() -> s.count("effect.failed") == 1, TIMEOUT, "an attempt fails");
+    s.cluster().nodes().forEach(s::crash);
+    s.run(Duration.ofMinutes(2));
+    long attempts = s.count("effect.attempted");
+    s.receiver().heal();
+    s.cluster().nodes().forEach(s::restart);
+    s.until(() -> s.count("effect.dead letter") == 1, TIMEOUT, "the effect expires");
+    assertThat(s.count("effect.attempted")).isEqualTo(attempts);
+    s.check();
+  }
+
   /** Checks that a timer fires on time in an idle group, although all wall clocks are stepped. */
   public static void aTimerFiresInAnIdleGroupWhereverClocksAreSet(SimBackend backend) {
     Scenario s = Scenario.of(backend).effects(FIXED_BACKOFF).start();

@@ -150,6 +150,24 @@ final class ArchitectureRules {
   }
 
   /**
+   * A5: A replica does not depend on virtual threads, because the application may occupy all of
+   * their carriers.
+   */
+  ArchRule replicasUseNoVirtualThreads() {
+    Set<String> factories =
+        Set.of("ofVirtual", "startVirtualThread", "newVirtualThreadPerTaskExecutor");
+    return classes()
+        .that()
+        .resideOutsideOfPackages(root + ".bench..", root + ".samples..", root + ".sim..")
+        .and()
+        .doNotHaveSimpleName("CallbackExecutor")
+        .should(
+            haveNoAccess(
+                "not start virtual threads", access -> factories.contains(access.getName())))
+        .as("A5: replicas use no virtual threads");
+  }
+
+  /**
    * A6: File names, file contents and messages do not depend on the default locale. This rule
    * cannot distinguish {@code "%d".formatted(…)} from the safe {@code "%s".formatted(…)}, so Error
    * Prone's DefaultLocale check covers that case. The test kit's {@code JvmDefaultsCheck} is

@@ -70,6 +70,11 @@ final class ArchitectureTest {
     }
 
     @Test
+    void a5ReplicasUseNoVirtualThreads() {
+      rules.replicasUseNoVirtualThreads().check(CLASSES);
+    }
+
+    @Test
     void a6NothingUsesDefaultLocale() {
       rules.nothingUsesDefaultLocale().check(CLASSES);
     }
@@ -189,6 +194,12 @@ final class ArchitectureTest {
           .anyMatch(line -> line.contains("Executors.newSingleThreadExecutor"))
           .anyMatch(line -> line.contains("CompletableFuture.runAsync"))
           .allMatch(line -> line.contains(".core.apply.ForbiddenThreadCreation"));
+    }
+
+    @Test
+    void a5VirtualThreadIsCaught() {
+      assertThat(violations("a5", ArchitectureRules::replicasUseNoVirtualThreads))
+          .anyMatch(line -> line.contains("VirtualThreadUsage"));
     }
 
     @Test

@@ -29,6 +29,9 @@ final class FakePaymentServer implements AutoCloseable {
   /** The {@code Fencing-Token} headers, in the order received. */
   final List<String> fencingTokens = new CopyOnWriteArrayList<>();
 
+  /** The {@code Idempotency-Key} headers of the requests for a fixed status. */
+  final List<String> keys = new CopyOnWriteArrayList<>();
+
   /** The arrival times of requests to the path that responds with {@code Retry-After}. */
   final List<Long> retryAfterRequestNanos = new CopyOnWriteArrayList<>();
 
@@ -88,6 +91,7 @@ final class FakePaymentServer implements AutoCloseable {
   private void respondWithStatus(HttpExchange exchange) throws IOException {
     try (exchange) {
       String[] path = exchange.getRequestURI().getPath().split("/");
+      keys.addAll(exchange.getRequestHeaders().get("Idempotency-Key"));
       int status;
       if (path[2].equals("later")) {
         retryAfterRequestNanos.add(System.nanoTime());

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.api.effect.GivenUp;
+import io.quorate.api.effect.RetryLater;
 import io.quorate.node.effect.HttpEffects;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -151,8 +152,41 @@ class HttpEffectsTest {
 
   @Test
   void retryAfterBeyondAttemptTimeoutFailsAttempt() {
-    assertThatThrownBy(() -> answer("later/60")).hasMessageContaining("429");
+    assertThatThrownBy(() -> answer("later/60"))
+        .isInstanceOfSatisfying(RetryLater.class, e -> assertThat(e.delay()).hasSeconds(60))
+        .hasMessageContaining("429");
     assertThat(bank.retryAfterRequestNanos).hasSize(1);
+  }
+
+  @Test
+  void retryAfterMayBeDate() {
+    assertThatThrownBy(() -> answer("later/Fri,%2031%20Dec%209999%2023:59:59%20GMT"))
+        .isInstanceOf(RetryLater.class);
+  }
+
+  @Test
+  void malformedRetryAfterIsIgnored() {
+    assertThatThrownBy(() -> answer("later/soon")).isExactlyInstanceOf(IOException.class);
+  }
+
+  @Test
+  void customIdempotencyKeyIsKept() throws Exception {
+    HttpEffects.by(
+            client,
+            (order, attempt) ->
+                HttpRequest.newBuilder(bank.at("/answers/200"))
+                    .header("idempotency-key", "order17"))
+        .handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7));
+    assertThat(bank.keys).containsExactly("order17");
+  }
+
+  @Test
+  void reusedBuilderGetsKeyOfEachEffect() throws Exception {
+    HttpRequest.Builder shared = HttpRequest.newBuilder(bank.at("/answers/200"));
+    HttpEffects effects = HttpEffects.by(client, (order, attempt) -> shared);
+    effects.handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7));
+    effects.handle(new byte[0], OrderEffectMachine.attempt("shop/2.0", 7));
+    assertThat(bank.keys).containsExactly("\"shop/1.0\"", "\"shop/2.0\"");
   }
 
   private byte[] answer(String path) throws Exception {

@@ -1,0 +1,60 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.outbox;
+
+import io.quorate.api.effect.EffectOptions;
+import java.time.Duration;
+
+/**
+ * Decides whether and when an effect is attempted again. Only the leader evaluates these rules, and
+ * it logs the result as an ordinary {@link Settlement}. Replicas with different options or releases
+ * therefore keep the same state.
+ */
+final class RetryPolicy {
+  /**
+   * The start of an expired effect's failure reason. It is stored in the log, so do not change it.
+   */
+  private static final String EXPIRED = "maximum age exceeded: ";
+
+  private RetryPolicy() {}
+
+  /** Returns true if the effect is too old to be attempted at the given consensus time. */
+  static boolean isExpired(WaitingEffect effect, EffectOptions options, long timeNanos) {
+    Duration maxAge = options.maxAge().orElse(null);
+    if (maxAge == null) {
+      return false;
+    }
+    // An approval expires too, because the approved attempt may have run just before an outage.
+    long sinceNanos = isApproved(effect) ? effect.notBeforeNanos() : effect.emittedNanos();
+    return Duration.ofNanos(timeNanos - sinceNanos).compareTo(maxAge) > 0;
+  }
+
+  /**
+   * Returns true if an operator retried the effect after it had expired, and no attempt has failed
+   * since. A retry resets the failure count, keeps the reason, and makes the effect due at the time
+   * of the retry.
+   */
+  private static boolean isApproved(WaitingEffect effect) {
+    return effect.failures() == 0 && effect.trouble().startsWith(EXPIRED);
+  }
+
+  /** Returns the failure reason for an expired effect, including its previous failure. */
+  static String expiryReason(WaitingEffect effect) {
+    String previous = effect.trouble();
+    if (previous.startsWith(EXPIRED)) {
+      return previous;
+    }
+    return EXPIRED
+        + "check whether the receiver has executed the effect, then retry or drop it"
+        + (previous.isEmpty() ? "" : ". Last failure: " + previous);
+  }
+
+  /** Returns the backoff after an attempt, extended to the requested delay up to the maximum. */
+  static Duration backoff(EffectOptions options, int attempt, Duration requested) {
+    if (requested.compareTo(options.longestPause()) > 0) {
+      return options.longestPause();
+    }
+    Duration backoff = options.pauseAfter(attempt);
+    return requested.compareTo(backoff) > 0 ? requested : backoff;
+  }
+}

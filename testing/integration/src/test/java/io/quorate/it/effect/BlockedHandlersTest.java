@@ -1,0 +1,105 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.effect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Receipt;
+import io.quorate.api.effect.EffectOptions;
+import io.quorate.node.NodeBuilder;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.s3.endpoint.S3Endpoint;
+import io.quorate.sim.contract.FreePorts;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests that application code cannot stall a replica by blocking under a native frame. */
+@Timeout(60)
+class BlockedHandlersTest {
+  /** Enough threads to occupy every carrier, if they were virtual threads. */
+  private static final int THREADS = Runtime.getRuntime().availableProcessors();
+
+  private final CountDownLatch handlers = new CountDownLatch(THREADS);
+  private final CountDownLatch leaderTasks = new CountDownLatch(THREADS);
+  private final CountDownLatch listeners = new CountDownLatch(THREADS);
+  private final CompletableFuture<Boolean> release = new CompletableFuture<>();
+
+  @TempDir private Path tempDir;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void commandsCompleteWhileAllApplicationThreadsAreBlocked(String backend) throws Exception {
+    try (S3Endpoint store = S3Endpoint.start(S3Endpoint.Options.DEFAULT);
+        QuorateNode node = start(backend, store)) {
+      try {
+        long index = 0;
+        for (int i = 0; i < THREADS; i++) {
+          index = submit(node, "o" + i);
+        }
+        handlers.await();
+        leaderTasks.await();
+        listeners.await();
+
+        assertThat(submit(node, "last")).isGreaterThan(index);
+      } finally {
+        release.complete(true);
+      }
+    }
+  }
+
+  /** Waits through a dependent stage, which needs the client's callback executor. */
+  private static long submit(QuorateNode node, String order) throws Exception {
+    return node.log()
+        .submitIdempotent(OrderEffectMachine.bytes(order))
+        .thenApply(Receipt::index)
+        .get();
+  }
+
+  private QuorateNode start(String backend, S3Endpoint store) {
+    String hocon =
+        """
+        quorate {
+          group = orders, backend = %s, data-dir = "%s", members { n1 = "127.0.0.1:%s" }
+          s3 {
+            bucket = orders, endpoint = "%s", credentials = none
+            probe = false, max-puts-per-second = 0
+          }
+        }
+        """
+            .formatted(backend, tempDir, FreePorts.one(), store.uri());
+    NodeBuilder builder =
+        QuorateNode.builder(QuorateConfig.parse(hocon, NodeId.of("n1")), new OrderEffectMachine());
+    builder.effects(
+        "orders",
+        (order, attempt) -> {
+          block(handlers);
+          return null;
+        },
+        EffectOptions.DEFAULT.withAtOnce(THREADS).withTimeout(Duration.ofDays(1)));
+    for (int i = 0; i < THREADS; i++) {
+      builder.whileLeading(lead -> block(leaderTasks)).onRole(change -> block(listeners));
+    }
+    return builder.start();
+  }
+
+  /**
+   * Blocks until the test ends. The JVM calls a stack walker's function from native code, which
+   * pins a virtual thread just as a JNI call does.
+   */
+  private void block(CountDownLatch blocked) {
+    boolean unused =
+        StackWalker.getInstance()
+            .walk(frames -> {
+              blocked.countDown();
+              return release.join();
+            });
+  }
+}
