@@ -55,6 +55,7 @@ public final class Main extends CommandGroup {
 
   /** Runs one command and exits with its status. */
   public static void main(String[] args) {
+    DnsCache.shortenTtls();
     LogManager.getLogManager()
         .reset(); // keeps libraries that use java.util.logging off the console
     if (ConfigOptionRewriter.commandName(args).equals("serve")) {

@@ -73,7 +73,7 @@ final class ConfigReader {
   /**
    * Reads the configuration of a replica that joins an existing group.
    *
-   * @param address the listen address, or null to take it from {@code members}
+   * @param address the advertised address, or null to take it from {@code members}
    */
   QuorateConfig joiningNode(NodeId node, @Nullable Endpoint address) {
     return read(node, true, address);

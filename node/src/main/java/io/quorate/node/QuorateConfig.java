@@ -92,7 +92,7 @@ public final class QuorateConfig {
    * added. After that, this method is equivalent to {@link #load(Path, NodeId, Map)}.
    *
    * @param file a configuration that lists existing members, which are used to find the group
-   * @param address the listen address, or empty to take it from the file
+   * @param address the advertised address, or empty to take it from the file
    */
   public static QuorateConfig joining(
       Path file, NodeId node, Optional<Endpoint> address, Map<String, String> overrides) {

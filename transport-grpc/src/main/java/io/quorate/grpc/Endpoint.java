@@ -2,9 +2,11 @@
 
 package io.quorate.grpc;
 
+import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
@@ -68,15 +70,42 @@ public record Endpoint(String host, int port) {
     return host.equals("localhost") || isLiteral();
   }
 
-  /** Resolves the host. May block on DNS. */
-  public InetSocketAddress resolve() throws UnknownHostException {
-    return resolve(0);
+  /**
+   * Resolves the host to an address that a server can bind. May block on DNS.
+   *
+   * @throws UnknownHostException if the host is a name that has no address on this machine
+   */
+  public InetSocketAddress resolveLocal() throws UnknownHostException {
+    InetAddress[] addresses;
+    try {
+      addresses = InetAddress.getAllByName(host);
+    } catch (UnknownHostException e) {
+      throw (UnknownHostException) new UnknownHostException("the host is unknown").initCause(e);
+    }
+    for (InetAddress address : addresses) {
+      if (isLocalOrLiteral() || canBind(address)) {
+        return new InetSocketAddress(address, port);
+      }
+    }
+    throw new UnknownHostException(
+        "the host resolves to "
+            + addresses[0].getHostAddress()
+            + ", which is not an address of this machine");
+  }
+
+  private static boolean canBind(InetAddress address) {
+    try (Socket socket = new Socket()) {
+      socket.bind(new InetSocketAddress(address, 0));
+      return true;
+    } catch (IOException e) {
+      return false;
+    }
   }
 
   /**
-   * Resolves the host on every call. May block on DNS. The result omits the host name, because gRPC
-   * parses names as part of a URI and rejects those that contain an underscore or end in a number,
-   * as container names often do.
+   * Resolves the host through the JVM's DNS cache. May block on DNS. The result omits the host
+   * name, because gRPC parses names as part of a URI and rejects those that contain an underscore
+   * or end in a number, as container names often do.
    *
    * @param attempt the attempt number, used to rotate through the host's addresses
    */

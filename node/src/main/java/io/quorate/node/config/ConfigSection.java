@@ -103,10 +103,14 @@ public final class ConfigSection {
     return new ConfigSection(document, name(key), clusterWide);
   }
 
+  /** Returns the section that contains this one. Must not be called on the root section. */
+  public ConfigSection parent() {
+    return new ConfigSection(document, path.substring(0, path.lastIndexOf('.')), clusterWide);
+  }
+
   /** Returns a sibling section if it exists, for settings that several plugins share. */
   public Optional<ConfigSection> beside(String key) {
-    ConfigSection parent =
-        new ConfigSection(document, path.substring(0, path.lastIndexOf('.')), clusterWide);
+    ConfigSection parent = parent();
     return parent.has(key) ? Optional.of(parent.section(key)) : Optional.empty();
   }
 

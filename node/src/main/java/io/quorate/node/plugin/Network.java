@@ -45,7 +45,7 @@ public interface Network {
       this(group, self, members, agreement, "", codec);
     }
 
-    /** Returns this replica's listen address. */
+    /** Returns this replica's advertised address. */
     public Endpoint address() {
       Endpoint address = members.get(self);
       if (address == null) {
@@ -109,7 +109,7 @@ public interface Network {
   }
 
   /**
-   * Binds a replica's port. This call blocks briefly.
+   * Binds a replica's port. This call blocks, and may wait for the replica's host name to resolve.
    *
    * @throws StartException if the port is in use or not permitted, the host is not local, or the
    *     TLS files are invalid

@@ -9,12 +9,14 @@ import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.access.AccessRules;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
+import io.quorate.grpc.network.ListenSettings;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.DurationRange;
 import io.quorate.node.config.TlsSettings;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.TransportPlugin;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   peer-queue = 64 MiB           # send queue limit per peer
  *   message = 80 MiB              # largest message accepted; entries and results must fit
  *   reconnect = 20 ms .. 1 s      # reconnect backoff
+ *   resolve-timeout = 5 min       # how long a replica waits for its own host name
  *   client-certificates = true    # with TLS, reject clients without a certificate
  *   token-file = shop.token       # the client's token; see AccessConfigParser
  *   plain-tokens = false          # whether tokens may be sent and accepted without TLS
@@ -57,6 +60,13 @@ public final class GrpcTransportPlugin implements TransportPlugin {
       section.problem("reconnect", "must have a minimum greater than 0");
       reconnect = new DurationRange(reconnect.max(), reconnect.max());
     }
+    Endpoint listen = readListenAddress(section.parent());
+    Duration resolveTimeout =
+        section.duration(
+            "resolve-timeout",
+            ListenSettings.DEFAULT.resolveTimeout(),
+            Duration.ZERO,
+            Duration.ofDays(365));
     boolean clientCertificates = section.flag("client-certificates", true);
     boolean plainTokens = section.flag("plain-tokens", false);
     BearerToken token =
@@ -71,6 +81,17 @@ public final class GrpcTransportPlugin implements TransportPlugin {
         section.problem("token-file", BearerToken.exposed(exposed));
       } else if (exposed != null && rules != null && !rules.tokens().isEmpty()) {
         access.orElseThrow().problem("tokens", BearerToken.exposed(exposed));
+      } else if (listen != null
+          && !listen.isLoopback()
+          && rules != null
+          && !rules.tokens().isEmpty()) {
+        section
+            .parent()
+            .problem(
+                "listen",
+                "would accept unencrypted tokens on "
+                    + listen.host()
+                    + ". Configure quorate.tls, or set quorate.grpc.plain-tokens = true");
       }
     }
     return new GrpcSettings(
@@ -82,7 +103,29 @@ public final class GrpcTransportPlugin implements TransportPlugin {
             ? null
             : new TlsFiles(tls.certificate(), tls.key(), tls.authority(), clientCertificates),
         token,
-        access.map(it -> it.again(now -> AccessConfigParser.read(now, tls != null))).orElse(null));
+        access.map(it -> it.again(now -> AccessConfigParser.read(now, tls != null))).orElse(null),
+        new ListenSettings(listen, resolveTimeout));
+  }
+
+  /** Reads {@code quorate.listen}. The result has port 0 if only a host is given. */
+  private static @Nullable Endpoint readListenAddress(ConfigSection root) {
+    String text = root.optionalText("listen").orElse(null);
+    if (text == null) {
+      return null;
+    }
+    // A bare number is a port without a host, although the JDK would read it as an IP address.
+    boolean hostOnly = text.endsWith("]") || !(text.contains(":") || text.strip().matches("\\d+"));
+    try {
+      var parsed = io.quorate.node.config.Endpoint.parse(hostOnly ? text + ":1" : text);
+      return new Endpoint(parsed.host(), hostOnly ? 0 : parsed.port());
+    } catch (IllegalArgumentException e) {
+      root.problem(
+          "listen",
+          "is not a valid address: \""
+              + text
+              + "\". Use host or host:port, such as 0.0.0.0 or [::]:7101");
+      return null;
+    }
   }
 
   /** Returns a member address that is not a loopback address, or null if there is none. */

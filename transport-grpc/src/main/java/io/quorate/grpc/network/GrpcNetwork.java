@@ -28,6 +28,7 @@ import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.NotAllowed;
 import io.quorate.node.plugin.StartException;
 import java.io.IOException;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SortedMap;
@@ -48,6 +49,8 @@ public final class GrpcNetwork implements Network {
 
   /** How long a stopping node waits for in-flight client calls. */
   private static final Duration DRAIN_MAX = Duration.ofSeconds(2);
+
+  private static final Duration RESOLVE_INTERVAL = Duration.ofMillis(500);
 
   private final GrpcSettings settings;
 
@@ -71,7 +74,7 @@ public final class GrpcNetwork implements Network {
         new ServerConfig(
             place.group(),
             place.self(),
-            endpoint(place.address()),
+            settings.listen().bindAddress(endpoint(place.address())),
             members,
             settings.tls(),
             access,
@@ -83,7 +86,10 @@ public final class GrpcNetwork implements Network {
                 defaults.frameBytes()));
     GrpcServer server = null;
     try {
-      server = GrpcServer.bind(serverConfig);
+      server = bind(serverConfig);
+      if (settings.listen().address() != null) {
+        log.info("listening on {}, advertised as {}", server.endpoint(), place.address());
+      }
       GrpcTransport transport =
           new GrpcTransport(
               new PeerConfig(
@@ -111,6 +117,37 @@ public final class GrpcNetwork implements Network {
         server.close();
       }
       throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Binds the port, waiting for DNS if necessary. The record of a new container may be missing at
+   * first, or may still point to the container that it replaces.
+   */
+  private GrpcServer bind(ServerConfig config) {
+    Duration timeout = settings.listen().resolveTimeout();
+    long startNanos = System.nanoTime();
+    String logged = "";
+    while (true) {
+      try {
+        return GrpcServer.bind(config);
+      } catch (ServerBindException e) {
+        if (!(e.getCause() instanceof UnknownHostException)
+            || System.nanoTime() - startNanos >= timeout.toNanos()) {
+          throw e;
+        }
+        if (!logged.equals(e.getMessage())) {
+          logged = String.valueOf(e.getMessage());
+          log.warn("waiting up to {} s for DNS: {}", timeout.toSeconds(), logged);
+        }
+      }
+      try {
+        Thread.sleep(RESOLVE_INTERVAL);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+        throw new StartException(
+            "interrupted while waiting for " + config.listen().host() + " to resolve", e);
+      }
     }
   }
 

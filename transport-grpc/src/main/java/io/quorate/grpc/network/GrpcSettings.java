@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param tls the TLS files, or null for plaintext
  * @param token the token with which this client or replica authenticates, or null
  * @param access supplies the current access rules, or null to allow everything
+ * @param listen the address that a replica binds
  */
 public record GrpcSettings(
     long peerQueueBytesMax,
@@ -27,4 +28,5 @@ public record GrpcSettings(
     Duration reconnectMax,
     @Nullable TlsFiles tls,
     @Nullable BearerToken token,
-    @Nullable Supplier<AccessRules> access) {}
+    @Nullable Supplier<AccessRules> access,
+    ListenSettings listen) {}

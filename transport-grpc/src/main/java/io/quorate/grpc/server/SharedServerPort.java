@@ -56,13 +56,14 @@ final class SharedServerPort {
 
   private SharedServerPort(
       ServerConfig config, ServiceRegistry services, Duration tlsReloadInterval) {
+    InetSocketAddress address = address(config);
     listen = config.listen();
     files = config.tls();
     messageBytesMax = config.limits().messageBytesMax();
     tls = files == null ? null : new ServerTls(files);
     channels = new ChannelPool(files, messageBytesMax);
     groups = new ConcurrentSkipListMap<>(Map.of(config.group().value(), services));
-    server = start(config, tls, new GroupRouter(groups));
+    server = start(config, address, tls, new GroupRouter(groups));
     reloader = tls == null ? null : PeriodicReloader.start(tls::renew, tlsReloadInterval);
   }
 
@@ -147,11 +148,14 @@ final class SharedServerPort {
   }
 
   private static Server start(
-      ServerConfig config, @Nullable ServerTls tls, HandlerRegistry services) {
+      ServerConfig config,
+      InetSocketAddress address,
+      @Nullable ServerTls tls,
+      HandlerRegistry services) {
     EventLoops loops = EventLoops.shared();
     NettyServerBuilder builder =
         NettyServerBuilder.forAddress(
-                address(config),
+                address,
                 tls == null
                     ? InsecureServerCredentials.create()
                     : NettySslContextServerCredentials.create(tls))
@@ -183,25 +187,31 @@ final class SharedServerPort {
                   ? "; stop the process that uses the port (another replica?), or change the"
                       + " address"
                   : "; use an address of this machine and a free port. Correct the address")
-              + " of node "
-              + config.self()
-              + " in quorate.members",
+              + addressSource(config),
           e);
     }
   }
 
   private static InetSocketAddress address(ServerConfig config) {
     try {
-      return config.listen().resolve();
+      return config.listen().resolveLocal();
     } catch (UnknownHostException e) {
       throw new ServerBindException(
           "cannot listen on "
               + config.listen()
-              + ": the host is unknown; correct the address of node "
-              + config.self()
-              + " in quorate.members",
+              + ": "
+              + e.getMessage()
+              + "; correct the address"
+              + addressSource(config),
           e);
     }
+  }
+
+  /** Returns the end of an error message, which names the setting to change. */
+  private static String addressSource(ServerConfig config) {
+    return config.listen().equals(config.members().get(config.self()))
+        ? " of node " + config.self() + " in quorate.members, or set quorate.listen"
+        : " in quorate.listen";
   }
 
   private static String reason(IOException e) {

@@ -15,6 +15,7 @@ import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.TlsFiles;
 import io.quorate.grpc.network.GrpcNetwork;
 import io.quorate.grpc.network.GrpcSettings;
+import io.quorate.grpc.network.ListenSettings;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
@@ -70,7 +71,14 @@ final class GrpcNetworkTest {
 
   private static GrpcSettings settings(TlsFiles tls) {
     return new GrpcSettings(
-        1 << 20, 4 << 20, Duration.ofMillis(5), Duration.ofMillis(50), tls, null, null);
+        1 << 20,
+        4 << 20,
+        Duration.ofMillis(5),
+        Duration.ofMillis(50),
+        tls,
+        null,
+        null,
+        ListenSettings.DEFAULT);
   }
 
   private Network.Place place(NodeId node) {

@@ -53,7 +53,7 @@ final class GrpcServerTest {
           .isInstanceOf(ServerBindException.class)
           .hasMessageStartingWith("cannot listen on 127.0.0.1:" + first.port())
           .hasMessageContaining("in use")
-          .hasMessageContaining("node n1");
+          .hasMessageEndingWith("in quorate.listen");
     }
   }
 

@@ -1,0 +1,42 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Replaces DNS for child processes. The JDK reads the file again for each uncached lookup. */
+final class HostsFile {
+  private final Path directory;
+  private final Path file;
+  private final Map<String, String> lines = new TreeMap<>();
+
+  HostsFile(Path directory) throws IOException {
+    this.directory = directory;
+    this.file = directory.resolve("hosts");
+    put("localhost", "127.0.0.1");
+  }
+
+  /** Adds or replaces a record. */
+  void put(String name, String address) throws IOException {
+    lines.put(name, address + " " + name);
+    Files.move(
+        Files.write(directory.resolve("hosts.new"), lines.values()),
+        file,
+        StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /** Starts {@code quorate} in a process that resolves names only from this file. */
+  ChildJvm start(String name, List<String> arguments) {
+    List<String> options = new ArrayList<>(ChildClassPath.options());
+    options.add("-Djdk.net.hosts.file=" + file);
+    return ChildJvm.start(
+        name, directory, options, ChildClassPath.classPath(), ChildJvm.MAIN, arguments);
+  }
+}

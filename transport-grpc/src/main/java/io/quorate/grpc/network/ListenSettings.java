@@ -1,0 +1,26 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.grpc.network;
+
+import io.quorate.grpc.Endpoint;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines the address that a replica binds.
+ *
+ * @param address the value of {@code quorate.listen}, or null to bind the advertised address. Port
+ *     0 stands for the advertised port.
+ * @param resolveTimeout how long to wait for the host name to resolve to a local address
+ */
+public record ListenSettings(@Nullable Endpoint address, Duration resolveTimeout) {
+  /** Binds the advertised address. */
+  public static final ListenSettings DEFAULT = new ListenSettings(null, Duration.ofMinutes(5));
+
+  Endpoint bindAddress(Endpoint advertised) {
+    if (address == null) {
+      return advertised;
+    }
+    return address.port() == 0 ? new Endpoint(address.host(), advertised.port()) : address;
+  }
+}
