@@ -43,8 +43,8 @@ final class AdminRequestSender {
     return send(sink -> gateway.admin(command, sink, 0), result -> null);
   }
 
-  private <T> CompletableFuture<T> send(
-      Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
+  /** Sends a request whose response arrives on the given sink. */
+  <T> CompletableFuture<T> send(Consumer<Gateway.ReplySink> request, Function<byte[], T> decode) {
     ResponseFuture<T> response = new ResponseFuture<>(ClientOptions.DEFAULT.callbacks());
     request.accept(
         new Gateway.ReplySink() {

@@ -115,6 +115,7 @@ public final class QuorateNode implements AutoCloseable {
       Replica replica,
       LogClient log,
       AdminRequestSender admin,
+      ReadinessCheck readiness,
       @Nullable RoleNotifier roles,
       Set<LogClient> clients) {}
 
@@ -138,7 +139,8 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /**
-   * Creates and starts a replica. This method does not wait for a leader to be elected.
+   * Creates and starts a replica. This method does not wait for a leader to be elected. It does
+   * wait for the replica's own host name to resolve, for up to {@code grpc.resolve-timeout}.
    *
    * @throws IllegalArgumentException if the command, result or query type has no codec
    * @throws StartException if the port, data directory, files or object store cannot be used
@@ -224,6 +226,7 @@ public final class QuorateNode implements AutoCloseable {
               replica,
               log,
               new AdminRequestSender(replica.gateway()),
+              ReadinessCheck.of(replica),
               watch,
               new HashSet<>());
       if (watch != null) {
@@ -303,7 +306,7 @@ public final class QuorateNode implements AutoCloseable {
 
   /**
    * Resolves the member addresses. The stored membership takes precedence over the configuration,
-   * except for this replica's own listen address.
+   * except for this replica's own address.
    */
   private SortedMap<NodeId, Endpoint> addresses(Membership members) {
     SortedMap<NodeId, Endpoint> known = new TreeMap<>(config.members());
@@ -426,7 +429,7 @@ public final class QuorateNode implements AutoCloseable {
     REMOVED
   }
 
-  /** Returns this replica's listen address. */
+  /** Returns the address at which peers and clients reach this replica. */
   public Endpoint address() {
     Endpoint known = address;
     if (known == null) {
@@ -482,6 +485,19 @@ public final class QuorateNode implements AutoCloseable {
   public ReplicaReport status() {
     RunningReplica current = running();
     return current.network().withNetworkStatus(current.replica().gateway().report());
+  }
+
+  /**
+   * Returns true if this replica is running, knows a leader, and has caught up with the group since
+   * it started or was last seen without a leader. Use it for readiness probes, so that a rolling
+   * update waits for this replica before it stops the next one.
+   *
+   * <p>This method does not block and is meant to be polled. The first call starts the check, and
+   * therefore usually returns false.
+   */
+  public boolean isReady() {
+    RunningReplica present = running;
+    return present != null && present.readiness().isReady(present.replica().gateway().report());
   }
 
   /** Returns a live view of this replica's counters and latencies. */

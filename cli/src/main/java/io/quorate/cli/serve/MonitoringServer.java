@@ -127,6 +127,9 @@ final class MonitoringServer implements AutoCloseable {
     try {
       ReplicaReport report = present.node.status();
       boolean stopping = present.stopping.getAsBoolean();
+      if (readiness && !stopping && !present.node.isReady()) {
+        return state(false, report.isServed() ? "is catching up" : report.health(), report);
+      }
       boolean ok = readiness ? report.isServed() && !stopping : isHealthy(report);
       return state(ok, stopping ? "is ending" : report.health(), report);
     } catch (Closed e) {

@@ -71,7 +71,7 @@ public final class ServeCommand extends Subcommand {
       fallbackValue = "",
       paramLabel = "<host:port>",
       description =
-          "Join a running group and listen on this address; default: the configured"
+          "Join a running group and advertise this address; default: the configured"
               + " address. Unless backend = s3, the replica waits until it is added with"
               + " 'quorate admin add' or 'quorate admin replace'.")
   private @Nullable String join;
@@ -206,7 +206,6 @@ public final class ServeCommand extends Subcommand {
       throws InterruptedException {
     long started = System.nanoTime();
     long logLevelRead = started;
-    ReadinessCheck readiness = new ReadinessCheck();
     boolean ready = false;
     boolean warned = false;
     do {
@@ -214,12 +213,14 @@ public final class ServeCommand extends Subcommand {
         logLevelRead = System.nanoTime();
         log.reloadIfChanged();
       }
+      // Keep polling after startup, so that the check notices when the leader is lost.
+      boolean caughtUp = replica.isReady();
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();
       if (status.role() == Role.HALTED || replica.belonging() == QuorateNode.Belonging.REMOVED) {
         return status.roleReason();
       }
-      if (!ready && readiness.isReady(report)) {
+      if (!ready && caughtUp && report.isServed()) {
         ready = true;
         out.println(readyLine(replica, report));
       } else if (!ready && !warned && System.nanoTime() - started > SLOW_START_NANOS) {
@@ -247,7 +248,7 @@ public final class ServeCommand extends Subcommand {
       return status.self() + " is suspended: " + suspension;
     }
     if (status.leader() != null && status.role() != Role.RECOVERING) {
-      return status.self() + " is still applying its log";
+      return status.self() + " is still catching up";
     }
     if (config.backend().equals("s3")) { // An S3 replica does not depend on its peers.
       return status.self() + " is waiting for its object store: " + status.roleReason();

@@ -7,15 +7,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.api.NodeId;
+import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.CommandResult;
 import io.quorate.cli.EmbeddedCluster;
 import io.quorate.cli.support.Json;
+import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.StartException;
+import io.quorate.samples.kv.KvStateMachine;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -23,9 +27,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the metrics, health and readiness endpoints. */
 class MonitoringServerTest {
@@ -50,9 +57,8 @@ class MonitoringServerTest {
       group.leader();
       QuorateNode node = group.nodes().get(NodeId.of("n1"));
       pages.attach(node, ending::get);
-      Await.until("n1 knows the leader", () -> node.status().isServed());
 
-      assertThat(get(at, "/ready").statusCode()).isEqualTo(200);
+      Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
       assertThat(get(at, "/metrics").body())
           .contains("quorate_role{backend=\"raft\",group=\"orders\",node=\"n1\",role=\"leader\"}")
           .contains("quorate_command_time_within_total{")
@@ -90,6 +96,75 @@ class MonitoringServerTest {
           .isInstanceOf(StartException.class)
           .hasMessageStartingWith("cannot serve HTTP on " + at + ": ")
           .hasMessageContaining("set quorate.http to a free port");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "raft {}",
+        "vsr {}",
+        "paxos {}",
+        "s3 { STORE }",
+        "s3 { STORE, read-barrier = committed }"
+      })
+  void restartedReplicaIsNotReadyUntilItHasCaughtUp(String backend) throws IOException {
+    String store = "store = folder, folder = \"" + tempDir.resolve("bucket") + "\"";
+    Endpoint at = Endpoint.parse(FreePorts.address());
+    CompletableFuture<Boolean> applying = new CompletableFuture<>();
+    CompletableFuture<Boolean> resume = new CompletableFuture<>();
+    try (MonitoringServer pages = MonitoringServer.open(at);
+        EmbeddedCluster group = new EmbeddedCluster(tempDir, backend.replace("STORE", store))) {
+      group.nodes().values().forEach(node -> Await.until("the group is ready", node::isReady));
+      NodeId n3 = NodeId.of("n3");
+      group.kill(n3);
+      Await.untilAsserted(() ->
+          assertThat(
+                  CommandResult.of("kv", "put", "missed", "1", "--config", group.config()).code())
+              .isZero());
+
+      QuorateConfig config = QuorateConfig.load(Path.of(group.config()), n3);
+      QuorateNode restarted = QuorateNode.start(config, pausedStore(applying, resume));
+      group.nodes().put(n3, restarted);
+      pages.attach(restarted, () -> false);
+      try {
+        Await.until(
+            "n3 is applying the missed command",
+            () -> {
+              assertThat(restarted.isReady()).isFalse();
+              return applying.isDone() && restarted.status().isServed();
+            });
+        assertThat(ready(at).statusCode()).isEqualTo(503);
+        Await.untilAsserted(() -> assertThat(ready(at).body()).contains("is catching up"));
+      } finally {
+        resume.complete(true);
+      }
+      Await.untilAsserted(() -> assertThat(ready(at).statusCode()).isEqualTo(200));
+    }
+  }
+
+  /** Returns a key-value store whose commands block until {@code resume} completes. */
+  private static StateMachine pausedStore(
+      CompletableFuture<Boolean> applying, CompletableFuture<Boolean> resume) {
+    StateMachine store = new KvStateMachine();
+    return (StateMachine)
+        Proxy.newProxyInstance(
+            StateMachine.class.getClassLoader(),
+            new Class<?>[] {StateMachine.class},
+            (proxy, method, arguments) -> {
+              if (method.getName().equals("apply")) {
+                applying.complete(true);
+                resume.join();
+              }
+              return method.invoke(store, arguments);
+            });
+  }
+
+  private static HttpResponse<String> ready(Endpoint at) {
+    try {
+      return get(at, "/ready");
+    } catch (IOException | InterruptedException e) {
+      throw new IllegalStateException(e);
     }
   }
 }

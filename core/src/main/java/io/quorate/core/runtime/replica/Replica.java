@@ -3,6 +3,7 @@
 package io.quorate.core.runtime.replica;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
@@ -22,6 +23,7 @@ import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.EffectHost;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.LogStore.StorageFault;
@@ -449,6 +451,11 @@ public final class Replica implements AutoCloseable {
   /** Returns the gateway for local callers, which transports also serve to remote ones. */
   public ReplicaDoor gateway() {
     return requests;
+  }
+
+  /** Responds once this replica has applied the entries that a read at this level must see. */
+  public void readBarrier(ReadConsistency consistency, Gateway.ReplySink sink) {
+    requests.readBarrier(consistency, sink, 0);
   }
 
   /** Returns why the replica halted, or null while it runs. */

@@ -164,6 +164,15 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     flush();
   }
 
+  /**
+   * Performs a read without querying the state machine. It succeeds once this replica has applied
+   * the entries that the consistency level requires.
+   */
+  void readBarrier(ReadConsistency consistency, ReplySink sink, long tag) {
+    read(consistency, NOTHING, (outbox, now) -> NOTHING, sink, tag);
+    flush();
+  }
+
   private void read(
       ReadConsistency consistency,
       byte[] query,

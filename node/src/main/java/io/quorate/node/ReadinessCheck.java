@@ -1,0 +1,52 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.ReadConsistency;
+import io.quorate.api.Role;
+import io.quorate.api.error.NotLeader;
+import io.quorate.core.port.ReplicaReport;
+import io.quorate.core.runtime.replica.Replica;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Determines whether a replica has caught up with its group. Thread-safe.
+ *
+ * <p>A follower's commit position never exceeds its own log, so it does not show how far behind the
+ * follower is. This class uses a read barrier instead, which completes once the replica has applied
+ * everything that the group had committed. One barrier is enough until the replica loses its
+ * leader, so probes neither wake an idle group nor cost object store requests.
+ */
+final class ReadinessCheck {
+  /** For S3 followers, which reject linearizable reads with {@code read-barrier = committed}. */
+  private static final ReadConsistency FALLBACK = ReadConsistency.bounded(Duration.ofSeconds(5));
+
+  private final Function<ReadConsistency, CompletableFuture<?>> readBarrier;
+  private @Nullable CompletableFuture<?> barrier;
+
+  ReadinessCheck(Function<ReadConsistency, CompletableFuture<?>> readBarrier) {
+    this.readBarrier = readBarrier;
+  }
+
+  static ReadinessCheck of(Replica replica) {
+    AdminRequestSender sender = new AdminRequestSender(replica.gateway());
+    return new ReadinessCheck(consistency ->
+        sender.send(sink -> replica.readBarrier(consistency, sink), result -> result));
+  }
+
+  /** Returns true if the replica has caught up. Starts a barrier if needed, but does not block. */
+  synchronized boolean isReady(ReplicaReport report) {
+    if (!report.isServed() || report.role() == Role.RECOVERING) {
+      barrier = null;
+      return false;
+    }
+    if (barrier == null || barrier.isCompletedExceptionally()) {
+      boolean redirected = barrier != null && barrier.exceptionNow() instanceof NotLeader;
+      barrier = readBarrier.apply(redirected ? FALLBACK : ReadConsistency.LINEARIZABLE);
+    }
+    return barrier.isDone() && !barrier.isCompletedExceptionally();
+  }
+}
