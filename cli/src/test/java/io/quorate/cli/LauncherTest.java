@@ -286,6 +286,22 @@ final class LauncherTest {
     assertThat(serve).doesNotContain("-XX:ArchiveRelocationMode=0", "-XX:InitialRAMPercentage=10");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "QUORATE_OPTS, -XX:+UseStringDeduplication -XX:+DisableExplicitGC, true",
+    "QUORATE_OPTS, -Xmx1g -XX:+UseZGC, false",
+    "QUORATE_OPTS, @jvm.options, false",
+    "JAVA_TOOL_OPTIONS, -XX:+UseSerialGC, false",
+    "JDK_JAVA_OPTIONS, -XX:+UseParallelGC, false"
+  })
+  void serveUsesG1UnlessTheUserChoosesACollector(String variable, String value, boolean g1)
+      throws IOException {
+    onPath(jdk("path", "25"));
+    environment.put(variable, value);
+
+    assertThat(quorate("serve").out().contains("-XX:+UseG1GC")).isEqualTo(g1);
+  }
+
   @Test
   void passesArgumentsUnchanged() throws IOException {
     onPath(jdk("path", "25"));
