@@ -1,0 +1,135 @@
+# Three replicas with Raft, VSR or Paxos. Set the image before you apply this file.
+# See docs/operating/deployment.md.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: orders
+data:
+  quorate.conf: |
+    quorate {
+      group = orders
+      backend = raft
+      members {
+        orders-0 = "orders-0.orders:7101"
+        orders-1 = "orders-1.orders:7101"
+        orders-2 = "orders-2.orders:7101"
+      }
+      listen = "0.0.0.0"
+      http = "0.0.0.0:9464"
+      data-dir = /var/lib/quorate
+    }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: orders
+spec:
+  clusterIP: None
+  # Replicas must find each other before they can become ready.
+  publishNotReadyAddresses: true
+  selector: {app: orders}
+  ports:
+    - {name: grpc, port: 7101}
+    - {name: http, port: 9464}
+---
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: orders
+spec:
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app: orders}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: orders
+spec:
+  serviceName: orders
+  replicas: 3
+  # The default policy waits for the first pod, which cannot become ready without a majority.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {app: orders}
+  template:
+    metadata:
+      labels: {app: orders}
+    spec:
+      automountServiceAccountToken: false
+      terminationGracePeriodSeconds: 60
+      securityContext:
+        runAsNonRoot: true
+        fsGroup: 10001
+        seccompProfile: {type: RuntimeDefault}
+      affinity:
+        podAntiAffinity:
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - topologyKey: kubernetes.io/hostname
+              labelSelector:
+                matchLabels: {app: orders}
+      initContainers:
+        # Keeps the replica stopped while the ConfigMap has the key "hold-<pod name>", so that you
+        # can run "recover" or "admin restore" on its volume.
+        - name: maintenance
+          image: example.com/quorate:1
+          command: [sh, -c, "while [ -e /etc/quorate/hold-$(POD_NAME) ]; do sleep 1; done"]
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          resources:
+            requests: {cpu: "1", memory: 2Gi}
+            limits: {memory: 2Gi}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: config, mountPath: /etc/quorate, readOnly: true}
+            - {name: data, mountPath: /var/lib/quorate}
+            - {name: tmp, mountPath: /tmp}
+      containers:
+        - name: quorate
+          image: example.com/quorate:1
+          args:
+            - serve
+            - --config=/etc/quorate/quorate.conf
+            - --node=$(POD_NAME)
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+          resources:
+            # There is no CPU limit, because throttling delays heartbeats.
+            requests: {cpu: "1", memory: 2Gi}
+            limits: {memory: 2Gi}
+          ports:
+            - {name: grpc, containerPort: 7101}
+            - {name: http, containerPort: 9464}
+          readinessProbe:
+            httpGet: {path: /ready, port: http}
+            # Lets the pod's old address expire from DNS caches before the next pod is stopped.
+            initialDelaySeconds: 40
+            periodSeconds: 2
+          # A restart does not fix what /health reports, so only check that the process responds.
+          livenessProbe:
+            httpGet: {path: /metrics, port: http}
+            timeoutSeconds: 5
+            failureThreshold: 12
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: {drop: [ALL]}
+          volumeMounts:
+            - {name: config, mountPath: /etc/quorate, readOnly: true}
+            - {name: data, mountPath: /var/lib/quorate}
+            - {name: tmp, mountPath: /tmp}
+      volumes:
+        - {name: config, configMap: {name: orders}}
+        - {name: tmp, emptyDir: {}}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        resources:
+          requests: {storage: 10Gi}
