@@ -28,10 +28,12 @@ import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /** Reads a configuration and reports all errors in one {@link ConfigurationException}. */
 final class ConfigReader {
@@ -50,17 +52,25 @@ final class ConfigReader {
   /** Whether the configuration is read for a client, which needs no backend or storage plugin. */
   private final boolean client;
 
+  /** Warnings about ignored input, which may explain why a required setting is missing. */
+  private final List<String> ignoredInput = new ArrayList<>();
+
   ConfigReader(Config config) {
-    this(new ConfigDocument(config), false);
+    this(warnings -> config, false);
   }
 
-  /** Creates a reader for a source that can be reread, so that some settings can be reloaded. */
-  ConfigReader(Supplier<Config> source) {
-    this(new ConfigDocument(source.get(), source), false);
+  /** A source that can be reread, so that some settings can be reloaded. */
+  interface Source {
+    Config read(Consumer<String> warnings);
   }
 
-  private ConfigReader(ConfigDocument document, boolean client) {
-    this.document = document;
+  ConfigReader(Source source) {
+    this(source, false);
+  }
+
+  private ConfigReader(Source source, boolean client) {
+    this.document =
+        new ConfigDocument(source.read(ignoredInput::add), () -> source.read(warning -> {}));
     this.root = document.section(ConfigSource.ROOT);
     this.client = client;
   }
@@ -86,7 +96,21 @@ final class ConfigReader {
 
   /** Reads the configuration for clients of the group. */
   static GroupConfig group(Config config) {
-    return new ConfigReader(new ConfigDocument(config), true).read(null, false, null).groupConfig();
+    return group(warnings -> config, ConfigReader::logWarning);
+  }
+
+  static GroupConfig group(Source source, Consumer<String> warnings) {
+    QuorateConfig config = new ConfigReader(source, true).read(null, false, null);
+    config.warnings().forEach(warnings);
+    return config.groupConfig();
+  }
+
+  /**
+   * Logs a warning. The logger is not a static field, because {@code serve} must read the
+   * configuration before logging is initialized.
+   */
+  static void logWarning(String warning) {
+    LoggerFactory.getLogger(ConfigReader.class).warn(warning);
   }
 
   /**
@@ -95,7 +119,7 @@ final class ConfigReader {
    * @param settings values by key, such as {@code tls.authority}; other keys have their defaults
    */
   static Module transport(Map<String, String> settings) {
-    ConfigReader reader = new ConfigReader(new ConfigDocument(ConfigSource.values(settings)), true);
+    ConfigReader reader = new ConfigReader(warnings -> ConfigSource.values(settings), true);
     Module transport = reader.transport(reader.tls());
     reader.document.refuseUnknownKeys(ConfigSource.ROOT);
     if (!reader.document.problems().isEmpty()) {
@@ -135,6 +159,9 @@ final class ConfigReader {
       requireCheckableNames(members);
     }
     String dataName = root.text("data-dir", "data");
+    if (dataName.isEmpty()) {
+      root.warn("data-dir", "is empty, so the working directory is used. Set it to a path");
+    }
     Path dataDir =
         wanted == null
             ? root.path("data-dir", dataName) // Clients create no data directory.
@@ -160,13 +187,17 @@ final class ConfigReader {
         .forEach(this::skip);
     document.refuseUnknownKeys(ConfigSource.ROOT);
 
+    List<String> warnings = new ArrayList<>(ignoredInput);
+    warnings.addAll(document.misplacedSettings(ConfigSource.ROOT));
     if (!document.problems().isEmpty()
         || sessions == null
         || snapshot == null
         || disk == null
         || limits == null) {
-      throw new ConfigurationException(document.problems());
+      throw new ConfigurationException(
+          Stream.concat(document.problems().stream(), warnings.stream()).toList());
     }
+    warnings.addAll(document.warnings());
     return new QuorateConfig(
         node,
         new GroupConfig(group, backend, members, tls, document.agreement(), transport),
@@ -178,6 +209,7 @@ final class ConfigReader {
         disk,
         limits,
         document.effective(ConfigSource.ROOT),
+        warnings,
         List.of(protocol, transport, storage),
         backup,
         serve,
@@ -192,6 +224,8 @@ final class ConfigReader {
       } catch (IllegalArgumentException e) {
         root.problem("group", "cannot be used: " + e.getMessage());
       }
+    } else {
+      root.warn("group", "is empty, so the group is called \"unnamed\". Set it to a name");
     }
     return GroupId.of("unnamed");
   }
@@ -361,7 +395,9 @@ final class ConfigReader {
         .filter(scheme -> !to.startsWith(scheme + "://"))
         .forEach(scheme -> document.skip(section.name(scheme)));
     if (to.isEmpty()) {
-      return null; // A missing key has already been reported.
+      section.warn(
+          "to", "is empty, so no backups are taken. Set a location, or remove the section");
+      return null;
     }
     if (client && to.contains("://") && BackupLocations.schemes().isEmpty()) {
       skip("backup");

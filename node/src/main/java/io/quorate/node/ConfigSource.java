@@ -10,19 +10,24 @@ import com.typesafe.config.ConfigRenderOptions;
 import com.typesafe.config.ConfigResolveOptions;
 import com.typesafe.config.ConfigSyntax;
 import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Loads settings from files, the environment, system properties and overrides. */
 final class ConfigSource {
   static final String ROOT = "quorate";
+  static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(1);
 
   private static final ConfigParseOptions OPTIONS =
       ConfigParseOptions.defaults().setAllowMissing(false).setSyntax(ConfigSyntax.CONF);
@@ -37,6 +42,11 @@ final class ConfigSource {
    * ConfigurationException} if any is invalid.
    */
   static Config read(Path file, Map<String, String> overrides) {
+    return read(file, overrides, warning -> {});
+  }
+
+  /** Like {@link #read(Path, Map)}, and reports repeated keys and missing includes. */
+  static Config read(Path file, Map<String, String> overrides, Consumer<String> warnings) {
     String name = file.toString();
     if (Files.isDirectory(file)) {
       throw new ConfigurationException(name + " is a directory, not a configuration file");
@@ -47,12 +57,17 @@ final class ConfigSource {
     if (!Files.isReadable(file)) {
       throw new ConfigurationException("the configuration file " + name + " cannot be read");
     }
-    Config parsed = parse(file);
+    List<String> found = new ArrayList<>();
+    Config parsed = parse(file, found::add);
+    found.forEach(warnings);
+    if (!parsed.root().containsKey(ROOT) && !found.isEmpty()) {
+      throw new ConfigurationException(found); // The section is probably in a missing include.
+    }
     if (parsed.isEmpty()) {
       throw new ConfigurationException(
           name + " is empty; it needs a section " + ROOT + " { ... } with group, backend, members");
     }
-    if (!parsed.hasPath(ROOT)) {
+    if (!parsed.root().containsKey(ROOT)) {
       throw new ConfigurationException(
           name + " has no section " + ROOT + " { ... } around its settings");
     }
@@ -64,7 +79,8 @@ final class ConfigSource {
   }
 
   /** Parses HOCON text and applies overrides. Throws {@link ConfigurationException} if invalid. */
-  static Config text(String hocon, Map<String, String> overrides) {
+  static Config text(String hocon, Map<String, String> overrides, Consumer<String> warnings) {
+    new ConfigTextValidator(warnings).validate(hocon, null);
     try {
       return resolve(overrides(overrides).withFallback(ConfigFactory.parseString(hocon)));
     } catch (ConfigException e) {
@@ -86,19 +102,33 @@ final class ConfigSource {
     return backend == null ? settings : settings.withFallback(values(Map.of("backend", backend)));
   }
 
-  private static Config parse(Path file) {
-    String text;
+  private static Config parse(Path file, Consumer<String> warnings) {
     try {
-      text = TextFiles.read(file);
-    } catch (ConfigurationException e) {
-      return parseNonUtf8(file, e);
+      return parse(
+          file, TextFiles.readBytes(file, FILE_SIZE_MAX), new ConfigTextValidator(warnings));
     } catch (IOException e) {
       throw new ConfigurationException("the configuration file " + file + " cannot be read");
     }
+  }
+
+  private static Config parse(Path file, byte[] content, ConfigTextValidator validator)
+      throws IOException {
+    String utf8 = new String(content, StandardCharsets.UTF_8);
+    String text;
     try {
-      if (Files.isRegularFile(file) && isPlainUtf8(file, text)) {
-        // Parsing from the file resolves relative includes.
-        return ConfigFactory.parseFile(file.toFile(), OPTIONS);
+      text = TextFiles.decode(content, file.toString());
+    } catch (ConfigurationException e) {
+      if (!Files.isRegularFile(file)) {
+        throw e;
+      }
+      validator.validate(utf8, file.toFile());
+      return parseNonUtf8(file, e);
+    }
+    validator.validate(text, file.toFile());
+    try {
+      if (Files.isRegularFile(file)
+          && utf8.replace("\uFEFF", "").replace("\r\n", "\n").equals(text)) {
+        return parseFile(file);
       }
       if (INCLUDE.matcher(text).find()) {
         throw new ConfigurationException(
@@ -106,9 +136,9 @@ final class ConfigSource {
       }
       return ConfigFactory.parseString(text, OPTIONS.setOriginDescription(file.toString()));
     } catch (ConfigException e) {
-      throw syntax(file.toString(), text, e);
-    } catch (IOException e) {
-      throw new ConfigurationException("the configuration file " + file + " cannot be read");
+      String source = e.origin() == null ? null : e.origin().filename();
+      boolean inInclude = source != null && !source.equals(file.toAbsolutePath().toString());
+      throw inInclude ? syntax(String.valueOf(source), "", e) : syntax(file.toString(), text, e);
     }
   }
 
@@ -118,7 +148,7 @@ final class ConfigSource {
    */
   private static Config parseNonUtf8(Path file, ConfigurationException encodingError) {
     try {
-      Config parsed = ConfigFactory.parseFile(file.toFile(), OPTIONS);
+      Config parsed = parseFile(file);
       if (parsed.root().render(ConfigRenderOptions.concise()).indexOf('\uFFFD') < 0) {
         return parsed;
       }
@@ -128,9 +158,9 @@ final class ConfigSource {
     throw encodingError;
   }
 
-  private static boolean isPlainUtf8(Path file, String text) throws IOException {
-    String read = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
-    return read.replace("\uFEFF", "").replace("\r\n", "\n").equals(text);
+  private static Config parseFile(Path file) {
+    // The library finds relative includes only if the path has a parent directory.
+    return ConfigFactory.parseFile(file.toAbsolutePath().toFile(), OPTIONS);
   }
 
   private static Config resolve(Config config) {

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The immutable client-side configuration of a group: its members and how to connect to them.
@@ -42,6 +43,13 @@ public record GroupConfig(
    * @throws ConfigurationException if the configuration is invalid
    */
   public static GroupConfig load(Path file, Map<String, String> overrides) {
-    return ConfigReader.group(ConfigSource.read(file, overrides));
+    return load(file, overrides, ConfigReader::logWarning);
+  }
+
+  /** Like {@link #load(Path, Map)}, but passes warnings to a callback instead of logging them. */
+  public static GroupConfig load(
+      Path file, Map<String, String> overrides, Consumer<String> warnings) {
+    Map<String, String> kept = Map.copyOf(overrides);
+    return ConfigReader.group(found -> ConfigSource.read(file, kept, found), warnings);
   }
 }

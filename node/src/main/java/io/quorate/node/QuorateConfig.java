@@ -33,6 +33,7 @@ public final class QuorateConfig {
   private final DiskSettings disk;
   private final LimitSettings limits;
   private final String effective;
+  private final List<String> warnings;
   private final List<Module> plugins;
   private final Optional<BackupSchedule> backup;
   private final ServeSettings serve;
@@ -49,6 +50,7 @@ public final class QuorateConfig {
       DiskSettings disk,
       LimitSettings limits,
       String effective,
+      List<String> warnings,
       List<Module> plugins,
       Optional<BackupSchedule> backup,
       ServeSettings serve,
@@ -64,6 +66,7 @@ public final class QuorateConfig {
     this.disk = disk;
     this.limits = limits;
     this.effective = effective;
+    this.warnings = List.copyOf(warnings);
     this.plugins = List.copyOf(plugins);
     this.backup = backup;
     this.serve = serve;
@@ -101,7 +104,7 @@ public final class QuorateConfig {
 
   private static ConfigReader following(Path file, Map<String, String> overrides) {
     Map<String, String> kept = Map.copyOf(overrides);
-    return new ConfigReader(() -> ConfigSource.read(file, kept));
+    return new ConfigReader(warnings -> ConfigSource.read(file, kept, warnings));
   }
 
   /**
@@ -118,12 +121,21 @@ public final class QuorateConfig {
    * @param overrides values by key, with or without the {@code quorate.} prefix
    */
   public static QuorateConfig parse(String hocon, NodeId node, Map<String, String> overrides) {
-    return new ConfigReader(ConfigSource.text(hocon, overrides)).node(node);
+    Map<String, String> kept = Map.copyOf(overrides);
+    return new ConfigReader(warnings -> ConfigSource.text(hocon, kept, warnings)).node(node);
   }
 
   /** Returns an empty builder for configuring Quorate in code. */
   public static ConfigBuilder builder() {
     return new ConfigBuilder();
+  }
+
+  /**
+   * Returns warnings about likely mistakes, such as a missing include or a setting outside the
+   * {@code quorate} section. The replica logs them when it starts.
+   */
+  public List<String> warnings() {
+    return warnings;
   }
 
   /** Returns the id of this replica. */

@@ -181,6 +181,7 @@ public final class QuorateNode implements AutoCloseable {
     if (running != null) {
       throw new IllegalStateException(config.node() + " is already started");
     }
+    config.warnings().forEach(LOG::warn);
     ApplicationComponents app = application.get();
     RoleNotifier.Callbacks roles = withBackups(app.roles());
     @Nullable CommandTracer tracer = app.tracer();

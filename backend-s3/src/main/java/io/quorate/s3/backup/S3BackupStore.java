@@ -94,9 +94,11 @@ public final class S3BackupStore implements BackupStore {
   @Override
   public byte @Nullable [] manifest(String name) throws IOException {
     byte[] object = calls.get(base + name + MANIFEST);
-    return object == null
-        ? null
-        : Arrays.copyOfRange(object, firstLine(object).length() + 1, object.length);
+    if (object == null) {
+      return null;
+    }
+    int start = Math.min(firstLine(object).length() + 1, object.length);
+    return Arrays.copyOfRange(object, start, object.length);
   }
 
   /**
@@ -106,7 +108,7 @@ public final class S3BackupStore implements BackupStore {
   private static String firstLine(byte[] object) {
     String text = new String(object, StandardCharsets.ISO_8859_1);
     int end = text.indexOf('\n');
-    return end < 0 ? text.substring(0, Math.max(0, text.length() - 1)) : text.substring(0, end);
+    return end < 0 ? text : text.substring(0, end);
   }
 
   @Override

@@ -98,6 +98,11 @@ public sealed interface StoreLocation {
   private static @Nullable URI endpoint(ConfigSection section) {
     String text = section.optionalText("endpoint").orElse("");
     if (text.isEmpty()) {
+      if (section.has("endpoint")) {
+        section.warn(
+            "endpoint",
+            "is empty, so the default AWS endpoint is used. Set a URL, or remove the key");
+      }
       return null;
     }
     @Nullable URI endpoint = null;

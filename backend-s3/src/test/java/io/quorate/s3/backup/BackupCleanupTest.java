@@ -11,6 +11,8 @@ import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.node.backup.BackupManifest;
+import io.quorate.node.backup.DamagedBackup;
 import io.quorate.node.plugin.BackupStore;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.s3.request.BlockingStore;
@@ -18,6 +20,7 @@ import io.quorate.sim.memory.MemoryObjectStore;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -128,5 +131,15 @@ public final class BackupCleanupTest {
         .isInstanceOf(InterruptedIOException.class);
 
     assertThat(keys()).as("root, manifest and part").hasSize(3);
+  }
+
+  @Test
+  void emptyManifestObjectIsReportedAsDamage() throws IOException {
+    BlockingStore.forBackups(bucket.open()).put("monday/manifest", new byte[0]);
+    byte[] manifest = Objects.requireNonNull(backups.manifest("monday"));
+
+    assertThatThrownBy(() -> BackupManifest.decode("monday", manifest))
+        .isInstanceOf(DamagedBackup.class)
+        .hasMessageContaining("its manifest is empty");
   }
 }

@@ -123,6 +123,9 @@ public record BackupManifest(
    * @throws DamagedBackup if the manifest is corrupt or has an unsupported format
    */
   public static BackupManifest decode(String backup, byte[] bytes) throws DamagedBackup {
+    if (bytes.length == 0) {
+      throw new DamagedBackup(backup, "its manifest is empty. Use another backup");
+    }
     String text = new String(bytes, StandardCharsets.UTF_8);
     if (!text.startsWith(FIRST + "=")) {
       throw new DamagedBackup(

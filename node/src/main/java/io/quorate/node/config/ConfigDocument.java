@@ -14,8 +14,10 @@ import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ public final class ConfigDocument {
   private final Config config;
   private final Supplier<Config> source;
   private final List<String> problems = new ArrayList<>();
+  private final Set<String> warnings = new LinkedHashSet<>();
   private final SortedMap<String, EffectiveValue> reads = new TreeMap<>();
   private final SortedMap<String, String> agreed = new TreeMap<>();
   private final SortedSet<String> skipped = new TreeSet<>();
@@ -84,6 +87,23 @@ public final class ConfigDocument {
     return List.copyOf(problems);
   }
 
+  void warn(String message) {
+    warnings.add(message);
+  }
+
+  /** Returns warnings about values that are valid, but probably not what the user intended. */
+  public List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  /**
+   * Returns warnings about settings that belong under {@code root}, but are outside it. Call this
+   * after all settings have been read.
+   */
+  public List<String> misplacedSettings(String root) {
+    return MisplacedSettings.find(config, root, reads.keySet());
+  }
+
   /** Includes a derived value in {@link #agreement()}. */
   public void agree(String what, String value) {
     agreed.put(what, value);
@@ -107,13 +127,16 @@ public final class ConfigDocument {
     for (Map.Entry<String, ConfigValue> entry : config.getConfig(path).entrySet()) {
       ConfigOrigin origin = entry.getValue().origin();
       String key = path + "." + entry.getKey();
-      if (isOurs(origin) && !known.contains(key) && !isSkipped(key)) {
-        String nearest = nearest(key, known);
-        problem(
-            key
-                + location(origin)
-                + " is not a known key"
-                + (nearest == null ? "" : "; did you mean " + nearest + "?"));
+      if (known.contains(key) || isSkipped(key)) {
+        continue;
+      }
+      String nearest = nearest(key, known);
+      String unknown =
+          " is not a known key" + (nearest == null ? "" : "; did you mean " + nearest + "?");
+      if (isOurs(origin)) {
+        problem(key + location(origin) + unknown);
+      } else if (nearest != null && editDistance(key, nearest) <= 2) {
+        warn(key + " (in " + origin.description() + ")" + unknown);
       }
     }
   }
@@ -182,6 +205,11 @@ public final class ConfigDocument {
     return config.hasPath(path) ? config.getValue(path) : null;
   }
 
+  /** Returns a single value as it was written, which preserves the digits of a number. */
+  String literal(String path) {
+    return config.getString(path);
+  }
+
   /** Registers the former path of a key so that it is not reported as unknown. */
   void acceptAlias(String path) {
     former.add(path);
@@ -239,7 +267,7 @@ public final class ConfigDocument {
     return best;
   }
 
-  private static int editDistance(String a, String b) {
+  static int editDistance(String a, String b) {
     int[] previous = new int[b.length() + 1];
     for (int j = 0; j <= b.length(); j++) {
       previous[j] = j;

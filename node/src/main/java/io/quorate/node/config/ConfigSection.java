@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,12 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class ConfigSection {
+  /** Matches {@code ${NAME}} and {@code $NAME} in a value whose substitutions are resolved. */
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}]+}|(?<!\\w)\\$[A-Z_]{2,}\\b");
+
+  private static final String VARIABLE_ADVICE =
+      ". Variables are expanded only in a file and outside quotes, as in ${HOME}\"/data\"";
+
   private final ConfigDocument document;
   private final String path;
   private final boolean clusterWide;
@@ -143,15 +151,56 @@ public final class ConfigSection {
 
   /** Records a problem. The message is the key followed by {@code what}, such as "must be odd". */
   public void problem(String key, String what) {
+    ConfigValue value = document.find(written(key));
+    boolean variable =
+        value != null && value.unwrapped() instanceof String text && VARIABLE.matcher(text).find();
+    document.problem(describe(key) + " " + what + (variable ? VARIABLE_ADVICE : ""));
+  }
+
+  /** Like {@link #problem}, but for a suspicious value that is still accepted. */
+  public void warn(String key, String what) {
+    document.warn(describe(key) + " " + what);
+  }
+
+  private String describe(String key) {
     String written = written(key);
     ConfigValue value = document.find(written);
-    document.problem(
-        written + (value == null ? "" : ConfigDocument.location(value.origin())) + " " + what);
+    return written + (value == null ? "" : ConfigDocument.location(value.origin()));
+  }
+
+  /** Warns if a string contains an unexpanded variable or bytes that could not be decoded. */
+  private void checkText(String key, String text) {
+    Matcher variable = VARIABLE.matcher(text);
+    if (variable.find()) {
+      warn(key, "contains the literal text " + variable.group() + VARIABLE_ADVICE);
+    }
+    if (text.indexOf('\uFFFD') >= 0) {
+      warn(key, "contains bytes that are not UTF-8. Save the file as UTF-8");
+    }
+  }
+
+  /**
+   * Warns if a name such as {@code 007} was parsed as a number. The value is not corrected, because
+   * it may locate existing data.
+   */
+  private void checkDigits(String key, String text) {
+    ConfigValue value = document.find(written(key));
+    if (value != null && value.valueType() == ConfigValueType.NUMBER) {
+      String literal = document.literal(written(key));
+      if (!literal.equals(text)) {
+        warn(
+            key,
+            "is read as the number %s. Write \"%s\" to keep the digits".formatted(text, literal));
+      }
+    }
   }
 
   /** Reads a string. */
   public String text(String key, String otherwise) {
-    return read(key, otherwise, text -> text, text -> text);
+    String value = read(key, otherwise, text -> text, text -> text);
+    checkText(key, value);
+    checkDigits(key, value);
+    return value;
   }
 
   /** Reads a string. If it matches one of {@code names} ignoring case, returns that name. */
@@ -279,7 +328,10 @@ public final class ConfigSection {
    */
   public Path newFolder(String key, String text) {
     Path directory = path(key, text);
-    String mistake = UserPath.findMistake(text);
+    String mistake =
+        VARIABLE.matcher(text).find()
+            ? "would create a directory named " + text
+            : UserPath.findMistake(text);
     if (mistake != null && !Files.exists(directory)) {
       problem(key, mistake);
     }
@@ -297,6 +349,7 @@ public final class ConfigSection {
           problem(key, "must be a list of non-empty names without commas");
           break;
         }
+        checkText(key, name);
         names.add(name);
       }
       document.read(name(key), String.join(", ", names), clusterWide);

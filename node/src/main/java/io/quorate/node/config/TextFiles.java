@@ -2,6 +2,7 @@
 
 package io.quorate.node.config;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.Reader;
@@ -18,17 +19,65 @@ import org.jspecify.annotations.Nullable;
  * with its line number; characters are never silently replaced.
  */
 public final class TextFiles {
+  private static final DataSize DEFAULT_LIMIT = DataSize.ofMebibytes(64);
+
   private TextFiles() {}
 
   /**
-   * Reads a small file into a string and normalizes line endings to {@code \n}.
+   * Reads a file of at most 64 MiB into a string and normalizes line endings to {@code \n}.
    *
-   * @throws ConfigurationException if the file is not text or its encoding is not recognized
+   * @throws ConfigurationException if the file is too large, is not text, or its encoding is not
+   *     recognized
    * @throws IOException if the file does not exist or cannot be read
    */
   public static String read(Path file) throws IOException {
-    try (Reader reader =
-        open(Files.newInputStream(file), file.toString(), null, "save the file as UTF-8")) {
+    return read(file, DEFAULT_LIMIT);
+  }
+
+  /** Like {@link #read(Path)}, with a custom size limit. */
+  public static String read(Path file, DataSize limit) throws IOException {
+    return decode(readBytes(file, limit), file.toString());
+  }
+
+  /**
+   * Reads a file or a pipe without decoding it.
+   *
+   * @throws ConfigurationException if the content exceeds the limit
+   */
+  public static byte[] readBytes(Path file, DataSize limit) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory");
+    }
+    // A pipe reports a size of zero, so the read must be bounded too.
+    if (Files.size(file) <= limit.bytes()) {
+      try (InputStream in = Files.newInputStream(file)) {
+        byte[] content = in.readNBytes(limit.toIntBytes());
+        if (in.read() < 0) {
+          return content;
+        }
+      }
+    }
+    throw new ConfigurationException(
+        file + " is too large (limit: " + limit + "). Check that it is the right file");
+  }
+
+  /**
+   * Opens a reader for the content of a file, preserving line endings.
+   *
+   * @param name the name of the file, for error messages
+   */
+  public static Reader open(byte[] content, String name) throws IOException {
+    return open(new ByteArrayInputStream(content), name, null, "save the file as UTF-8");
+  }
+
+  /**
+   * Decodes the content of a file and normalizes line endings to {@code \n}.
+   *
+   * @param name the name of the file, for error messages
+   * @throws ConfigurationException if the content is not text or its encoding is not recognized
+   */
+  public static String decode(byte[] content, String name) throws IOException {
+    try (Reader reader = open(content, name)) {
       StringWriter text = new StringWriter();
       reader.transferTo(text);
       return text.toString().replace("\r\n", "\n").replace('\r', '\n');
