@@ -3,9 +3,11 @@
 package io.quorate.grpc;
 
 import io.grpc.Metadata;
+import io.quorate.node.config.ConfigurationException;
+import io.quorate.node.config.DataSize;
+import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -70,7 +72,9 @@ public record BearerToken(Path file, boolean plainText) {
   private String read() {
     String token;
     try {
-      token = Files.size(file) > LENGTH_MAX ? "" : Files.readString(file).strip();
+      token = TextFiles.read(file, new DataSize(LENGTH_MAX)).strip();
+    } catch (ConfigurationException e) {
+      token = ""; // The exception may quote part of the token, so use the message below instead.
     } catch (IOException e) {
       throw new TokenException(
           "quorate.grpc.token-file: cannot read " + file.toAbsolutePath() + " as text", e);
@@ -96,11 +100,11 @@ public record BearerToken(Path file, boolean plainText) {
   }
 
   /**
-   * Returns the token's SHA-256 hashes without and with a trailing newline. The second matches the
-   * hash of a one-line token file.
+   * Returns the token's SHA-256 hashes without a line ending, with LF, and with CRLF. The last two
+   * match the hash of a one-line token file.
    */
   public static List<String> hashes(String token) {
-    return List.of(hash(token), hash(token + "\n"));
+    return List.of(hash(token), hash(token + "\n"), hash(token + "\r\n"));
   }
 
   private static String hash(String text) {

@@ -6,8 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -26,7 +29,8 @@ final class BearerTokenTest {
         .as("sha256sum output without and with a trailing newline")
         .containsExactly(
             "1ec1c26b50d5d3c58d9583181af8076655fe00756bf7285940ba3670f99fcba0",
-            "82ba9d712d21dc7585dd6a1f29790679985547f009baee10ea2e3edd41ce957d");
+            "82ba9d712d21dc7585dd6a1f29790679985547f009baee10ea2e3edd41ce957d",
+            "ba420759dbbcb2b01a3eec8ab6b3488def8d5c08c675939d408ac25c65c4561e");
   }
 
   @Test
@@ -58,5 +62,16 @@ final class BearerTokenTest {
     }
     assertThatThrownBy(() -> new BearerToken(directory.resolve("none"), false).verify())
         .hasMessageContaining("quorate.grpc.token-file: cannot read " + directory.resolve("none"));
+  }
+
+  @Test
+  void acceptsFilesWrittenOnWindows() throws IOException {
+    for (Charset charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+      Path file = Files.writeString(directory.resolve("shop.token"), "\uFEFFs3cret\r\n", charset);
+      BearerToken token = new BearerToken(file, false);
+
+      assertThat(BearerToken.in(token.headers(new Endpoint("127.0.0.1", 7101), false)))
+          .isEqualTo("s3cret");
+    }
   }
 }

@@ -7,19 +7,22 @@ import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonMappingException.Reference;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,7 +74,7 @@ public record PriceList(
       double storedPerGigabyteMonth,
       double perGigabyteBetweenZones) {}
 
-  private static final int FILE_BYTES_MAX = 1 << 20;
+  private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(1);
 
   private static final ObjectMapper JSON =
       new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES);
@@ -107,24 +110,51 @@ public record PriceList(
   /**
    * Reads a price list from a file.
    *
-   * @throws IllegalArgumentException if the file cannot be read, or a field is missing or unknown
+   * @throws IllegalArgumentException if the file cannot be read, or a field is missing, unknown or
+   *     invalid
    */
   public static PriceList read(Path file) {
     try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw new IllegalArgumentException("price file " + file + " is larger than 1 MiB");
+      String text = TextFiles.read(file, FILE_SIZE_MAX);
+      PriceList prices = USER_JSON.readValue(text, PriceList.class);
+      if (prices == null) {
+        throw invalid(file, "it contains no prices");
       }
-      return USER_JSON.readValue(TextFiles.read(file), PriceList.class);
+      checkNames(file, USER_JSON.readTree(text));
+      checkAmounts(file, JSON.valueToTree(prices));
+      return prices;
     } catch (NoSuchFileException e) {
       throw new IllegalArgumentException("price file " + file + " does not exist", e);
     } catch (JsonProcessingException e) {
-      throw new IllegalArgumentException(
-          "invalid price file %s: error in %s. See docs/results.md for the format"
-              .formatted(file, place(e)),
-          e);
+      throw invalid(file, "error in " + place(e));
     } catch (IOException e) {
       throw new IllegalArgumentException("cannot read price file " + file, e);
     }
+  }
+
+  /** Rejects names that differ only in case, which the parser's duplicate detection misses. */
+  private static void checkNames(Path file, JsonNode object) {
+    Set<String> names = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    object.forEachEntry((name, value) -> {
+      if (!names.add(name)) {
+        throw invalid(file, name + " is set twice");
+      }
+      checkNames(file, value);
+    });
+  }
+
+  private static void checkAmounts(Path file, JsonNode object) {
+    object.forEachEntry((name, value) -> {
+      if (value.isNumber() && (value.doubleValue() < 0 || !Double.isFinite(value.doubleValue()))) {
+        throw invalid(file, name + " must be a finite number of at least 0, was " + value.asText());
+      }
+      checkAmounts(file, value);
+    });
+  }
+
+  private static IllegalArgumentException invalid(Path file, String problem) {
+    return new IllegalArgumentException(
+        "invalid price file %s: %s. See docs/results.md for the format".formatted(file, problem));
   }
 
   private static String place(JsonProcessingException e) {

@@ -4,7 +4,10 @@ package io.quorate.bench.report;
 
 import static io.quorate.bench.report.Metric.rounded;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -22,6 +25,8 @@ import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.SweepRun;
 import io.quorate.bench.compare.ThroughputTimeline;
 import io.quorate.node.GroupConfig;
+import java.io.IOException;
+import java.io.Reader;
 import java.math.BigDecimal;
 import java.net.URI;
 import java.time.Instant;
@@ -54,6 +59,8 @@ public final class ResultsJson {
   private static final JsonMapper JSON =
       JsonMapper.builder()
           .enable(SerializationFeature.INDENT_OUTPUT)
+          .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(StreamWriteFeature.WRITE_BIGDECIMAL_AS_PLAIN)
           .enable(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
           .build();
@@ -142,6 +149,15 @@ public final class ResultsJson {
   /** Parses results without losing numeric precision. */
   static JsonNode parse(String text) throws JsonProcessingException {
     return JSON.readTree(text);
+  }
+
+  /** Parses a file. Returns a missing node, without reading further, if it is not a JSON object. */
+  static JsonNode parse(Reader text) throws IOException {
+    try (JsonParser parser = JSON.createParser(text)) {
+      return parser.nextToken() == JsonToken.START_OBJECT
+          ? JSON.readValue(parser, JsonNode.class)
+          : JSON.missingNode();
+    }
   }
 
   static String write(JsonNode node) {

@@ -5,8 +5,10 @@ package io.quorate.bench.report;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import java.io.IOException;
+import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A {@code results.json} from an earlier comparison, possibly of an earlier release. */
 public final class SavedResults {
-  private static final long FILE_BYTES_MAX = 64 << 20;
+  private static final DataSize FILE_SIZE_MAX = DataSize.ofMebibytes(64);
 
   private final Path file;
   private final ObjectNode root;
@@ -55,12 +57,8 @@ public final class SavedResults {
   }
 
   private static JsonNode parse(Path file) {
-    try {
-      if (Files.size(file) > FILE_BYTES_MAX) {
-        throw new IllegalArgumentException(
-            file + " is larger than 64 MiB. Pass the results.json of a comparison");
-      }
-      return ResultsJson.parse(TextFiles.read(file));
+    try (Reader text = TextFiles.open(TextFiles.readBytes(file, FILE_SIZE_MAX), file.toString())) {
+      return ResultsJson.parse(text);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException(
           file + " is not valid JSON. Pass the results.json of a comparison", e);

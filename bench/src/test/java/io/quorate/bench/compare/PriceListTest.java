@@ -64,4 +64,18 @@ final class PriceListTest {
   private PriceList read(byte[] content) throws IOException {
     return PriceList.read(Files.write(directory.resolve("prices.json"), content));
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "-5 | at least 0, was -5.0",
+        "1e999 | was Infinity",
+        "\"NaN\" | was NaN",
+        "5, \"PerMillionWrites\": 6 | PerMillionWrites is set twice"
+      })
+  void rejectsImpossibleOrAmbiguousPrice(String price, String message) {
+    assertThatThrownBy(() -> read(FILE.replace("5.0", price).getBytes(StandardCharsets.UTF_8)))
+        .hasMessageContaining(message);
+  }
 }

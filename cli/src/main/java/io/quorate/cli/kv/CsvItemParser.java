@@ -11,7 +11,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +30,10 @@ final class CsvItemParser implements ItemParser {
   /**
    * Maximum cell length. A longer cell cannot fit in a command and probably lacks a closing quote.
    */
-  private static final int CELL_CHARS_MAX = 1 << 24;
+  private static final int CELL_CHARS_MAX = LoadSource.VALUE_LENGTH_MAX;
+
+  private static final int HEADER_CHARS_MAX = 1 << 16;
+  private static final int ROW_CELLS_MAX = 1 << 16;
 
   private static final int END = -1;
 
@@ -61,10 +67,9 @@ final class CsvItemParser implements ItemParser {
   }
 
   private void readHeader() throws IOException {
-    List<String> above = new ArrayList<>();
-    String first = null;
+    SortedMap<Long, String> above = new TreeMap<>();
     while (above.size() <= TITLE_LINES_MAX) {
-      String header = text.readLine();
+      String header = readHeaderLine();
       if (header == null) {
         break;
       }
@@ -72,24 +77,39 @@ final class CsvItemParser implements ItemParser {
         List<String> found = split(header, each);
         if (found.contains("key") && found.contains("value")) {
           separator = each;
-          startLine = line;
           trimCells = header.matches(".*[" + each + "] +[^ ].*");
           refuseRowsAbove(above);
           setColumns(found);
-          line++;
           return;
         }
       }
-      above.add(header);
-      first = first == null && !header.isBlank() ? header : first;
-      line++;
+      if (!header.isBlank()) {
+        above.put(startLine, header);
+      }
     }
-    line = above.indexOf(first) + 1L;
+    Map.Entry<Long, String> first = above.isEmpty() ? Map.entry(1L, "") : above.firstEntry();
     throw new InvalidItemException(
-        line,
+        first.getKey(),
         "is neither an object like {\"key\":\"a\",\"value\":\"b\"} nor the header of a table with"
             + " the columns key and value: "
-            + excerpt(String.valueOf(first)));
+            + excerpt(first.getValue()));
+  }
+
+  /** Reads a line of bounded length. Returns null at the end of the input. */
+  private @Nullable String readHeaderLine() throws IOException {
+    startLine = line;
+    StringBuilder header = new StringBuilder();
+    for (int c = lineEnd(text.read()); c != '\n'; c = lineEnd(text.read())) {
+      if (c == END) {
+        return header.isEmpty() ? null : header.toString();
+      }
+      if (header.length() == HEADER_CHARS_MAX) {
+        throw new InvalidItemException(
+            line, "is too long for a header. Start the table with the line key,value");
+      }
+      header.append((char) c);
+    }
+    return header.toString();
   }
 
   /** Splits a header line into trimmed, unquoted, lowercase names. */
@@ -100,14 +120,14 @@ final class CsvItemParser implements ItemParser {
   }
 
   /** Rejects data rows above the header, which would be silently lost. Titles are allowed. */
-  private void refuseRowsAbove(List<String> above) {
-    for (int i = 0; i < above.size(); i++) {
-      String row = above.get(i);
+  private void refuseRowsAbove(SortedMap<Long, String> above) {
+    for (Map.Entry<Long, String> entry : above.entrySet()) {
+      String row = entry.getValue();
       boolean declares = row.strip().toLowerCase(Locale.ROOT).startsWith("sep=");
       long cells = split(row, separator).stream().filter(cell -> !cell.isEmpty()).count();
       if (cells > 1 && !declares) {
         throw new InvalidItemException(
-            i + 1L,
+            entry.getKey(),
             "precedes the header on line "
                 + startLine
                 + " and would not be loaded: "
@@ -149,7 +169,13 @@ final class CsvItemParser implements ItemParser {
       }
     } while (cells.stream().allMatch(String::isBlank));
     for (int i = 0; i < cells.size(); i++) {
-      if ((i >= names.size() || names.get(i).isEmpty()) && !cells.get(i).isBlank()) {
+      if (i < names.size() && names.get(i).isEmpty() && !cells.get(i).isBlank()) {
+        throw new InvalidItemException(
+            startLine,
+            "has %s in column %s, whose header is empty. Remove the column, or name it and pass --ignore"
+                .formatted(excerpt(cells.get(i)), i + 1));
+      }
+      if (i >= names.size() && !cells.get(i).isBlank()) {
         throw new InvalidItemException(
             startLine,
             "has more cells than the header: "
@@ -157,8 +183,7 @@ final class CsvItemParser implements ItemParser {
                 + " belongs to no column. Quote values that contain the separator");
       }
     }
-    if (IntStream.range(0, cells.size())
-        .allMatch(i -> cells.get(i).strip().equalsIgnoreCase(names.get(i)))) {
+    if (repeatsHeader(cells)) {
       throw new InvalidItemException(
           startLine, "repeats the header. Remove it if two files were concatenated");
     }
@@ -174,6 +199,16 @@ final class CsvItemParser implements ItemParser {
     return new Item(cells.get(key), cells.get(value), 0);
   }
 
+  private boolean repeatsHeader(List<String> cells) {
+    // The header of an appended file may start with a byte-order mark, followed by a quote.
+    return IntStream.range(0, Math.min(cells.size(), names.size()))
+        .allMatch(i -> {
+          String cell = cells.get(i);
+          String name = cell.startsWith("\uFEFF") ? cell.substring(1).replace("\"", "") : cell;
+          return name.strip().equalsIgnoreCase(names.get(i));
+        });
+  }
+
   /** Reads one row. Returns false at the end of the input. */
   private boolean readRow(List<String> cells) throws IOException {
     int end = separator;
@@ -182,6 +217,10 @@ final class CsvItemParser implements ItemParser {
       end = readCell(cell);
       if (end == END && cells.isEmpty() && cell.isEmpty()) {
         return false;
+      }
+      if (cells.size() == ROW_CELLS_MAX) {
+        throw new InvalidItemException(
+            startLine, "has too many cells. Write each key on its own line");
       }
       cells.add(cell.toString());
     }
@@ -195,7 +234,7 @@ final class CsvItemParser implements ItemParser {
   private int readCell(StringBuilder cell) throws IOException {
     int c = text.read();
     while (c == ' ') {
-      cell.append(' ');
+      append(cell, c, line);
       c = text.read();
     }
     if (c == '"') {

@@ -96,6 +96,7 @@ final class JsonItemParser implements ItemParser {
     }
     String key = null;
     String value = null;
+    String unknown = null;
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String name = parser.currentName();
       JsonToken token = parser.nextToken();
@@ -109,17 +110,23 @@ final class JsonItemParser implements ItemParser {
       } else if (name.equals(REVISION) || ignored.contains(name)) {
         parser.skipChildren();
       } else {
-        throw invalid(
-            "has the unknown field \""
-                + name
-                + "\". Use objects like "
-                + EXAMPLE
-                + ", or pass --ignore "
-                + name);
+        unknown = unknown == null ? name : unknown;
+        parser.skipChildren();
       }
     }
+    // Suggest --ignore only for a complete item. In a plain map, the other fields are the data.
     if (key == null || value == null) {
-      throw invalid("must be an object like " + EXAMPLE);
+      throw invalid(
+          "must be an object like "
+              + EXAMPLE
+              + (key == null && value == null && unknown != null
+                  ? ". To load a map of keys to values, convert it with: jq to_entries"
+                  : ""));
+    }
+    if (unknown != null) {
+      throw invalid(
+          "has the unknown field \"%s\". Use objects like %s, or pass --ignore %s"
+              .formatted(unknown, EXAMPLE, unknown));
     }
     endLine = parser.currentLocation().getLineNr();
     return new Item(key, value, 0);
@@ -138,6 +145,9 @@ final class JsonItemParser implements ItemParser {
           out.writeNumber(parser.getText());
         } else {
           out.copyCurrentEvent(parser);
+        }
+        if (text.getBuffer().length() > LoadSource.VALUE_LENGTH_MAX) {
+          throw invalid("has a value that is larger than 16 MiB");
         }
         depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
         if (depth == 0) {

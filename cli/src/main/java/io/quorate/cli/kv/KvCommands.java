@@ -7,6 +7,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
+import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
@@ -304,6 +305,14 @@ public final class KvCommands extends CommandGroup {
 
     /** How long to wait for an event before polling the store for changes. */
     private Duration eventTimeout = IDLE_TIMEOUT;
+
+    @Override
+    public Integer call() throws InterruptedException {
+      if (count != null && count < 0) {
+        throw CommandFailure.usageError("--count cannot be negative, was " + count);
+      }
+      return super.call();
+    }
 
     @Override
     int run(ReplicatedLog log) throws InterruptedException {

@@ -155,17 +155,25 @@ final class LoadCommand extends Subcommand {
       if (given.generate < 1) {
         throw CommandFailure.usageError("--generate must be positive, was " + given.generate);
       }
+      if (valueSize.bytes() > LoadSource.VALUE_LENGTH_MAX) {
+        throw CommandFailure.usageError("--value-size must be at most 16 MiB, was " + valueSize);
+      }
+      warnIfGiven("with --generate", "--encoding", "--ignore");
       return load(new GeneratedSource(given.generate, valueSize.toIntBytes(), keyPrefix));
     }
     if (given == null || given.file == null) {
       throw new IllegalStateException("either a file or --generate is required");
     }
+    warnIfGiven("without --generate", "--value-size", "--key-prefix");
     Path file = given.file;
     boolean standardInput = file.toString().equals("-");
     ParseOptions form =
         new ParseOptions(standardInput ? "standard input" : file.toString(), encoding, ignored);
     if (!standardInput && (Files.isRegularFile(file) || !Files.isReadable(file))) {
       return load(FileSource.check(file, form));
+    }
+    if (!standardInput && Files.isDirectory(file)) {
+      throw CommandFailure.usageError(file + " is a directory. Specify a file in it");
     }
     // The input is read twice, so copy a pipe to a temporary file.
     Path copy = Files.createTempFile("quorate-load", ".tmp");
@@ -174,6 +182,14 @@ final class LoadCommand extends Subcommand {
       return load(FileSource.check(copy, form));
     } finally {
       Files.deleteIfExists(copy);
+    }
+  }
+
+  private void warnIfGiven(String condition, String... options) {
+    for (String option : options) {
+      if (spec().commandLine().getParseResult().hasMatchedOption(option)) {
+        warn(option + " has no effect " + condition);
+      }
     }
   }
 

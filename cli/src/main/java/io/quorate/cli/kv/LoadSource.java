@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A source of keys and values to load, in a repeatable order. */
 interface LoadSource {
+  /** The length above which a value exceeds every valid {@code limits.command} setting. */
+  int VALUE_LENGTH_MAX = 1 << 24;
 
   /** A sequential reader of items. */
   interface ItemReader extends AutoCloseable {

@@ -97,6 +97,7 @@ public final class RecoverCommand extends Subcommand {
 
   private int forceSingleMember(NodeId self) throws IOException {
     QuorateConfig effective = QuorateConfig.load(config, self, overrides);
+    effective.warnings().forEach(this::warn);
     PrintWriter out = out();
     PrintWriter messages = json ? err() : out;
     try (LastSurvivor last = LastSurvivor.open(effective)) {
@@ -169,6 +170,7 @@ public final class RecoverCommand extends Subcommand {
     }
     NodeId lost = Arguments.nodeId("--node", name);
     QuorateConfig effective = QuorateConfig.load(config, lost, overrides);
+    effective.warnings().forEach(this::warn);
     Path directory = QuorateStorage.recover(effective);
     PrintWriter out = out();
     out.println(lost + " of group " + effective.group() + " is prepared in " + directory + ":");

@@ -106,6 +106,7 @@ public final class ServeCommand extends Subcommand {
     QuorateConfig effective = effective();
     PrintWriter out = out();
     if (printConfig) {
+      effective.warnings().forEach(this::warn);
       out.print(effective.effective());
       out.flush();
       return 0;

@@ -19,7 +19,7 @@ record SeedRange(long first, long last) {
       try {
         long first = Long.parseLong((dots < 0 ? value : value.substring(0, dots)).strip());
         long last = dots < 0 ? first : Long.parseLong(value.substring(dots + 2).strip());
-        if (first <= last && last - first >= 0) {
+        if (first <= last && last - first >= 0 && last - first < Long.MAX_VALUE) {
           return new SeedRange(first, last);
         }
       } catch (NumberFormatException e) {

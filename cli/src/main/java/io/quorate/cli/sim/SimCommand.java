@@ -8,6 +8,7 @@ import io.quorate.cli.support.CommandFailure;
 import io.quorate.cli.support.Formats;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
+import io.quorate.node.config.DataSize;
 import io.quorate.node.config.TextFiles;
 import io.quorate.sim.AnnotatedTrace;
 import io.quorate.sim.Minimiser;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -37,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.ServiceLoader;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -70,10 +73,12 @@ import picocli.CommandLine.ParseResult;
 public final class SimCommand extends Subcommand {
   private static final Duration DEFAULT_TIME = Duration.ofSeconds(60);
   private static final String ALL = "all";
+  private static final DataSize SCENARIO_SIZE_MAX = DataSize.ofMebibytes(4);
   private static final int JOBS_MAX = 1024;
   private static final int MINIMIZER_RUNS_MAX = 10_000;
 
   private final Map<String, SimBackend> backends;
+  private final Set<String> scenarioWarnings = new HashSet<>();
 
   @Option(
       names = "--backend",
@@ -198,6 +203,9 @@ public final class SimCommand extends Subcommand {
       simulations = simulations.stream().map(Simulation::audit).toList();
     }
     String script = scenario == null ? null : read(scenario);
+    if (script != null && script.isBlank()) {
+      warn(scenario + " is empty, so no faults are injected");
+    }
     simulations.forEach(each -> task(each, script, seeds.first()));
     boolean passed = runAll(simulations, script, seeds);
     if (without != null && passed && !json) {
@@ -280,7 +288,7 @@ public final class SimCommand extends Subcommand {
 
   private static String read(Path file) {
     try {
-      return TextFiles.read(file);
+      return TextFiles.read(file, SCENARIO_SIZE_MAX);
     } catch (IOException e) {
       throw CommandFailure.usageError(
           "the scenario " + file + (Files.exists(file) ? " cannot be read" : " does not exist"));
@@ -300,7 +308,7 @@ public final class SimCommand extends Subcommand {
     OptionalLong ownTime =
         givenTime == null ? OptionalLong.empty() : OptionalLong.of(givenTime.toNanos());
     try {
-      SimPlan plan = SimScript.parse(script, ownSeed, ownTime);
+      SimPlan plan = SimScript.parse(script, ownSeed, ownTime, this::warnAboutScenario);
       simulation.check(plan);
       String command =
           replay(simulation, Objects.requireNonNull(scenario))
@@ -309,6 +317,26 @@ public final class SimCommand extends Subcommand {
       return new SimulationTask(simulation.reproducedBy(command), plan);
     } catch (IllegalArgumentException e) {
       throw CommandFailure.usageError(scenario + ", " + e.getMessage());
+    }
+  }
+
+  /** Prints a warning only once, although the scenario is parsed for every seed and backend. */
+  private void warnAboutScenario(String warning) {
+    if (scenarioWarnings.add(warning)) {
+      warn(scenario + ", " + warning);
+    }
+  }
+
+  private void checkTriggersFired(SimulationTask task, SimResult result) {
+    String name = task.simulation().backend();
+    long planned =
+        task.plan().faults().stream()
+            .filter(fault -> fault.isFor(name) && fault.atNanos() <= task.plan().timeNanos())
+            .count();
+    if (result.counts().faults() < planned) {
+      warn(
+          "only %s of the %s faults in %s were injected with %s, because a \"when\" condition was never met"
+              .formatted(result.counts().faults(), planned, scenario, name));
     }
   }
 
@@ -352,6 +380,9 @@ public final class SimCommand extends Subcommand {
         SimResult result = running.remove().get();
         if (result.passed()) {
           passed++;
+          if (script != null && single) {
+            checkTriggersFired(task, result);
+          }
           print(task, result, null);
           if (capture) {
             captured.add(result);

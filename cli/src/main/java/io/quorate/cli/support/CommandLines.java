@@ -4,12 +4,18 @@ package io.quorate.cli.support;
 
 import io.quorate.node.config.DataSize;
 import io.quorate.node.config.UserPath;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.ParameterException;
 
 /** Configures picocli in the same way for all commands. */
 public final class CommandLines {
+  private static final int ARGUMENT_FILE_BYTES_MAX = 1 << 20;
+
   private CommandLines() {}
 
   /** Returns a command line that reports a failure as one sentence and an exit status. */
@@ -19,7 +25,37 @@ public final class CommandLines {
         .registerConverter(Duration.class, Arguments::duration)
         .registerConverter(DataSize.class, Arguments::size)
         .setCaseInsensitiveEnumValuesAllowed(true)
+        .setExpandAtFiles(false)
         .setExecutionExceptionHandler(new ErrorHandler())
-        .setParameterExceptionHandler(ErrorHandler::handleUsageError);
+        .setParameterExceptionHandler(CommandLines::handleUsageError);
+  }
+
+  /**
+   * Retries the command if it failed because of an {@code @file} argument. Such an argument is
+   * replaced with the file's content only where no value is expected, so a value like {@code @bob}
+   * stays text.
+   */
+  private static int handleUsageError(ParameterException failure, String[] args) {
+    CommandLine root = failure.getCommandLine().getCommandSpec().root().commandLine();
+    List<String> files =
+        failure.getCommandLine().getUnmatchedArguments().stream()
+            .filter(CommandLines::isArgumentFile)
+            .toList();
+    if (files.isEmpty() || root.isExpandAtFiles()) {
+      return ErrorHandler.handleUsageError(failure, args);
+    }
+    String[] escaped =
+        Arrays.stream(args)
+            .map(arg -> arg.startsWith("@") && !files.contains(arg) ? "@" + arg : arg)
+            .toArray(String[]::new);
+    return root.setExpandAtFiles(true).execute(escaped);
+  }
+
+  private static boolean isArgumentFile(String arg) {
+    if (!arg.startsWith("@")) {
+      return false;
+    }
+    File file = new File(arg.substring(1));
+    return file.canRead() && file.length() <= ARGUMENT_FILE_BYTES_MAX;
   }
 }

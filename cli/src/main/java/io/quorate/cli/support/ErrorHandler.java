@@ -80,6 +80,10 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
     return cause;
   }
 
+  static void warn(PrintWriter err, String message) {
+    err.println("quorate: warning: " + message);
+  }
+
   /** Reports invalid options, with suggestions and a pointer to the help. */
   static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine command = failure.getCommandLine();

@@ -88,15 +88,18 @@ public final class GroupOptions {
       throw new IllegalStateException("either --config or --connect is required");
     }
     if (given.config != null) {
-      QuorateClient client =
-          QuorateClient.connect(GroupConfig.load(given.config, settingsGiven()), options);
+      PrintWriter err = spec.commandLine().getErr();
+      GroupConfig group =
+          GroupConfig.load(
+              given.config, settingsGiven(), warning -> ErrorHandler.warn(err, warning));
+      QuorateClient client = QuorateClient.connect(group, options);
       try {
         client.requireGroup();
       } catch (StartException e) {
         client.close();
         throw e;
       }
-      PrintWriter err = spec.commandLine().getErr();
+
       client.notices().forEach(notice -> err.println("quorate: " + notice));
       return client;
     }

@@ -29,6 +29,11 @@ public abstract class Subcommand implements Callable<Integer> {
     return spec.commandLine().getErr();
   }
 
+  /** Prints a warning to standard error. */
+  protected final void warn(String message) {
+    ErrorHandler.warn(err(), message);
+  }
+
   /**
    * Runs an action on SIGTERM or SIGINT, and returns a latch that is released when the action has
    * finished.

@@ -75,6 +75,21 @@ class GroupCommandsTest {
   }
 
   @Test
+  void storesValuesLiterally() throws IOException {
+    Path file = Files.writeString(tempDir.resolve("bob"), "one");
+    Path options =
+        Files.writeString(
+            tempDir.resolve("options"), "--timeout 60s --config \"" + group.config() + '"');
+
+    for (String value : List.of("@" + file, "@@bob", "@", "${HOME}", "\"quoted\"")) {
+      assertThat(run("kv", "put", "handle", value).code()).isZero();
+      assertThat(run("kv", "get", "handle").out()).isEqualTo(value + "\n");
+      assertThat(CommandResult.of("kv", "put", "handle", value, "@" + options).err()).isEmpty();
+      assertThat(run("kv", "get", "handle").out()).isEqualTo(value + "\n");
+    }
+  }
+
+  @Test
   void putsGetsAndDeletes() throws JsonProcessingException {
     CommandResult put = run("kv", "put", "greeting", "hello world");
 
