@@ -47,7 +47,7 @@ public final class LastSurvivor implements AutoCloseable {
    * @throws StartException if the replica has no files, or any member is running
    */
   public static LastSurvivor open(QuorateConfig config) {
-    Plugins plugins = Plugins.of(config);
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
     Backend backend = plugins.backend();
     StorageEngine storage = plugins.storage();
     Path directory = config.dataDirectory();

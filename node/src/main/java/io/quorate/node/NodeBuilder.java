@@ -122,9 +122,9 @@ public final class NodeBuilder {
   }
 
   QuorateNode start(UnaryOperator<StorageEngine> disk, UnaryOperator<Network> networkDecorator) {
-    Plugins configured = Plugins.of(config);
-    Plugins plugins =
-        new Plugins(
+    ReplicaPlugins configured = ReplicaPlugins.of(config);
+    ReplicaPlugins plugins =
+        new ReplicaPlugins(
             configured.backend(),
             disk.apply(configured.storage()),
             configured.objects(),

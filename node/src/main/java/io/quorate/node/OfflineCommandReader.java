@@ -54,7 +54,8 @@ public final class OfflineCommandReader {
    */
   public static Summary inDirectory(
       Path directory, long from, long to, Consumer<LoggedCommand> commands) {
-    StorageEngine storage = Plugins.instance(StorageEngine.class, ConfigReader.defaultStorage());
+    StorageEngine storage =
+        ReplicaPlugins.instance(StorageEngine.class, ConfigReader.defaultStorage());
     OfflineCommandReader reader = new OfflineCommandReader(from, to, commands);
     return reader.summary(storage.readLog(directory, reader::accept));
   }

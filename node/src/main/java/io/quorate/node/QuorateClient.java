@@ -231,7 +231,7 @@ public final class QuorateClient implements AutoCloseable {
   }
 
   static Network network(Module transport) {
-    return Plugins.instance(Network.class, transport);
+    return ReplicaPlugins.instance(Network.class, transport);
   }
 
   /** Returns the replicated log. Closing it closes this client. */

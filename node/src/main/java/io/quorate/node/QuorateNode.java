@@ -121,7 +121,7 @@ public final class QuorateNode implements AutoCloseable {
 
   QuorateNode(
       QuorateConfig config,
-      Plugins plugins,
+      ReplicaPlugins plugins,
       Clock clock,
       Supplier<ApplicationComponents> application) {
     this.config = config;

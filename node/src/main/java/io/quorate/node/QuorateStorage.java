@@ -37,7 +37,7 @@ public final class QuorateStorage {
    * @throws StartException if the directory does not exist or contains no replica
    */
   public static boolean inspect(Path directory, PrintWriter out) {
-    return Plugins.instance(StorageEngine.class, ConfigReader.defaultStorage())
+    return ReplicaPlugins.instance(StorageEngine.class, ConfigReader.defaultStorage())
         .inspect(directory, out);
   }
 
@@ -86,7 +86,7 @@ public final class QuorateStorage {
    * @throws StartException if the directory already contains replica files or cannot be created
    */
   public static Path recover(QuorateConfig config) {
-    Plugins plugins = Plugins.of(config);
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
     Backend backend = plugins.backend();
     byte[] hardState;
     try {

@@ -65,7 +65,7 @@ final class ReplicaBindings extends PrivateModule {
     Provider<QuorateConfig> config =
         bindPrivately(
             QuorateConfig.class, () -> BackendModule.read(injector.get(), keys, configReader));
-    Provider<Plugins> plugins = bindPlugins(config);
+    Provider<ReplicaPlugins> plugins = bindPlugins(config);
     Provider<StateMachine> machine = stateMachine.bind(binder(), "state machine");
     Provider<QuorateNode> node = getProvider(keys.of(QuorateNode.class));
     Provider<ApplicationComponents> application = bindApplication(config, machine, node);
@@ -96,8 +96,9 @@ final class ReplicaBindings extends PrivateModule {
    * Binds each configured component to its own key, and returns a provider of the components with
    * overrides applied.
    */
-  private Provider<Plugins> bindPlugins(Provider<QuorateConfig> config) {
-    Provider<Plugins> configured = bindPrivately(Plugins.class, () -> Plugins.of(config.get()));
+  private Provider<ReplicaPlugins> bindPlugins(Provider<QuorateConfig> config) {
+    Provider<ReplicaPlugins> configured =
+        bindPrivately(ReplicaPlugins.class, () -> ReplicaPlugins.of(config.get()));
     keys.expose(binder(), Backend.class).toProvider(() -> configured.get().backend());
     keys.expose(binder(), StorageEngine.class).toProvider(() -> configured.get().storage());
     keys.expose(binder(), ObjectStorage.class).toProvider(() -> configured.get().objects());
@@ -114,7 +115,7 @@ final class ReplicaBindings extends PrivateModule {
             "quorate.backend is %s, but Backend is bound to %s. Change the setting instead of the binding."
                 .formatted(config.get().backend(), actual.name()));
       }
-      return new Plugins(actual, storage.get(), objects.get(), network.get());
+      return new ReplicaPlugins(actual, storage.get(), objects.get(), network.get());
     };
   }
 

@@ -69,7 +69,7 @@ public final class ReplicaRepair {
    */
   public static Result run(QuorateConfig config, Optional<NodeId> from, BackupProgress progress)
       throws IOException {
-    Plugins plugins = Plugins.of(config);
+    ReplicaPlugins plugins = ReplicaPlugins.of(config);
     Path directory = config.dataDirectory();
     if (plugins.storage().filesOfReplica(directory).isEmpty()) {
       throw new StartException(
@@ -84,7 +84,7 @@ public final class ReplicaRepair {
     }
   }
 
-  private static StorageEngine.Opened open(Plugins plugins, QuorateConfig config) {
+  private static StorageEngine.Opened open(ReplicaPlugins plugins, QuorateConfig config) {
     try {
       return plugins
           .storage()

@@ -82,7 +82,7 @@ public final class RestorePlan {
     this.localMembers = localMembers;
     this.elsewhere = elsewhere;
     this.group = group;
-    Plugins plugins = Plugins.of(group);
+    ReplicaPlugins plugins = ReplicaPlugins.of(group);
     this.backend = plugins.backend();
     this.storage = plugins.storage();
     this.log = QuorateStorage.sharedLog(group).orElse(null);

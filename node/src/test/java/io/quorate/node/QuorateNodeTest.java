@@ -214,7 +214,7 @@ class QuorateNodeTest {
 
   @Test
   void theBackendOfTheConstructorCanBeOverridden() {
-    Backend replacement = Plugins.of(config).backend();
+    Backend replacement = ReplicaPlugins.of(config).backend();
     Module replica =
         Modules.override(new QuorateModule(config, new EchoStateMachine()))
             .with(binder -> binder.bind(Backend.class).toInstance(replacement));

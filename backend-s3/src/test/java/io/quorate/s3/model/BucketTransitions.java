@@ -7,7 +7,7 @@ import io.quorate.s3.model.BucketRequest.CreateSeal;
 import io.quorate.s3.model.BucketRequest.Delete;
 import io.quorate.s3.model.BucketRequest.Publish;
 import io.quorate.s3.model.BucketRequest.TakeOver;
-import io.quorate.s3.model.SafetyViolation.Invariant;
+import io.quorate.s3.model.SafetyViolationException.Invariant;
 
 /**
  * Model transitions in which the bucket executes a request and the response is delivered or lost.
@@ -40,7 +40,7 @@ final class BucketTransitions {
         boolean matches = state.root.version == replace.ifMatch();
         if (matches) {
           if (replace.end() != state.log().last() + 1) {
-            throw new SafetyViolation(
+            throw new SafetyViolationException(
                 Invariant.EPOCH_BEGINS_AT_THE_END,
                 "the epoch starts at slot "
                     + replace.end()

@@ -2,7 +2,7 @@
 
 package io.quorate.s3.model;
 
-import io.quorate.s3.model.SafetyViolation.Invariant;
+import io.quorate.s3.model.SafetyViolationException.Invariant;
 
 /**
  * The reference log and the outcomes that clients have observed. It is hidden from the replicas and
@@ -55,7 +55,7 @@ final class CommittedLog {
   /** Records that a command was acknowledged at the given slot. */
   void acknowledge(int slot, int command) {
     if (slot > last || commands[slot] != command) {
-      throw new SafetyViolation(
+      throw new SafetyViolationException(
           Invariant.ACKNOWLEDGED_IS_LOGGED,
           "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
     }
@@ -76,7 +76,7 @@ final class CommittedLog {
   private void checkDenied() {
     for (int slot = 1; slot <= last; slot++) {
       if ((denied >> commands[slot] & 1) != 0) {
-        throw new SafetyViolation(
+        throw new SafetyViolationException(
             Invariant.NOT_COMMITTED_IS_NOT_LOGGED,
             "command " + commands[slot] + " at slot " + slot);
       }
@@ -86,7 +86,7 @@ final class CommittedLog {
   /** Checks that a command applied by a replica matches the log. */
   void checkApplied(int slot, int command) {
     if (slot > last || commands[slot] != command) {
-      throw new SafetyViolation(
+      throw new SafetyViolationException(
           Invariant.APPLIED_IS_LOGGED,
           "expected command " + command + " at slot " + slot + ", but the log has " + at(slot));
     }

@@ -2,7 +2,7 @@
 
 package io.quorate.s3.model;
 
-import io.quorate.s3.model.SafetyViolation.Invariant;
+import io.quorate.s3.model.SafetyViolationException.Invariant;
 
 /**
  * Model transitions of a leader, which appends entries, publishes snapshots and detects the end of
@@ -79,7 +79,7 @@ final class LeaderTransitions {
     } else if (found == leader.command(slot)) {
       onDurable(state, node, slot);
     } else if (found != ModelState.ABSENT) {
-      throw new SafetyViolation(
+      throw new SafetyViolationException(
           Invariant.SLOTS_HAVE_ONE_WRITER,
           "n" + node + " finds another writer's command " + found + " at slot " + slot);
     }

@@ -20,7 +20,10 @@ final class ModelChecker {
    * @param exhaustive whether the state space was fully explored
    */
   record Result(
-      int states, @Nullable SafetyViolation violation, List<String> steps, boolean exhaustive) {
+      int states,
+      @Nullable SafetyViolationException violation,
+      List<String> steps,
+      boolean exhaustive) {
     @Override
     public String toString() {
       String end = violation == null ? "no violation found" : violation.getMessage();
@@ -71,7 +74,7 @@ final class ModelChecker {
       SearchNode from = shortestFirst ? open.removeFirst() : open.removeLast();
       try {
         ProtocolModel.next(from.state, (next, what, details) -> reach(from, next, what, details));
-      } catch (SafetyViolation broken) {
+      } catch (SafetyViolationException broken) {
         return new Result(visited.size(), broken, steps(from.by), false);
       }
     }

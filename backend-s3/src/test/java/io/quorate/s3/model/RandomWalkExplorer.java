@@ -48,7 +48,7 @@ final class RandomWalkExplorer {
               next.add(after);
               what.add(format.formatted(details));
             });
-      } catch (SafetyViolation broken) {
+      } catch (SafetyViolationException broken) {
         throw new AssertionError(String.join("\n", steps) + "\n" + broken.getMessage(), broken);
       }
       if (next.isEmpty()) {

@@ -4,7 +4,7 @@ package io.quorate.s3.model;
 
 import io.quorate.s3.model.ReplicaModel.Read;
 import io.quorate.s3.model.ReplicaModel.Role;
-import io.quorate.s3.model.SafetyViolation.Invariant;
+import io.quorate.s3.model.SafetyViolationException.Invariant;
 
 /** Model transitions for linearizable reads: leader reads, follower reads and lease reads. */
 final class ReadTransitions {
@@ -36,7 +36,7 @@ final class ReadTransitions {
 
   private static void checkFresh(int node, int applied, int needs) {
     if (applied < needs) {
-      throw new SafetyViolation(
+      throw new SafetyViolationException(
           Invariant.READS_ARE_FRESH,
           "n"
               + node

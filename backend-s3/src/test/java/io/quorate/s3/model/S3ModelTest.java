@@ -5,7 +5,7 @@ package io.quorate.s3.model;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-import io.quorate.s3.model.SafetyViolation.Invariant;
+import io.quorate.s3.model.SafetyViolationException.Invariant;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

@@ -15,7 +15,7 @@ import io.quorate.s3.layout.ObjectKeys.ParsedKey;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SealedEpoch;
 import io.quorate.s3.message.S3Message;
-import io.quorate.sim.refinement.StepOutputRecorder.Asked;
+import io.quorate.sim.refinement.StepOutputRecorder.RecordedStoreRequest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -164,7 +164,7 @@ final class ReplicaObservations {
         "slot " + fromSlot + " of epoch " + epoch + ", latest known root " + known);
   }
 
-  void onRequest(Asked asked) {
+  void onRequest(RecordedStoreRequest asked) {
     clock++;
     open.put(asked.requestId(), new PendingRequest(asked.request(), clock));
     ParsedKey named = KEYS.parse(asked.request().key());

@@ -46,7 +46,7 @@ public record PriceList(
     double perMillionReads,
     double perGigabyteUp,
     double perGigabyteDown,
-    @Nullable Hosting hosting) {
+    @Nullable HostingPrices hosting) {
 
   /** The number of bytes that AWS bills as one GB. */
   public static final double GIGABYTE = 1 << 30;
@@ -64,7 +64,7 @@ public record PriceList(
    * @param perGigabyteBetweenZones price of traffic between replicas, each in its own zone, for
    *     sender and receiver combined
    */
-  public record Hosting(
+  public record HostingPrices(
       String machine,
       double machinePerHour,
       String volume,

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     {@code local}
  * @param callers how the clients wait for results
  */
-public record RunMode(Layout layout, Durability durability, String reads, Callers callers) {
+public record RunMode(Layout layout, Durability durability, String reads, CallerMode callers) {
   private static final String BOUNDED = "bounded:";
 
   /** In-process replicas, fsync and linearizable reads. */
@@ -39,7 +39,7 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
   }
 
   /** How the clients wait for results. */
-  public enum Callers {
+  public enum CallerMode {
     /** A callback on the client's default executor sends the next call. */
     CALLBACK,
     /** Each client is a virtual thread that blocks in {@code join()}. */
@@ -55,11 +55,11 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
 
   /** Creates a mode with the default callbacks. */
   public RunMode(Layout layout, Durability durability, String reads) {
-    this(layout, durability, reads, Callers.CALLBACK);
+    this(layout, durability, reads, CallerMode.CALLBACK);
   }
 
   ClientSettings clientSettings() {
-    return callers == Callers.DIRECT
+    return callers == CallerMode.DIRECT
         ? ClientSettings.DEFAULT.withCallbacks(ClientSettings.DIRECT)
         : ClientSettings.DEFAULT;
   }

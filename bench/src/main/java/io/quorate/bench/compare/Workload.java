@@ -82,7 +82,7 @@ final class Workload {
     startedNanos = System.nanoTime();
     lastAnswerNanos.set(startedNanos);
     for (Client client : clients) {
-      if (options.mode().callers() == RunMode.Callers.BLOCKING) {
+      if (options.mode().callers() == RunMode.CallerMode.BLOCKING) {
         Thread.startVirtualThread(client::runBlocking);
       } else {
         client.next();

@@ -19,16 +19,16 @@ import org.jspecify.annotations.Nullable;
 final class HistoryGenerator {
   private static final long STEP_NANOS = 1000;
 
-  private record Running(int id, int client, Call call) {}
+  private record PendingCall(int id, int client, Call call) {}
 
-  private record Ended(int id, int client, @Nullable String answer, long index) {}
+  private record CompletedCall(int id, int client, @Nullable String answer, long index) {}
 
   private final SplittableRandom random = new SplittableRandom(11);
   private final History history = new History();
   private final Map<String, String> state = new HashMap<>();
   private final ArrayDeque<Integer> idle = new ArrayDeque<>();
-  private final List<Running> running = new ArrayList<>();
-  private final List<Ended> applied = new ArrayList<>();
+  private final List<PendingCall> running = new ArrayList<>();
+  private final List<CompletedCall> applied = new ArrayList<>();
   private final int keys;
   private final boolean indexed;
   private long nowNanos;
@@ -64,11 +64,11 @@ final class HistoryGenerator {
     if (!idle.isEmpty() && history.size() < operations) {
       int client = idle.remove();
       Call call = nextCall();
-      running.add(new Running(history.call(client, call, nowNanos), client, call));
+      running.add(new PendingCall(history.call(client, call, nowNanos), client, call));
     } else if (!running.isEmpty() && (applied.isEmpty() || random.nextBoolean())) {
       apply(running.remove(random.nextInt(running.size())));
     } else {
-      Ended ended = applied.remove(random.nextInt(applied.size()));
+      CompletedCall ended = applied.remove(random.nextInt(applied.size()));
       history.ok(ended.id, ended.answer, indexed ? ended.index : 0, nowNanos);
       idle.add(ended.client);
     }
@@ -84,7 +84,7 @@ final class HistoryGenerator {
     };
   }
 
-  private void apply(Running next) {
+  private void apply(PendingCall next) {
     Call call = next.call;
     String before = state.get(call.key());
     String answer = null;
@@ -100,6 +100,6 @@ final class HistoryGenerator {
       default -> state.put(call.key(), call.argument(0));
     }
     index++;
-    applied.add(new Ended(next.id, next.client, answer, index));
+    applied.add(new CompletedCall(next.id, next.client, answer, index));
   }
 }

@@ -35,7 +35,7 @@ final class SingleThreadedCluster {
   private record Delivery(int to, Event event) {}
 
   private final List<ReplicaCore> cores = new ArrayList<>();
-  private final List<Wire> wires = new ArrayList<>();
+  private final List<OutputRouter> wires = new ArrayList<>();
   private final ArrayDeque<Delivery> queue = new ArrayDeque<>();
   private Now now = new Now(1_000_000_000, 1_000_000_000);
   private int leader = -1;
@@ -47,7 +47,7 @@ final class SingleThreadedCluster {
   SingleThreadedCluster(Backend backend) {
     for (int self = 0; self < BenchmarkBackends.MEMBERS.size(); self++) {
       cores.add(backend.core(BenchmarkBackends.seat(BenchmarkBackends.MEMBERS.get(self))));
-      wires.add(new Wire(self));
+      wires.add(new OutputRouter(self));
     }
     for (int self = 0; self < cores.size(); self++) {
       cores.get(self).restore(DurableState.empty(), now, wires.get(self));
@@ -116,11 +116,11 @@ final class SingleThreadedCluster {
   }
 
   /** Turns the outputs of one core into inputs for itself and its peers. */
-  private final class Wire extends WritePathOutputSink {
+  private final class OutputRouter extends WritePathOutputSink {
     private final int self;
     private long committed;
 
-    Wire(int self) {
+    OutputRouter(int self) {
       this.self = self;
     }
 

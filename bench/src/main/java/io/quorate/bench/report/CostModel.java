@@ -5,7 +5,7 @@ package io.quorate.bench.report;
 import com.typesafe.config.ConfigFactory;
 import io.quorate.bench.compare.ParameterSweep;
 import io.quorate.bench.compare.PriceList;
-import io.quorate.bench.compare.PriceList.Hosting;
+import io.quorate.bench.compare.PriceList.HostingPrices;
 import io.quorate.bench.compare.RunResult;
 import io.quorate.bench.compare.SweepRun;
 import io.quorate.s3.S3Config;
@@ -68,7 +68,7 @@ record CostModel(
   static Optional<CostModel> of(SweepRun run, int machines) {
     RunResult measured = run.measured();
     PriceList prices = measured.prices();
-    Hosting hosting = prices.hosting();
+    HostingPrices hosting = prices.hosting();
     long answered = measured.calls().answered();
     if (hosting == null || answered == 0 || run.options().deployment().runningGroup() != null) {
       return Optional.empty();
@@ -195,7 +195,7 @@ record CostModel(
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Prices: %s, as of %s (%s).".formatted(prices.name(), prices.date(), prices.source()));
-    Hosting hosting = prices.hosting();
+    HostingPrices hosting = prices.hosting();
     if (hosting == null) {
       sentences.add("The price file has no \"hosting\" object, so only requests are priced.");
       return sentences;

@@ -128,8 +128,8 @@ final class RunWarnings {
     List<String> sentences = new ArrayList<>();
     for (JsonNode row : root.get("table")) {
       String point = row.get("point").textValue();
-      String who = row.get("contender").textValue() + ReportFormat.atPoint(root, point);
-      row.path("remarks").forEach(remark -> sentences.add(who + ": " + remark.textValue() + "."));
+      String label = row.get("contender").textValue() + ReportFormat.atPoint(root, point);
+      row.path("remarks").forEach(remark -> sentences.add(label + ": " + remark.textValue() + "."));
     }
     return sentences;
   }

@@ -118,7 +118,7 @@ final class ComparisonRunnerTest {
                     RunMode.Layout.LOCAL,
                     RunMode.Durability.FSYNC,
                     "linearizable",
-                    RunMode.Callers.BLOCKING))
+                    RunMode.CallerMode.BLOCKING))
             .options();
     Workload workload = new Workload(options, group, new CounterWorkloadDriver(options));
     try (group) {

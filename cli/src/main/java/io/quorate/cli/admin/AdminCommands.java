@@ -7,7 +7,7 @@ import io.quorate.cli.recovery.BackupCommand;
 import io.quorate.cli.recovery.RepairCommand;
 import io.quorate.cli.recovery.RestoreCommand;
 import io.quorate.cli.recovery.VerifyCommand;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
@@ -70,12 +70,12 @@ public final class AdminCommands extends CommandGroup {
             ReplicaResponse.queryAll(client, group.statusTimeout());
         ReplicaReport leader = ReplicaResponse.leader(responses);
         if (leader == null) {
-          throw CommandFailure.failed(ReplicaResponse.noLeaderMessage(responses));
+          throw CommandException.failed(ReplicaResponse.noLeaderMessage(responses));
         }
         NodeId from = leader.protocol().self();
         Optional<NodeId> target = Optional.ofNullable(to).map(name -> member(client, name));
         if (target.isPresent() && target.get().equals(from)) {
-          throw CommandFailure.failed(from + " is already the leader");
+          throw CommandException.failed(from + " is already the leader");
         }
         client
             .transferLeadership(from, target)
@@ -131,7 +131,7 @@ public final class AdminCommands extends CommandGroup {
       }
     }
     List<String> names = client.members().keySet().stream().map(NodeId::value).toList();
-    throw CommandFailure.usageError(
+    throw CommandException.usageError(
         name + " is not one of the members " + String.join(", ", names));
   }
 }

@@ -3,9 +3,9 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.status.StatusCommand;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandLines;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
@@ -76,11 +76,12 @@ final class BundleCommand extends Subcommand {
         inspect(zip, settings.get());
       }
     } catch (FileAlreadyExistsException e) {
-      throw CommandFailure.usageError(file + " already exists. Choose another file with --out");
+      throw CommandException.usageError(file + " already exists. Choose another file with --out");
     } catch (NoSuchFileException e) {
-      throw CommandFailure.usageError("--out: the parent directory of " + file + " does not exist");
+      throw CommandException.usageError(
+          "--out: the parent directory of " + file + " does not exist");
     } catch (IOException e) {
-      throw CommandFailure.failed("cannot write " + file + ": " + e);
+      throw CommandException.failed("cannot write " + file + ": " + e);
     }
     out().println(file + " was created. Review its contents before you share it");
     return 0;
@@ -128,7 +129,7 @@ final class BundleCommand extends Subcommand {
             System.getProperty("os.version"),
             System.getProperty("os.arch"),
             runtime.availableProcessors(),
-            Formats.bytes(runtime.maxMemory()));
+            FormatUtils.bytes(runtime.maxMemory()));
   }
 
   /** Removes passwords, tokens and other credentials. */

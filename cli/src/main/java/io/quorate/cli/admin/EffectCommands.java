@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.effect.Effect;
 import io.quorate.api.effect.PendingEffect;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -85,12 +85,12 @@ final class EffectCommands extends CommandGroup {
     private static String[] row(PendingEffect listed) {
       return new String[] {
         listed.id(),
-        Formats.printable(listed.effect().type()),
-        listed.effect().key().isEmpty() ? "-" : Formats.printable(listed.effect().key()),
-        Formats.time(listed.age()),
+        FormatUtils.printable(listed.effect().type()),
+        listed.effect().key().isEmpty() ? "-" : FormatUtils.printable(listed.effect().key()),
+        FormatUtils.time(listed.age()),
         Integer.toString(listed.failures()),
         next(listed),
-        listed.lastFailure().isEmpty() ? "-" : Formats.printable(listed.lastFailure())
+        listed.lastFailure().isEmpty() ? "-" : FormatUtils.printable(listed.lastFailure())
       };
     }
   }
@@ -114,7 +114,7 @@ final class EffectCommands extends CommandGroup {
         Optional<PendingEffect> found = client.admin().effect(id).join();
         print(
             found.orElseThrow(() ->
-                CommandFailure.failed(
+                CommandException.failed(
                     "effect " + id + " was not found; it may have completed or been dropped")));
         return 0;
       }
@@ -131,7 +131,7 @@ final class EffectCommands extends CommandGroup {
                 out.println(
                     field.getKey().replace('_', ' ')
                         + ": "
-                        + Formats.printable(field.getValue().asText())));
+                        + FormatUtils.printable(field.getValue().asText())));
       }
     }
   }
@@ -201,7 +201,7 @@ final class EffectCommands extends CommandGroup {
 
     private int applyToEach(QuorateClient client, EffectOperation action, String done) {
       if (dead == !effects.isEmpty() || (type != null && !dead)) {
-        throw CommandFailure.usageError(
+        throw CommandException.usageError(
             "pass either effect ids, such as 4711.0, or --dead with an optional --type");
       }
       List<String> ids = new ArrayList<>();
@@ -231,7 +231,7 @@ final class EffectCommands extends CommandGroup {
     if (effect.dead()) {
       return "dead letter";
     }
-    return effect.delay().isZero() ? "now" : "in " + Formats.time(effect.delay());
+    return effect.delay().isZero() ? "now" : "in " + FormatUtils.time(effect.delay());
   }
 
   private static List<PendingEffect> all(

@@ -3,7 +3,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.core.metrics.RoleHistory;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -178,7 +178,7 @@ final class GroupHealthCheck {
             node,
             "network",
             false,
-            "has not heard from " + peer.node() + " for " + Formats.time(silent));
+            "has not heard from " + peer.node() + " for " + FormatUtils.time(silent));
         return;
       }
     }
@@ -218,7 +218,7 @@ final class GroupHealthCheck {
     long skewMillis = ahead - leaderAhead;
     long within = sample.uncertaintyMillis() + leader.uncertaintyMillis();
     if (Math.abs(skewMillis) - within > CLOCK_MILLIS_MAX) {
-      String amount = Formats.time(Duration.ofMillis(Math.abs(skewMillis)));
+      String amount = FormatUtils.time(Duration.ofMillis(Math.abs(skewMillis)));
       String side = skewMillis > 0 ? " ahead of" : " behind";
       add(
           node,
@@ -229,7 +229,7 @@ final class GroupHealthCheck {
     }
     Long consensus = sample.counter("consensus_time_ahead_ms");
     if (consensus != null && Math.abs(consensus) > CONSENSUS_TIME_MILLIS_MAX) {
-      String amount = Formats.time(Duration.ofMillis(Math.abs(consensus)));
+      String amount = FormatUtils.time(Duration.ofMillis(Math.abs(consensus)));
       String side = consensus > 0 ? " behind" : " ahead of";
       add(node, "clock", false, amount + side + " consensus time");
       return;
@@ -264,7 +264,7 @@ final class GroupHealthCheck {
           "leaders",
           false,
           "lost the leader %s times in %s; last reason: %s"
-              .formatted(lost, Formats.time(LEADER_LOSS_WINDOW), why));
+              .formatted(lost, FormatUtils.time(LEADER_LOSS_WINDOW), why));
     }
   }
 }

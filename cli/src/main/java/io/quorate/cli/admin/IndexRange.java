@@ -2,7 +2,7 @@
 
 package io.quorate.cli.admin;
 
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,7 +20,7 @@ record IndexRange(long from, long to) {
         return new IndexRange(from, to);
       }
     }
-    throw CommandFailure.usageError(
+    throw CommandException.usageError(
         "--commands must be an index or an ascending range such as 4700..4711, was \""
             + text
             + "\"");

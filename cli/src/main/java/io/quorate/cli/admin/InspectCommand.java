@@ -5,7 +5,7 @@ package io.quorate.cli.admin;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.bench.compare.PriceList;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.OfflineCommandReader;
@@ -63,13 +63,13 @@ final class InspectCommand extends Subcommand {
     Path dataDirectory = directory;
     Path file = config;
     if ((dataDirectory == null) == (file == null)) {
-      throw CommandFailure.usageError("pass either <data-dir> or --config <file>");
+      throw CommandException.usageError("pass either <data-dir> or --config <file>");
     }
     if (commands != null) {
       return listCommands(IndexRange.parse(commands), out);
     }
     if (dataDirectory != null && json) {
-      throw CommandFailure.usageError("--json requires --config");
+      throw CommandException.usageError("--json requires --config");
     }
     boolean intact;
     if (file == null) {
@@ -88,7 +88,7 @@ final class InspectCommand extends Subcommand {
 
   private int listCommands(IndexRange range, PrintWriter out) {
     if (json) {
-      throw CommandFailure.usageError("--json cannot be combined with --commands");
+      throw CommandException.usageError("--json cannot be combined with --commands");
     }
     CommandListing listing = new CommandListing(out);
     OfflineCommandReader.Summary log =
@@ -98,7 +98,7 @@ final class InspectCommand extends Subcommand {
                 Objects.requireNonNull(config), range.from(), range.to(), listing);
     log.damage().forEach(damage -> out.println("damaged: " + damage));
     if (log.matches() == 0) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           log.lastIndex() == 0
               ? "the log contains no commands"
               : "no commands found in this range; the log contains indexes "

@@ -3,7 +3,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.ReplicaResponse;
@@ -31,7 +31,7 @@ record LeaderMembershipView(
   static LeaderMembershipView of(QuorateClient client, Duration timeout) {
     LeaderMembershipView leaderView = tryFetch(client, timeout);
     if (leaderView == null) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           ReplicaResponse.noLeaderMessage(
               ReplicaResponse.queryAll(client, GroupOptions.statusTimeout(timeout))));
     }
@@ -50,7 +50,7 @@ record LeaderMembershipView(
       GroupView view = client.group(leader.protocol().self()).join();
       return new LeaderMembershipView(view, leader, client.members());
     } catch (CompletionException e) {
-      throw CommandFailure.failed(ErrorHandler.describe(ErrorHandler.unwrap(e)));
+      throw CommandException.failed(ErrorHandler.describe(ErrorHandler.unwrap(e)));
     }
   }
 

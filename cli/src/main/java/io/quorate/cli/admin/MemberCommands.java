@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -115,9 +115,9 @@ final class MemberCommands {
               Endpoint.parse(text.substring(equals + 1)).toString());
         }
       } catch (IllegalArgumentException e) {
-        throw CommandFailure.usageError("\"" + text + "\": " + e.getMessage());
+        throw CommandException.usageError("\"" + text + "\": " + e.getMessage());
       }
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "\"" + text + "\" must have the form node=host:port, such as n4=10.0.0.4:7101");
     }
   }

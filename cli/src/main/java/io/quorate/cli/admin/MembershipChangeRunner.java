@@ -7,9 +7,9 @@ import io.quorate.api.NodeId;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.Overloaded;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.core.group.ChangeRequest;
 import io.quorate.core.group.Configuration;
@@ -48,7 +48,7 @@ final class MembershipChangeRunner {
   int dryRun(boolean forced) {
     LeaderMembershipView view = LeaderMembershipView.of(client, timeout);
     if (view.hasDynamicMembership()) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "would be refused: with backend = s3 replicas "
               + view.describeLastChange().replaceFirst("members ", ""));
     }
@@ -56,7 +56,7 @@ final class MembershipChangeRunner {
     requireFreeAddress(view);
     String objection = MembershipChangeRules.rejectionReason(now, change, forced, view::isAlive);
     if (objection != null) {
-      throw CommandFailure.failed("would be refused: " + objection);
+      throw CommandException.failed("would be refused: " + objection);
     }
     Configuration begun = MembershipChangeRules.firstStep(now, change);
     Configuration end = MembershipChangeRules.steps(begun).getLast();
@@ -87,7 +87,7 @@ final class MembershipChangeRunner {
             .toList();
     String taken = MembershipChangeRules.addressConflict(members, change);
     if (taken != null) {
-      throw CommandFailure.failed(taken);
+      throw CommandException.failed(taken);
     }
   }
 
@@ -120,24 +120,24 @@ final class MembershipChangeRunner {
       Thread.sleep(POLL_MILLIS);
     }
     if (submitted) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "no progress for "
-              + Formats.time(timeout)
+              + FormatUtils.time(timeout)
               + ": "
               + state
               + ". The change continues in the background; see quorate admin members");
     }
     if (indeterminate) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "no leader confirmed the request within "
-              + Formats.time(timeout)
+              + FormatUtils.time(timeout)
               + ", so the change may still happen; see quorate admin members");
     }
     LeaderMembershipView finalView = LeaderMembershipView.of(client, timeout);
-    throw CommandFailure.failed(
+    throw CommandException.failed(
         finalView.leader()
             + " did not accept the request within "
-            + Formats.time(timeout)
+            + FormatUtils.time(timeout)
             + "; nothing was changed");
   }
 
@@ -163,7 +163,7 @@ final class MembershipChangeRunner {
       if (indeterminate) {
         return true;
       }
-      throw CommandFailure.failed(String.valueOf(cause.getMessage()));
+      throw CommandException.failed(String.valueOf(cause.getMessage()));
     }
   }
 

@@ -3,7 +3,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfirmationPrompt;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.apply.CommandId;
@@ -89,7 +89,7 @@ final class SkipCommand extends Subcommand {
               + " this machine contains its index.");
       problems.forEach(problem -> out.println("  " + problem));
     } else {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "the checksum of "
               + id
               + " does not match: the command at that index has the id "
@@ -103,7 +103,7 @@ final class SkipCommand extends Subcommand {
       skipped.add(id);
     } catch (IOException e) {
       String reason = e.getClass() == IOException.class ? e.getMessage() : e.toString();
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "cannot update "
               + config
               + ": "

@@ -3,7 +3,7 @@
 package io.quorate.cli.admin;
 
 import io.quorate.api.error.ConsensusException;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -47,7 +47,7 @@ final class UpgradeCommand extends Subcommand {
   @Override
   public Integer call() {
     if (to != null && to < 1) {
-      throw CommandFailure.usageError("--to must be 1 or higher, was " + to);
+      throw CommandException.usageError("--to must be 1 or higher, was " + to);
     }
     GroupAdmin.VersionChange result = send(to == null ? 0 : to);
     PrintWriter out = out();
@@ -76,7 +76,7 @@ final class UpgradeCommand extends Subcommand {
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConsensusException failure) {
         // The client retries this like a read, so a timeout wrongly looks like NOT_APPLIED.
-        throw CommandFailure.failed(
+        throw CommandException.failed(
             failure.getMessage() + ". Run quorate status to see each replica's version");
       }
       throw e;

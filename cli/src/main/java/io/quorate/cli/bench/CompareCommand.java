@@ -336,7 +336,7 @@ public final class CompareCommand extends Subcommand {
             OptionValues.choice("--layout", layout, Layout.values()),
             OptionValues.choice("--durability", durability, Durability.values()),
             consistency,
-            OptionValues.choice("--callers", callers, RunMode.Callers.values())),
+            OptionValues.choice("--callers", callers, RunMode.CallerMode.values())),
         new DeploymentOptions(dataDirectory(), OptionValues.roundTrip(roundTrip), group),
         custom);
   }

@@ -2,7 +2,7 @@
 
 package io.quorate.cli.kv;
 
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.node.config.TextFiles;
 import io.quorate.samples.kv.KvResult.Item;
 import java.io.BufferedReader;
@@ -65,7 +65,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
    * Reads the whole file to validate and count its items and to derive the load's ID from its
    * content.
    *
-   * @throws CommandFailure if the file cannot be read or contains an invalid item
+   * @throws CommandException if the file cannot be read or contains an invalid item
    */
   static FileSource check(Path file, ParseOptions options) {
     try {
@@ -81,7 +81,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
         }
         oneItemPerLine = items.oneItemPerLine();
       } catch (InvalidItemException e) {
-        throw CommandFailure.usageError(options.name + ", " + e.getMessage());
+        throw CommandException.usageError(options.name + ", " + e.getMessage());
       }
       // Earlier releases recorded progress in lines. If items share a line, use a different ID, so
       // that such a line count is not mistaken for an item count.
@@ -89,7 +89,7 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
           HexFormat.of().formatHex(sha256.digest(), 0, 16) + (oneItemPerLine ? "" : " items");
       return new FileSource(file, options, id, count, largest);
     } catch (IOException e) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "the file "
               + options.name
               + (Files.exists(file) ? " cannot be read" : " does not exist"));
@@ -107,7 +107,8 @@ record FileSource(Path file, ParseOptions options, String id, long count, Larges
         try {
           return items.next();
         } catch (InvalidItemException e) {
-          throw CommandFailure.failed(options.name + " changed during the load: " + e.getMessage());
+          throw CommandException.failed(
+              options.name + " changed during the load: " + e.getMessage());
         }
       }
 

@@ -7,7 +7,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
@@ -309,7 +309,7 @@ public final class KvCommands extends CommandGroup {
     @Override
     public Integer call() throws InterruptedException {
       if (count != null && count < 0) {
-        throw CommandFailure.usageError("--count cannot be negative, was " + count);
+        throw CommandException.usageError("--count cannot be negative, was " + count);
       }
       return super.call();
     }

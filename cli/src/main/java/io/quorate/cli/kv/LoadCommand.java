@@ -7,9 +7,9 @@ import io.quorate.api.error.CommandTooLarge;
 import io.quorate.cli.kv.FileSource.ParseOptions;
 import io.quorate.cli.kv.LoadSource.GeneratedSource;
 import io.quorate.cli.kv.LoadSource.LargestItem;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ProgressBar;
@@ -147,16 +147,16 @@ final class LoadCommand extends Subcommand {
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (outstanding < 1 || outstanding > OUTSTANDING_MAX) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "--outstanding must be between 1 and " + OUTSTANDING_MAX + ", was " + outstanding);
     }
     InputOptions given = input;
     if (given != null && given.generate != null) {
       if (given.generate < 1) {
-        throw CommandFailure.usageError("--generate must be positive, was " + given.generate);
+        throw CommandException.usageError("--generate must be positive, was " + given.generate);
       }
       if (valueSize.bytes() > LoadSource.VALUE_LENGTH_MAX) {
-        throw CommandFailure.usageError("--value-size must be at most 16 MiB, was " + valueSize);
+        throw CommandException.usageError("--value-size must be at most 16 MiB, was " + valueSize);
       }
       warnIfGiven("with --generate", "--encoding", "--ignore");
       return load(new GeneratedSource(given.generate, valueSize.toIntBytes(), keyPrefix));
@@ -173,7 +173,7 @@ final class LoadCommand extends Subcommand {
       return load(FileSource.check(file, form));
     }
     if (!standardInput && Files.isDirectory(file)) {
-      throw CommandFailure.usageError(file + " is a directory. Specify a file in it");
+      throw CommandException.usageError(file + " is a directory. Specify a file in it");
     }
     // The input is read twice, so copy a pipe to a temporary file.
     Path copy = Files.createTempFile("quorate-load", ".tmp");
@@ -216,7 +216,7 @@ final class LoadCommand extends Subcommand {
     PrintWriter err = err();
     long before = store.loadedLines(source.id()).join();
     if (before > 0) {
-      err.println("resuming after the first " + Formats.count(before) + " keys");
+      err.println("resuming after the first " + FormatUtils.count(before) + " keys");
     } else {
       refuseTooLarge(source.largest(), store);
     }
@@ -229,11 +229,11 @@ final class LoadCommand extends Subcommand {
     bar.end(progress.applied.get());
     Throwable failure = progress.failure.get();
     if (failure != null) {
-      throw CommandFailure.failed(
+      throw CommandException.failed(
           "stopped after "
-              + Formats.count(progress.applied.get())
+              + FormatUtils.count(progress.applied.get())
               + " of "
-              + Formats.count(source.count())
+              + FormatUtils.count(source.count())
               + " keys: "
               + ErrorHandler.describe(ErrorHandler.unwrap(failure))
               + ". Run the same command to resume");
@@ -257,7 +257,7 @@ final class LoadCommand extends Subcommand {
       store.endLoad(name.substring(overheadBytes)).join();
     } catch (CompletionException e) {
       if (ErrorHandler.unwrap(e) instanceof CommandTooLarge known) {
-        throw CommandFailure.usageError(largest.location() + ": " + ErrorHandler.describe(known));
+        throw CommandException.usageError(largest.location() + ": " + ErrorHandler.describe(known));
       }
       throw e;
     }
@@ -315,9 +315,9 @@ final class LoadCommand extends Subcommand {
           String.format(
               Locale.ROOT,
               "loaded %s keys in %.1f s (%s/s)",
-              Formats.count(sent),
+              FormatUtils.count(sent),
               seconds,
-              Formats.count(Math.round(sent / Math.max(seconds, 1e-3)))));
+              FormatUtils.count(Math.round(sent / Math.max(seconds, 1e-3)))));
     }
   }
 }

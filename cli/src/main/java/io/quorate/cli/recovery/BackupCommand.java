@@ -3,7 +3,7 @@
 package io.quorate.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -58,8 +58,8 @@ public final class BackupCommand extends Subcommand {
         bar.end();
         out.println(
             json
-                ? BackupFormats.json(to, taken).toString()
-                : to + " contains " + BackupFormats.describe(taken));
+                ? BackupManifestFormatter.json(to, taken).toString()
+                : to + " contains " + BackupManifestFormatter.describe(taken));
       }
     }
     return 0;
@@ -83,11 +83,13 @@ public final class BackupCommand extends Subcommand {
             + " from "
             + node
             + " ("
-            + Formats.role(intent.from().protocol().role())
+            + FormatUtils.role(intent.from().protocol().role())
             + ") to "
             + intent.to()
             + (intent.aboutBytes() == 0
                 ? ""
-                : ", about " + Formats.bytes(intent.aboutBytes()) + " based on its last snapshot"));
+                : ", about "
+                    + FormatUtils.bytes(intent.aboutBytes())
+                    + " based on its last snapshot"));
   }
 }

@@ -2,7 +2,7 @@
 
 package io.quorate.cli.recovery;
 
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.ProgressBar;
 import io.quorate.cli.support.Terminal;
 import io.quorate.node.backup.BackupProgress;
@@ -30,7 +30,7 @@ final class BackupProgressBar implements BackupProgress {
   public void at(long doneBytes, long totalBytes) {
     ProgressBar present = bar;
     if (present == null) {
-      present = new ProgressBar(err, totalBytes, 0, Formats::bytes);
+      present = new ProgressBar(err, totalBytes, 0, FormatUtils::bytes);
       bar = present;
     }
     done = doneBytes;

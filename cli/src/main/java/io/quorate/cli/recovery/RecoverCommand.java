@@ -5,9 +5,9 @@ package io.quorate.cli.recovery;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ConfirmationPrompt;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.LastSurvivor;
@@ -87,7 +87,7 @@ public final class RecoverCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     if (survivor != null && (lostDisk || node != null)) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "--force-members cannot be combined with --lost-disk or --node");
     }
     return survivor == null
@@ -116,7 +116,7 @@ public final class RecoverCommand extends Subcommand {
               + "). Any acknowledged write that it did not receive would be permanently lost");
       messages.println(
           "new epochs and command indexes would be greater than " + last.continuesAbove());
-      ClockWarning.ifBehind(Instant.now(), written, "the last log entry", err());
+      RecoveryClockCheck.ifBehind(Instant.now(), written, "the last log entry", err());
       if (!dryRun && !yes) {
         ConfirmationPrompt.require("Type yes to continue: ", messages);
       }
@@ -154,19 +154,19 @@ public final class RecoverCommand extends Subcommand {
     StringBuilder command =
         new StringBuilder("quorate serve --config " + config + " --node " + replica);
     overrides.forEach(
-        (key, value) -> command.append(" --set ").append(Formats.shellWord(key + "=" + value)));
+        (key, value) -> command.append(" --set ").append(FormatUtils.shellWord(key + "=" + value)));
     return command.toString();
   }
 
   private int recoverDisk() {
     if (!lostDisk) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "pass --lost-disk to confirm that this replica's data is permanently lost. If"
               + " its latest files still exist, restore them to the data directory instead");
     }
     String name = node;
     if (name == null) {
-      throw CommandFailure.usageError("Missing required option: '--node=<name>'");
+      throw CommandException.usageError("Missing required option: '--node=<name>'");
     }
     NodeId lost = Arguments.nodeId("--node", name);
     QuorateConfig effective = QuorateConfig.load(config, lost, overrides);

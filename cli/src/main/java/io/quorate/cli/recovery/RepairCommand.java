@@ -4,8 +4,8 @@ package io.quorate.cli.recovery;
 
 import io.quorate.api.NodeId;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.ReplicaRepair;
@@ -66,7 +66,7 @@ public final class RepairCommand extends Subcommand {
     NodeId self = Arguments.nodeId("--node", node);
     Optional<NodeId> peer = Optional.ofNullable(from).map(name -> Arguments.nodeId("--from", name));
     if (peer.equals(Optional.of(self))) {
-      throw CommandFailure.usageError("--from and --node must name different replicas");
+      throw CommandException.usageError("--from and --node must name different replicas");
     }
     ReplicaRepair.Result result =
         ReplicaRepair.run(QuorateConfig.load(config, self, overrides), peer, BackupProgress.NONE);
@@ -77,7 +77,7 @@ public final class RepairCommand extends Subcommand {
         self,
         result.peer(),
         result.index(),
-        Formats.bytes(result.sizeBytes()));
+        FormatUtils.bytes(result.sizeBytes()));
     return 0;
   }
 }

@@ -84,7 +84,7 @@ public final class RestoreCommand extends Subcommand {
                 overrides,
                 only,
                 number == null ? OptionalLong.empty() : OptionalLong.of(number));
-    ClockWarning.ifBehind(
+    RecoveryClockCheck.ifBehind(
         Instant.ofEpochSecond(plan.restore()), plan.manifest().taken(), "the backup", err());
     if (!dryRun) {
       BackupProgressBar bar = new BackupProgressBar(err());
@@ -101,7 +101,7 @@ public final class RestoreCommand extends Subcommand {
   }
 
   private void print(RestorePlan plan, PrintWriter out) {
-    out.println(from + " contains " + BackupFormats.describe(plan.manifest()));
+    out.println(from + " contains " + BackupManifestFormatter.describe(plan.manifest()));
     String verb = dryRun ? "would be" : "is";
     if (plan.folders().isEmpty()) {
       out.println("group " + plan.group() + " (" + plan.backend() + ") " + verb + " in its bucket");
@@ -142,7 +142,7 @@ public final class RestoreCommand extends Subcommand {
   private ObjectNode json(RestorePlan plan) {
     ObjectNode object = Json.object();
     object.put("dry_run", dryRun);
-    object.set("from", BackupFormats.json(from, plan.manifest()));
+    object.set("from", BackupManifestFormatter.json(from, plan.manifest()));
     object.put("group", plan.group().value());
     object.put("backend", plan.backend());
     object.put("restore", plan.restore());

@@ -49,12 +49,12 @@ public final class VerifyCommand extends Subcommand {
     }
     PrintWriter out = out();
     if (json) {
-      out.println(BackupFormats.json(from, manifest).put("verified", !dryRun));
+      out.println(BackupManifestFormatter.json(from, manifest).put("verified", !dryRun));
     } else {
       out.println(
           from
               + (dryRun ? " was not verified; its manifest lists " : " is intact: ")
-              + BackupFormats.describe(manifest));
+              + BackupManifestFormatter.describe(manifest));
     }
     return 0;
   }

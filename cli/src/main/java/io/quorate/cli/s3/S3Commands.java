@@ -5,7 +5,7 @@ package io.quorate.cli.s3;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
@@ -108,7 +108,7 @@ public final class S3Commands extends CommandGroup {
         return S3Endpoint.start(
             new S3Endpoint.Options(port, directory, new TreeSet<>(), latency, parsed));
       } catch (IOException e) {
-        throw CommandFailure.usageError(String.valueOf(e.getMessage()));
+        throw CommandException.usageError(String.valueOf(e.getMessage()));
       }
     }
   }
@@ -177,7 +177,7 @@ public final class S3Commands extends CommandGroup {
                 this::printProgress);
         warnings = report.passed() ? store.lifecycleWarnings(prefix) : List.of();
       } catch (IllegalArgumentException e) {
-        throw CommandFailure.usageError(String.valueOf(e.getMessage()));
+        throw CommandException.usageError(String.valueOf(e.getMessage()));
       }
       PrintWriter out = out();
       Optional<String> refusal = report.refusal(access.location());
@@ -214,7 +214,7 @@ public final class S3Commands extends CommandGroup {
       } catch (URISyntaxException e) {
         // Reported below, like a valid URI that is not an HTTP endpoint.
       }
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "--endpoint: \"%s\" is not a URL such as http://127.0.0.1:9000".formatted(endpoint));
     }
 

@@ -13,7 +13,7 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.error.Closed;
 import io.quorate.bench.compare.PriceList;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -150,7 +150,7 @@ final class MonitoringServer implements AutoCloseable {
       ReplicaStatus status = report.protocol();
       NodeId leader = status.leader();
       json.put("node", status.self().value())
-          .put("role", Formats.role(status.role()))
+          .put("role", FormatUtils.role(status.role()))
           .put("epoch", status.epoch())
           .put("leader", leader == null ? null : leader.value());
     }

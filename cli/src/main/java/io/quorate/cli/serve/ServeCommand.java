@@ -6,9 +6,9 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.ErrorHandler;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.protocol.ReplicaStatus;
@@ -159,7 +159,7 @@ public final class ServeCommand extends Subcommand {
     }
     if (fault != null) {
       failed.set(true);
-      throw CommandFailure.failed(effective.node() + " halted: " + fault);
+      throw CommandException.failed(effective.node() + " halted: " + fault);
     }
     hook.join();
     return 0;
@@ -194,7 +194,7 @@ public final class ServeCommand extends Subcommand {
           address.isEmpty() ? Optional.empty() : Optional.of(Endpoint.parse(address));
       return QuorateConfig.joining(config, self, given, overrides);
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usageError("--join: " + e.getMessage());
+      throw CommandException.usageError("--join: " + e.getMessage());
     }
   }
 
@@ -274,7 +274,7 @@ public final class ServeCommand extends Subcommand {
         Locale.ROOT,
         "%s is ready: %s in epoch %d, leader %s, group %s (%s), listening at %s, data in %s",
         config.node(),
-        Formats.role(status.role()),
+        FormatUtils.role(status.role()),
         status.epoch(),
         status.leader(),
         config.group(),

@@ -4,7 +4,7 @@ package io.quorate.cli.serve;
 
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.StateMachineNames;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.samples.kv.KvStateMachine;
 import java.io.File;
 import java.io.IOException;
@@ -40,7 +40,7 @@ final class StateMachineLoader {
     try {
       String before = Files.readString(nameFile).strip();
       if (!StateMachineNames.matches(before, machine.name())) {
-        throw CommandFailure.usageError(
+        throw CommandException.usageError(
             dataDirectory
                 + " belongs to the state machine "
                 + before
@@ -51,7 +51,7 @@ final class StateMachineLoader {
                     : ". Start the original state machine, or use another data-dir or group"));
       }
     } catch (IOException e) {
-      throw CommandFailure.failed(nameFile + " cannot be read: " + e.getMessage());
+      throw CommandException.failed(nameFile + " cannot be read: " + e.getMessage());
     }
   }
 
@@ -89,7 +89,7 @@ final class StateMachineLoader {
 
   private static void add(Path entry, List<URL> urls) {
     if (!Files.exists(entry)) {
-      throw CommandFailure.usageError("--jars: cannot find " + entry);
+      throw CommandException.usageError("--jars: cannot find " + entry);
     }
     try {
       urls.add(entry.toUri().toURL());
@@ -103,7 +103,7 @@ final class StateMachineLoader {
       }
 
     } catch (IOException e) {
-      throw CommandFailure.usageError("--jars: " + entry + " cannot be read: " + e.getMessage());
+      throw CommandException.usageError("--jars: " + entry + " cannot be read: " + e.getMessage());
     }
   }
 
@@ -115,7 +115,7 @@ final class StateMachineLoader {
       }
       return (StateMachine) kind.getConstructor().newInstance();
     } catch (ClassNotFoundException e) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "--machine: cannot find class "
               + name
               + (classPath.isBlank() ? ". Pass its jar with --jars" : " in " + classPath)
@@ -129,7 +129,7 @@ final class StateMachineLoader {
     }
   }
 
-  private static CommandFailure invalidClass(String name, String why) {
-    return CommandFailure.usageError("--machine: " + name + " " + why);
+  private static CommandException invalidClass(String name, String why) {
+    return CommandException.usageError("--machine: " + name + " " + why);
   }
 }

@@ -6,7 +6,7 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.SimpleFileServer;
 import com.sun.net.httpserver.SimpleFileServer.OutputLevel;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
+import io.quorate.cli.support.CommandException;
 import io.quorate.cli.support.Subcommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -74,7 +74,7 @@ public final class LabCommand extends Subcommand {
     }
     Path directory = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
     if (directory == null) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "the lab page is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page -am");
     }
     return directory;
@@ -98,7 +98,7 @@ public final class LabCommand extends Subcommand {
       server.start();
       return server;
     } catch (UncheckedIOException e) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "cannot listen on port "
               + port
               + ": "

@@ -4,8 +4,8 @@ package io.quorate.cli.sim;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.support.Arguments;
-import io.quorate.cli.support.CommandFailure;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.CommandException;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.config.DataSize;
@@ -216,25 +216,25 @@ public final class SimCommand extends Subcommand {
 
   private void checkOptions() {
     if (jobs < 1 || jobs > JOBS_MAX) {
-      throw CommandFailure.usageError("--jobs: must be from 1 to " + JOBS_MAX + ", was " + jobs);
+      throw CommandException.usageError("--jobs: must be from 1 to " + JOBS_MAX + ", was " + jobs);
     }
     if (givenTime != null && givenTime.isZero()) {
-      throw CommandFailure.usageError("--time: must be positive");
+      throw CommandException.usageError("--time: must be positive");
     }
     if (scenario != null && givenFaults != null) {
-      throw CommandFailure.usageError("--faults cannot be combined with --scenario");
+      throw CommandException.usageError("--faults cannot be combined with --scenario");
     }
     Path file = trace;
     if (columns && file == null) {
-      throw CommandFailure.usageError("--columns requires --trace <file>");
+      throw CommandException.usageError("--columns requires --trace <file>");
     }
     if (file != null) {
       Path directory = file.toAbsolutePath().getParent();
       if (Files.isDirectory(file) || (Files.exists(file) && !Files.isWritable(file))) {
-        throw CommandFailure.usageError("--trace: " + file + " is not a writable file");
+        throw CommandException.usageError("--trace: " + file + " is not a writable file");
       }
       if (directory == null || !Files.isDirectory(directory) || !Files.isWritable(directory)) {
-        throw CommandFailure.usageError(
+        throw CommandException.usageError(
             "--trace: the parent directory of " + file + " is missing or not writable");
       }
     }
@@ -254,7 +254,7 @@ public final class SimCommand extends Subcommand {
       backend = rule.protocols().get(0);
     } else if (!backend.equalsIgnoreCase(ALL)
         && !rule.protocols().contains(backend.toLowerCase(Locale.ROOT))) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "--without: "
               + rule.word()
               + " is a rule of "
@@ -275,7 +275,7 @@ public final class SimCommand extends Subcommand {
     }
     SimBackend found = backends.get(name);
     if (found == null) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "--backend: \""
               + backend
               + "\" cannot be simulated; available: "
@@ -290,7 +290,7 @@ public final class SimCommand extends Subcommand {
     try {
       return TextFiles.read(file, SCENARIO_SIZE_MAX);
     } catch (IOException e) {
-      throw CommandFailure.usageError(
+      throw CommandException.usageError(
           "the scenario " + file + (Files.exists(file) ? " cannot be read" : " does not exist"));
     }
   }
@@ -316,7 +316,7 @@ public final class SimCommand extends Subcommand {
               + (ownTime.isEmpty() ? "" : " --time " + ScriptDurations.text(ownTime.getAsLong()));
       return new SimulationTask(simulation.reproducedBy(command), plan);
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usageError(scenario + ", " + e.getMessage());
+      throw CommandException.usageError(scenario + ", " + e.getMessage());
     }
   }
 
@@ -346,7 +346,7 @@ public final class SimCommand extends Subcommand {
     return "./quorate sim --backend "
         + simulation.backend()
         + " --scenario "
-        + Formats.shellWord(name)
+        + FormatUtils.shellWord(name)
         + (audit ? " --audit" : "")
         + Rule.option();
   }
@@ -414,9 +414,9 @@ public final class SimCommand extends Subcommand {
               String.format(
                   Locale.ROOT,
                   "%s simulations of %s passed, %s failed, in %.1f s",
-                  Formats.count(passed),
+                  FormatUtils.count(passed),
                   time.replaceAll("([0-9])([a-z])", "$1 $2"),
-                  Formats.count(failed),
+                  FormatUtils.count(failed),
                   (System.nanoTime() - started) / 1e9));
     }
     return failed == 0;

@@ -5,7 +5,7 @@ package io.quorate.cli.status;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.api.NodeId;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.ReplicaResponse;
@@ -115,7 +115,7 @@ public final class StatusCommand extends Subcommand {
     responses.forEach((node, response) -> {
       out.println();
       for (String detail : details(response, loads.get(node))) {
-        Formats.wrap(node + "  ", detail, LINE_WIDTH).forEach(out::println);
+        FormatUtils.wrap(node + "  ", detail, LINE_WIDTH).forEach(out::println);
       }
     });
   }
@@ -139,7 +139,7 @@ public final class StatusCommand extends Subcommand {
     details.add(
         "log: %s; snapshot: %s; sessions: %s"
             .formatted(
-                Formats.bytes(report.logBytes()),
+                FormatUtils.bytes(report.logBytes()),
                 snapshot == null ? "none" : "at " + snapshot.slot(),
                 report.sessions()));
     report.protocol().details().forEach((name, value) -> details.add(label(name) + ": " + value));
@@ -161,7 +161,7 @@ public final class StatusCommand extends Subcommand {
   private static String roleChange(RoleHistory.Moment moment) {
     RoleChange change = moment.change();
     return "role change: %s in epoch %s at %s"
-        .formatted(Formats.role(change.role()), change.epoch(), time(moment));
+        .formatted(FormatUtils.role(change.role()), change.epoch(), time(moment));
   }
 
   private static String time(RoleHistory.Moment moment) {
@@ -175,20 +175,22 @@ public final class StatusCommand extends Subcommand {
     if (effects > 0) {
       Duration oldest = Duration.ofMillis(counters.getOrDefault("effects_oldest_ms", 0L));
       details.add(
-          Formats.count(effects) + " effects pending, the oldest for " + Formats.time(oldest));
+          FormatUtils.count(effects)
+              + " effects pending, the oldest for "
+              + FormatUtils.time(oldest));
     }
     if (counters.containsKey("effects_dead")) {
       details.add(
-          Formats.count(counters.get("effects_dead")) + " dead letters (admin effects list)");
+          FormatUtils.count(counters.get("effects_dead")) + " dead letters (admin effects list)");
     }
     if (counters.containsKey("backup_age_ms")) {
       Duration age = Duration.ofMillis(counters.get("backup_age_ms"));
-      details.add("the newest backup is " + Formats.time(age) + " old");
+      details.add("the newest backup is " + FormatUtils.time(age) + " old");
     } else if (counters.containsKey("backups_failed")) {
       details.add("there is no backup yet");
     }
     if (counters.containsKey("timers")) {
-      details.add(Formats.count(counters.get("timers")) + " timers");
+      details.add(FormatUtils.count(counters.get("timers")) + " timers");
     }
     return details;
   }
@@ -214,7 +216,7 @@ public final class StatusCommand extends Subcommand {
       table.add(
           node,
           address,
-          Formats.role(status.role()),
+          FormatUtils.role(status.role()),
           Long.toString(status.epoch()),
           status.leader() == null ? "-" : status.leader().value(),
           Long.toString(status.commitSlot()),
@@ -287,7 +289,7 @@ public final class StatusCommand extends Subcommand {
     SnapshotRef snapshot = report.snapshot();
     replica.put("group", report.group().value());
     replica.put("backend", report.backend());
-    replica.put("role", Formats.role(status.role()));
+    replica.put("role", FormatUtils.role(status.role()));
     replica.put("phase", status.phase());
     replica.put("epoch", status.epoch());
     replica.put("leader", known == null ? null : known.value());
@@ -319,7 +321,7 @@ public final class StatusCommand extends Subcommand {
       roles
           .addObject()
           .put("since", time(moment))
-          .put("role", Formats.role(change.role()))
+          .put("role", FormatUtils.role(change.role()))
           .put("epoch", change.epoch())
           .put("leader", led == null ? null : led.value())
           .put("reason", change.reason());

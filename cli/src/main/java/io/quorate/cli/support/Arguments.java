@@ -21,7 +21,7 @@ public final class Arguments {
     try {
       return parser.get();
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usageError(prefix + e.getMessage());
+      throw CommandException.usageError(prefix + e.getMessage());
     }
   }
 
@@ -33,7 +33,7 @@ public final class Arguments {
   /** Checks the value of {@code --port}. */
   public static void checkPort(int port) {
     if (port < 0 || port > 65_535) {
-      throw CommandFailure.usageError("--port must be between 0 and 65535, was " + port);
+      throw CommandException.usageError("--port must be between 0 and 65535, was " + port);
     }
   }
 

@@ -19,7 +19,7 @@ public final class ConfirmationPrompt {
     String answer =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
     if (!"yes".equalsIgnoreCase(String.valueOf(answer).strip())) {
-      throw CommandFailure.failed("nothing was changed");
+      throw CommandException.failed("nothing was changed");
     }
   }
 }

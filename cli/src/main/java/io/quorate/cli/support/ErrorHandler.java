@@ -37,7 +37,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
   }
 
   private static int code(Throwable cause) {
-    if (cause instanceof CommandFailure known) {
+    if (cause instanceof CommandException known) {
       return known.exitCode();
     }
     return cause instanceof ConfigurationException
@@ -58,7 +58,7 @@ public final class ErrorHandler implements IExecutionExceptionHandler {
       };
     }
     if (message != null
-        && (cause instanceof CommandFailure
+        && (cause instanceof CommandException
             || cause instanceof ConfigurationException
             || cause instanceof StartException
             || cause instanceof StorageFault

@@ -24,7 +24,7 @@ public final class ProgressBar {
   private long shown = started;
 
   public ProgressBar(PrintWriter err, long total, long first) {
-    this(err, total, first, Formats::count);
+    this(err, total, first, FormatUtils::count);
   }
 
   /**

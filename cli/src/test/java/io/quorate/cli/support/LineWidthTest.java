@@ -29,7 +29,7 @@ class LineWidthTest {
 
   @Test
   void wrapsTextWithoutSplittingWords() {
-    assertThat(Formats.wrap("n1  ", "disk full at /a/very/long/path", 13))
+    assertThat(FormatUtils.wrap("n1  ", "disk full at /a/very/long/path", 13))
         .containsExactly("n1  disk full", "      at", "      /a/very/long/path");
   }
 }

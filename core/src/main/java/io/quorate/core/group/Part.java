@@ -24,12 +24,12 @@ public enum Part {
 
   private final boolean next;
   private final boolean last;
-  private final String word;
+  private final String label;
 
-  Part(boolean next, boolean last, String word) {
+  Part(boolean next, boolean last, String label) {
     this.next = next;
     this.last = last;
-    this.word = word;
+    this.label = label;
   }
 
   /** Returns true if the member votes in the new configuration. */
@@ -49,6 +49,6 @@ public enum Part {
 
   /** Returns the name shown to operators. */
   public String word() {
-    return word;
+    return label;
   }
 }

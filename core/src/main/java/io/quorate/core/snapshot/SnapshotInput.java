@@ -26,7 +26,7 @@ public final class SnapshotInput {
    */
   private static final int SKIP_BLOCKS_MIN = 16;
 
-  private final @Nullable SnapshotTail tail;
+  private final @Nullable SnapshotTailLocator tail;
   private final SnapshotHeader header;
   private final int format;
   private @Nullable Section open;
@@ -49,7 +49,7 @@ public final class SnapshotInput {
    *
    * @param tail if not null, closing the state section skips a long unread remainder
    */
-  public SnapshotInput(InputStream in, @Nullable SnapshotTail tail) throws IOException {
+  public SnapshotInput(InputStream in, @Nullable SnapshotTailLocator tail) throws IOException {
     this.in = in;
     this.tail = tail;
     byte[] start = exactly(16);

@@ -41,10 +41,10 @@ public final class MajorityCheck {
   public record NoMajority() implements Verdict {}
 
   /** A voter has different results, and neither side has a majority yet. */
-  public record Disputed(NodeId peer, Divergence difference) implements Verdict {}
+  public record UnresolvedMismatch(NodeId peer, Divergence difference) implements Verdict {}
 
   /** A majority agrees on different results, so this replica has diverged. */
-  public record Outvoted(List<NodeId> majority, Divergence difference) implements Verdict {}
+  public record Diverged(List<NodeId> majority, Divergence difference) implements Verdict {}
 
   private final NodeId self;
   private final int version;
@@ -105,7 +105,7 @@ public final class MajorityCheck {
    * Returns the record to persist after a majority has disagreed with this replica in the current
    * round.
    */
-  public ResultRecord recordOf(Outvoted verdict) {
+  public ResultRecord recordOf(Diverged verdict) {
     return ResultRecord.ofMajority(
         history, Objects.requireNonNull(target), version, verdict.difference());
   }
@@ -255,7 +255,7 @@ public final class MajorityCheck {
   }
 
   private Verdict count(Configuration voters, Map<NodeId, PeerVerification> voting) {
-    Disputed dispute = null;
+    UnresolvedMismatch dispute = null;
     boolean awaited = false;
     List<Divergence> differences = new ArrayList<>();
     for (Map.Entry<NodeId, PeerVerification> each : voting.entrySet()) {
@@ -265,9 +265,9 @@ public final class MajorityCheck {
         List<NodeId> others = agreeingOn(difference, voting);
         if (each.getValue().state() == PeerVerification.State.DIFFERS
             && voters.quorumHolds(others::contains)) {
-          return new Outvoted(others, difference);
+          return new Diverged(others, difference);
         }
-        dispute = new Disputed(each.getKey(), difference);
+        dispute = new UnresolvedMismatch(each.getKey(), difference);
         differences.add(difference);
       }
     }

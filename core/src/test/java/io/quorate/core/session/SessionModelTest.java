@@ -76,10 +76,10 @@ class SessionModelTest {
     }
   }
 
-  private record Frozen(SessionTableSnapshot sessions, List<byte[]> content) {}
+  private record CapturedSessions(SessionTableSnapshot sessions, List<byte[]> content) {}
 
   private final TreeMap<Long, NaiveSession> model = new TreeMap<>();
-  private final List<Frozen> frozen = new ArrayList<>();
+  private final List<CapturedSessions> frozen = new ArrayList<>();
   private SessionTable table = new SessionTable(LIMITS);
   private Random random = new Random(0);
   private long graceNanos;
@@ -116,7 +116,7 @@ class SessionModelTest {
       }
       assertThat(table.size()).isEqualTo(model.size());
     }
-    for (Frozen each : frozen) {
+    for (CapturedSessions each : frozen) {
       assertThat(contentOf(each.sessions)).containsExactlyElementsOf(each.content);
     }
     assertThat(executions).isGreaterThan(STEPS / 20);
@@ -224,9 +224,9 @@ class SessionModelTest {
     SessionTableSnapshot now = table.freeze();
     // Read the expected content from a second view, so that the first stays unread until it is
     // checked.
-    frozen.add(new Frozen(now, contentOf(table.freeze())));
+    frozen.add(new CapturedSessions(now, contentOf(table.freeze())));
     if (frozen.size() > 20) {
-      Frozen oldest = frozen.remove(0);
+      CapturedSessions oldest = frozen.remove(0);
       assertThat(contentOf(oldest.sessions)).containsExactlyElementsOf(oldest.content);
     }
   }

@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.verify.MajorityCheck.Confirmed;
-import io.quorate.core.verify.MajorityCheck.Disputed;
+import io.quorate.core.verify.MajorityCheck.Diverged;
 import io.quorate.core.verify.MajorityCheck.NoMajority;
-import io.quorate.core.verify.MajorityCheck.Outvoted;
+import io.quorate.core.verify.MajorityCheck.UnresolvedMismatch;
 import io.quorate.core.verify.MajorityCheck.Verdict;
 import io.quorate.core.verify.MajorityCheck.Waiting;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ final class MajorityCheckTest {
    */
   private Verdict exchange() {
     Verdict verdict = check.evaluate(VOTERS, false, 0);
-    for (int i = 0; i < 5 && !(verdict instanceof Outvoted); i++) {
+    for (int i = 0; i < 5 && !(verdict instanceof Diverged); i++) {
       peers.forEach((node, peer) -> {
         peer.answerRequests();
         responses.forEach(response -> check.receive(node, response, 0));
@@ -86,7 +86,7 @@ final class MajorityCheckTest {
     third.apply(IntStream.rangeClosed(1, 5000).toArray());
 
     assertThat(round(1))
-        .isEqualTo(new Outvoted(List.of(N2, N3), new Divergence(false, 4710, 4711, 4711)));
+        .isEqualTo(new Diverged(List.of(N2, N3), new Divergence(false, 4710, 4711, 4711)));
   }
 
   @Test
@@ -95,7 +95,7 @@ final class MajorityCheckTest {
     second.apply(2);
     third.apply(3);
 
-    assertThat(round(1)).isInstanceOf(Disputed.class);
+    assertThat(round(1)).isInstanceOf(UnresolvedMismatch.class);
     assertThat(check.confirmedIndex()).isZero();
   }
 
@@ -105,7 +105,7 @@ final class MajorityCheckTest {
     second.applyWithDigest(8, 1);
     third.applyWithDigest(8, 1);
 
-    assertThat(round(1)).isEqualTo(new Outvoted(List.of(N2, N3), new Divergence(true, 0, 1, 8)));
+    assertThat(round(1)).isEqualTo(new Diverged(List.of(N2, N3), new Divergence(true, 0, 1, 8)));
   }
 
   @Test
@@ -123,7 +123,7 @@ final class MajorityCheckTest {
     second.applyWithDigest(7, 1);
     third.applyWithDigest(9, 1);
 
-    assertThat(round(2)).isInstanceOf(Disputed.class);
+    assertThat(round(2)).isInstanceOf(UnresolvedMismatch.class);
   }
 
   @Test
@@ -145,7 +145,7 @@ final class MajorityCheckTest {
     second.history.restart(own.history.last());
     List.of(own, second, third).forEach(run -> run.apply(2));
 
-    assertThat(round(1)).isEqualTo(new Disputed(N3, new Divergence(false, 0, 1, 9)));
+    assertThat(round(1)).isEqualTo(new UnresolvedMismatch(N3, new Divergence(false, 0, 1, 9)));
   }
 
   @Test
@@ -153,7 +153,7 @@ final class MajorityCheckTest {
     own.apply(1);
     third.apply(9);
     Verdict disputed = round(1);
-    assertThat(disputed).isInstanceOf(Disputed.class);
+    assertThat(disputed).isInstanceOf(UnresolvedMismatch.class);
     ResultHistoryFixture repaired = new ResultHistoryFixture();
 
     connect(N3, repaired, 1);

@@ -5,7 +5,7 @@ package io.quorate.browser;
 /**
  * A trace event with its explanation.
  *
- * @param kind a {@link io.quorate.sim.trace.TraceKind#word}, or {@code why} for the explanation of
+ * @param kind a {@link io.quorate.sim.trace.TraceKind#label}, or {@code why} for the explanation of
  *     a stall
  * @param at a replica, a client, {@code store} or {@code world}
  * @param peer the other endpoint of a message or request, or empty if there is none

@@ -45,7 +45,7 @@ final class StateDatabase implements AutoCloseable {
   }
 
   /** Copies the database's files, which are not deleted during the call. */
-  interface Copier {
+  interface FileCopier {
     void copy(List<String> files, long manifestBytes) throws IOException;
   }
 
@@ -292,7 +292,7 @@ final class StateDatabase implements AutoCloseable {
   }
 
   /** Passes the current files to the copier, with file deletion disabled until it returns. */
-  void copy(Copier copier) throws IOException {
+  void copy(FileCopier copier) throws IOException {
     if (!isFlushed()) {
       throw new IOException("timed out flushing the state in " + path);
     }

@@ -102,12 +102,12 @@ final class Handshake {
   }
 
   private static Admission admission(PeerHello theirs) {
-    io.quorate.grpc.proto.Admission.Word word = theirs.getAdmission().getWord();
-    return word == io.quorate.grpc.proto.Admission.Word.UNRECOGNIZED
+    io.quorate.grpc.proto.Admission.Word admissionStatus = theirs.getAdmission().getWord();
+    return admissionStatus == io.quorate.grpc.proto.Admission.Word.UNRECOGNIZED
         ? Admission.UNTOLD
         : new Admission(
             theirs.getAdmission().getSlot(),
-            Admission.Word.valueOf(word.name()),
+            Admission.Word.valueOf(admissionStatus.name()),
             theirs.getAdmission().getLine());
   }
 

@@ -25,7 +25,7 @@ public final class GroupClock {
    *
    * @param roundTripNanos the round-trip time of the heartbeat
    */
-  private record Sample(Interval offset, long roundTripNanos, long atNanos) {}
+  private record Sample(ClockInterval offset, long roundTripNanos, long atNanos) {}
 
   private final TreeMap<NodeId, Sample> samples = new TreeMap<>();
   private final int majority;
@@ -65,7 +65,7 @@ public final class GroupClock {
     samples.put(
         node,
         new Sample(
-            new Interval(offset - toleranceNanos, offset + roundTrip + toleranceNanos),
+            new ClockInterval(offset - toleranceNanos, offset + roundTrip + toleranceNanos),
             roundTrip,
             nowNanos));
   }
@@ -97,7 +97,7 @@ public final class GroupClock {
   }
 
   private long estimate(Now now) {
-    Interval.Overlap agreed = agreement(now);
+    ClockInterval.Overlap agreed = agreement(now);
     if (agreed.sources() < majority) {
       return median(now);
     }
@@ -107,18 +107,18 @@ public final class GroupClock {
   }
 
   private long median(Now now) {
-    long[] offsets = known(now).stream().mapToLong(Interval::middle).sorted().toArray();
+    long[] offsets = known(now).stream().mapToLong(ClockInterval::middle).sorted().toArray();
     return offsets[(offsets.length - 1) / 2] + now.monotonicNanos();
   }
 
-  private Interval.Overlap agreement(Now now) {
-    return Interval.agreement(known(now));
+  private ClockInterval.Overlap agreement(Now now) {
+    return ClockInterval.agreement(known(now));
   }
 
-  private List<Interval> known(Now now) {
-    List<Interval> intervals = new ArrayList<>(samples.size() + 1);
+  private List<ClockInterval> known(Now now) {
+    List<ClockInterval> intervals = new ArrayList<>(samples.size() + 1);
     long own = now.wallNanos() - now.monotonicNanos();
-    intervals.add(new Interval(own - toleranceNanos, own + toleranceNanos));
+    intervals.add(new ClockInterval(own - toleranceNanos, own + toleranceNanos));
     for (NodeId node : samples.keySet()) {
       Sample sample = samples.get(node);
       if (sample != null && hasSample(node, now)) {

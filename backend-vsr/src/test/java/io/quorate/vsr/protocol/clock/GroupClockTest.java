@@ -26,16 +26,20 @@ final class GroupClockTest {
 
   @Test
   void findsIntervalSharedByMostSources() {
-    Interval.Overlap agreed =
-        Interval.agreement(
-            List.of(new Interval(8, 12), new Interval(11, 13), new Interval(14, 15)));
-    assertThat(agreed).isEqualTo(new Interval.Overlap(new Interval(11, 12), 2));
-    assertThat(Interval.agreement(List.of(new Interval(1, 2), new Interval(5, 9))).interval())
-        .isEqualTo(new Interval(1, 2));
+    ClockInterval.Overlap agreed =
+        ClockInterval.agreement(
+            List.of(
+                new ClockInterval(8, 12), new ClockInterval(11, 13), new ClockInterval(14, 15)));
+    assertThat(agreed).isEqualTo(new ClockInterval.Overlap(new ClockInterval(11, 12), 2));
     assertThat(
-            Interval.agreement(
-                List.of(new Interval(1, 10), new Interval(2, 9), new Interval(3, 8))))
-        .isEqualTo(new Interval.Overlap(new Interval(3, 8), 3));
+            ClockInterval.agreement(List.of(new ClockInterval(1, 2), new ClockInterval(5, 9)))
+                .interval())
+        .isEqualTo(new ClockInterval(1, 2));
+    assertThat(
+            ClockInterval.agreement(
+                List.of(
+                    new ClockInterval(1, 10), new ClockInterval(2, 9), new ClockInterval(3, 8))))
+        .isEqualTo(new ClockInterval.Overlap(new ClockInterval(3, 8), 3));
   }
 
   @Test

@@ -113,15 +113,15 @@ record HandshakeValidator(
     if (isOfOtherGroup()) {
       return otherGroup(self, ours.identity(), peer, theirs);
     }
-    long line = stored.memberState().lineage();
-    if (line != 0 && theirs.admission().line() != 0) {
+    long lineage = stored.memberState().lineage();
+    if (lineage != 0 && theirs.admission().line() != 0) {
       return self
           + " and "
           + peer
           + " were recovered by different runs of quorate recover --force-members. Stop the"
           + " replica from the earlier run, and rejoin it with an empty data directory";
     }
-    return (line == 0 ? self : peer)
+    return (lineage == 0 ? self : peer)
         + " has data from before quorate recover --force-members. Move its data "
         + "directory away, and rejoin with quorate serve --join";
   }

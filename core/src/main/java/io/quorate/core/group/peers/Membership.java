@@ -134,12 +134,12 @@ public final class Membership {
    * the old state can no longer connect.
    *
    * @param configuration the log entry that makes it the only member
-   * @param line a random, non-zero id for the new lineage
+   * @param lineage a random, non-zero id for the new lineage
    */
-  public synchronized void forceSingleMember(Entry configuration, long line) {
+  public synchronized void forceSingleMember(Entry configuration, long lineage) {
     Configuration only = Configuration.decode(configuration.body());
     MembersRecord changed =
-        record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, line));
+        record.with(record.memberState().afterForcedRecovery(configuration.slot(), only, lineage));
     if (file != null) {
       file.replace(changed.encode());
     }

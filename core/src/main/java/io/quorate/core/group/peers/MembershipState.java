@@ -65,9 +65,9 @@ record MembershipState(
    * Returns the state after a forced recovery, in which this replica is the only member and has a
    * new lineage number.
    */
-  MembershipState afterForcedRecovery(long at, Configuration only, long newLine) {
+  MembershipState afterForcedRecovery(long at, Configuration only, long newLineage) {
     return new MembershipState(
-        at, only, since == JOIN_SLOT_UNKNOWN ? 0 : since, expectedAfter, newLine);
+        at, only, since == JOIN_SLOT_UNKNOWN ? 0 : since, expectedAfter, newLineage);
   }
 
   /**

@@ -8,8 +8,8 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.verify.AppliedPosition;
 import io.quorate.core.verify.Divergence;
 import io.quorate.core.verify.DivergenceMessages;
@@ -88,7 +88,7 @@ public final class ResultVerifier implements Actor {
   private final MpscUnboundedAtomicArrayQueue<LongConsumer> inbox =
       new MpscUnboundedAtomicArrayQueue<>(16);
 
-  public final Waker waker = new Waker();
+  public final ActorWaker waker = new ActorWaker();
   private volatile long verifiedIndex;
   private volatile long allowedIndex;
   private volatile @Nullable String dispute;
@@ -308,7 +308,7 @@ public final class ResultVerifier implements Actor {
   }
 
   private void act(MajorityCheck.Verdict verdict, long nowNanos) {
-    if (verdict instanceof MajorityCheck.Outvoted outvoted) {
+    if (verdict instanceof MajorityCheck.Diverged outvoted) {
       dispute = DivergenceMessages.of(outvoted);
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
@@ -325,7 +325,7 @@ public final class ResultVerifier implements Actor {
     boolean wasDisputed = dispute != null;
     boolean wasWaitedFor = wantedIndex > allowedIndex;
     long before = allowedIndex;
-    dispute = verdict instanceof MajorityCheck.Disputed open ? explain(open) : null;
+    dispute = verdict instanceof MajorityCheck.UnresolvedMismatch open ? explain(open) : null;
     long unverifiable = verdict instanceof MajorityCheck.NoMajority ? wantedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
     if (dispute == null) {
@@ -343,7 +343,7 @@ public final class ResultVerifier implements Actor {
     }
   }
 
-  private String explain(MajorityCheck.Disputed open) {
+  private String explain(MajorityCheck.UnresolvedMismatch open) {
     // Check the role only when the mismatch is first seen, because a suspended leader steps down.
     if (dispute == null) {
       answeredDisputed =

@@ -15,11 +15,11 @@ import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,7 +50,7 @@ public final class SnapshotWriter implements Actor {
   private final DiskMonitor disk;
   private final LoopQueue loop;
   private final ResultVerifier verifier;
-  public final Waker waker = new Waker();
+  public final ActorWaker waker = new ActorWaker();
 
   public SnapshotWriter(
       LoopQueue loop,

@@ -25,7 +25,7 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
   private final Lead.Duty duty;
   private final Replica replica;
   private final ReplicatedLog log;
-  private @Nullable LeaderTerm current;
+  private @Nullable LeadershipContext current;
   private boolean closed;
 
   LeaderTaskRunner(Lead.Duty duty, Replica replica, ReplicatedLog log) {
@@ -42,13 +42,13 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
       current = null;
     }
     if (leads && current == null && !closed) {
-      LeaderTerm next = new LeaderTerm(change.epoch(), log);
+      LeadershipContext next = new LeadershipContext(change.epoch(), log);
       current = next;
       next.run(() -> begin(next));
     }
   }
 
-  private void begin(LeaderTerm term) throws Exception {
+  private void begin(LeadershipContext term) throws Exception {
     while (leads(term)) {
       // The read confirms leadership only if the epoch is the same before and after it.
       if (confirmLeadership() && leads(term)) {
@@ -59,7 +59,7 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
     }
   }
 
-  private boolean leads(LeaderTerm term) {
+  private boolean leads(LeadershipContext term) {
     io.quorate.core.protocol.RoleChange role = replica.role();
     return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
   }

@@ -14,7 +14,7 @@ import io.quorate.core.port.SmallFile;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.snapshot.SnapshotInput;
 import io.quorate.core.snapshot.SnapshotMismatchException;
-import io.quorate.core.snapshot.SnapshotTail;
+import io.quorate.core.snapshot.SnapshotTailLocator;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -74,11 +74,11 @@ public record ReplicaStorage(
    * Returns a reader that lets the restore skip unread state, if the snapshot will be verified in
    * the background. Otherwise returns null, so that the whole snapshot is read and verified now.
    */
-  private @Nullable SnapshotTail tailOf(SnapshotRef snapshot) {
+  private @Nullable SnapshotTailLocator tailOf(SnapshotRef snapshot) {
     if (!snapshots.unverified().contains(snapshot)) {
       return null;
     }
-    return new SnapshotTail(
+    return new SnapshotTailLocator(
         snapshot.sizeBytes(), (offset, bytes) -> snapshots.readChunk(snapshot, offset, bytes));
   }
 

@@ -71,7 +71,7 @@ public final class ApplyQueue {
   private final AtomicLong backlogBytes = new AtomicLong();
   private final AtomicLong repairs = new AtomicLong();
   private final AtomicLong submissions = new AtomicLong();
-  public final Waker waker = new Waker();
+  public final ActorWaker waker = new ActorWaker();
 
   /**
    * Queues the next committed entry. The replica loop calls this, and then wakes the apply loop.

@@ -40,7 +40,7 @@ public final class LoopQueue {
 
   private final ConsensusMetrics metrics;
   private volatile boolean wantsApplied;
-  public final Waker waker = new Waker();
+  public final ActorWaker waker = new ActorWaker();
 
   public LoopQueue(RuntimeLimits limits, ConsensusMetrics metrics) {
     this.messages = queueOf(limits.inboxMessagesMax());

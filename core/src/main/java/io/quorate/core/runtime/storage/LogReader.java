@@ -13,10 +13,10 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.CorruptionReporter;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
-import io.quorate.core.runtime.shared.Waker;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ public final class LogReader implements Actor {
   private final CorruptionReporter corruption;
   private final SnapshotServer snapshotServer;
   private final SnapshotScrubber scrubber;
-  public final Waker waker;
+  public final ActorWaker waker;
 
   /** The delayed response to a chunk that did not fit on disk. It restarts the transfer. */
   private Event.@Nullable SnapshotReceived postponed;

@@ -12,12 +12,12 @@ import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Outgoing;
+import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.ApplyQueue;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.PeerSender;
-import io.quorate.core.runtime.shared.Waker;
 import java.util.ArrayList;
 import java.util.List;
 import org.jctools.queues.atomic.SpscUnboundedAtomicArrayQueue;
@@ -50,7 +50,7 @@ public final class LogWriter implements Actor {
   private final ApplyQueue apply;
   private final DiskMonitor disk;
   private final Clock clock;
-  public final Waker waker = new Waker();
+  public final ActorWaker waker = new ActorWaker();
 
   // The writes of the next group commit. They are kept for a retry if the disk is full.
   private final List<DurableWrite> group = new ArrayList<>();

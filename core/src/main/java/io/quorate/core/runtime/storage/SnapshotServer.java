@@ -9,9 +9,9 @@ import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.HaltController;
 import io.quorate.core.runtime.shared.ReplyUtils;
-import io.quorate.core.runtime.shared.Waker;
 import io.quorate.core.snapshot.SnapshotDownload;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -32,7 +32,7 @@ public final class SnapshotServer {
   private final ArrayDeque<Request> waiting = new ArrayDeque<>(); // Guarded by this.
 
   /** Wakes the log reader. */
-  final Waker reader = new Waker();
+  final ActorWaker reader = new ActorWaker();
 
   public SnapshotServer(SnapshotStore snapshots, SnapshotLeases leases, HaltController halt) {
     this.snapshots = snapshots;

@@ -102,10 +102,10 @@ final class CrossGroupHandshakeTest {
     return n4;
   }
 
-  private static void force(Node survivor, long slot, long line) {
+  private static void force(Node survivor, long slot, long lineage) {
     byte[] alone = Configuration.ofVoters(List.of(survivor.self)).encode();
     survivor.replica.forceSingleMember(
-        Entry.control(EntryKind.CONFIGURATION, slot, 3, 1, 0, ChainHash.ROOT, alone), line);
+        Entry.control(EntryKind.CONFIGURATION, slot, 3, 1, 0, ChainHash.ROOT, alone), lineage);
   }
 
   private static void assertRejectedWithoutStateChange(Node production, Node other, String reason) {

@@ -19,7 +19,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PendingRequestsTest {
-  private record Refusals(List<Refusal> all) implements ReplySink {
+  private record RefusalCollector(List<Refusal> all) implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       throw new AssertionError("expected a refusal, got a result");
@@ -40,7 +40,7 @@ class PendingRequestsTest {
     LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, metrics);
     PendingRequests calls =
         new PendingRequests(queue, new ApplyQueue(), Duration.ofSeconds(1), metrics);
-    Refusals sink = new Refusals(new ArrayList<>());
+    RefusalCollector sink = new RefusalCollector(new ArrayList<>());
     calls.add(new AdminCall(new AdminCommand.TransferLeadership(null), sink, 1));
 
     calls.refuseAll(Refusal.of(RefusalCode.HALTED, "the disk failed"));

@@ -35,11 +35,11 @@ final class Segment implements AutoCloseable {
   }
 
   /** Opens file channels. Tests replace it to simulate a disk that loses writes. */
-  interface Opener {
+  interface ChannelOpener {
     FileChannel open(Path path, OpenOption... options) throws IOException;
   }
 
-  static Segment open(Opener files, Path path, long incarnation, boolean readOnly)
+  static Segment open(ChannelOpener files, Path path, long incarnation, boolean readOnly)
       throws IOException {
     FileChannel channel =
         readOnly

@@ -76,7 +76,7 @@ final class SegmentAllocator {
 
   private final Path path;
   private final SegmentOptions options;
-  private final Segment.Opener files;
+  private final Segment.ChannelOpener files;
   private final DiskSpace space;
   private final SecureRandom random = new SecureRandom();
   private final List<SpareFile> spares = new ArrayList<>();
@@ -92,7 +92,7 @@ final class SegmentAllocator {
   /** Set if preallocation failed. It is not retried until the file is needed. */
   private volatile boolean aheadFailed;
 
-  SegmentAllocator(Path path, SegmentOptions options, Segment.Opener files) {
+  SegmentAllocator(Path path, SegmentOptions options, Segment.ChannelOpener files) {
     this.path = path;
     this.options = options;
     this.files = files;

@@ -58,7 +58,8 @@ public final class SegmentFiles implements LogFiles {
   private boolean broken;
   private boolean closed;
 
-  private SegmentFiles(Path path, SegmentOptions options, boolean readOnly, Segment.Opener opener) {
+  private SegmentFiles(
+      Path path, SegmentOptions options, boolean readOnly, Segment.ChannelOpener opener) {
     this.path = path;
     this.options = options;
     this.directory = new SegmentAllocator(path, options, opener);
@@ -82,7 +83,7 @@ public final class SegmentFiles implements LogFiles {
   }
 
   static SegmentFiles open(
-      Path path, SegmentOptions options, long markerSequence, Segment.Opener opener) {
+      Path path, SegmentOptions options, long markerSequence, Segment.ChannelOpener opener) {
     SegmentFiles files = new SegmentFiles(path, options, false, opener);
     files.open(markerSequence);
     return files;

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * pages to a simulated disk. A failed sync marks the pages clean without writing them, so the next
  * sync succeeds and writes nothing.
  */
-final class FailingSyncDisk implements Segment.Opener {
+final class FailingSyncDisk implements Segment.ChannelOpener {
   private static final int PAGE_BYTES = 4096;
 
   /** A file's durable content and its dirty pages. */

@@ -115,7 +115,7 @@ public final class DisasterRecoverySimulation {
         history.loseAndRecover();
         history.runWorkload();
       }
-    } catch (GroupFaultInjector.SimulationFailure e) {
+    } catch (GroupFaultInjector.SimulationFailedException e) {
       history.world.fail(String.valueOf(e.getMessage()));
     } catch (Backend.CannotRecover e) {
       history.world.fail("the recovery was rejected: " + e.getMessage());

@@ -23,10 +23,10 @@ final class GroupFaultInjector {
   private static final int WAIT_SECONDS_MAX = 60;
 
   /** Thrown when an invariant is violated or the group makes no progress. */
-  static final class SimulationFailure extends RuntimeException {
+  static final class SimulationFailedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    SimulationFailure(String message) {
+    SimulationFailedException(String message) {
       super(message);
     }
   }
@@ -48,7 +48,7 @@ final class GroupFaultInjector {
 
   void until(BooleanSupplier condition, String what) {
     if (!world.runUntil(condition, world.now() + WAIT_SECONDS_MAX * SECOND)) {
-      throw new SimulationFailure(
+      throw new SimulationFailedException(
           "timed out after " + WAIT_SECONDS_MAX + " s waiting until " + what);
     }
   }
@@ -130,7 +130,7 @@ final class GroupFaultInjector {
     group.join(added);
     for (int seconds = 0; !voters().contains(added) || voters().size() != size; seconds++) {
       if (seconds == WAIT_SECONDS_MAX) {
-        throw new SimulationFailure(
+        throw new SimulationFailedException(
             "timed out after " + WAIT_SECONDS_MAX + " s waiting until " + added + " is a voter");
       }
       leader().order(new AdminCommand.ChangeMembers(new ChangeRequest(change, null, true)));

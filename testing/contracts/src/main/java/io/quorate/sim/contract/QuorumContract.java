@@ -40,7 +40,7 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
 
   @Test // Rule: Slow down for a voter that lags
   default void slowerFollowerStaysOnTheLog() {
-    SaturatedGroup.Result result = new SaturatedGroup(withDefaults()).run(0.65);
+    SaturatedClusterFixture.Result result = new SaturatedClusterFixture(withDefaults()).run(0.65);
     // Raft retains the least log by default: 64 MiB.
     assertThat(result.lagBytesMax()).as("lag of the slower follower").isLessThan(34L << 20);
     assertThat(result.throughput()).isGreaterThan(0.4);
@@ -49,13 +49,14 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
   @Test
   @Tag("slow")
   default void muchSlowerFollowerIsLeftBehind() {
-    assertThat(new SaturatedGroup(withDefaults()).run(0.05).throughput()).isGreaterThan(0.4);
+    assertThat(new SaturatedClusterFixture(withDefaults()).run(0.05).throughput())
+        .isGreaterThan(0.4);
   }
 
   @Test
   @Tag("slow")
   default void deadFollowerCostsNoThroughput() {
-    assertThat(new SaturatedGroup(withDefaults()).runWithDeadFollower().throughput())
+    assertThat(new SaturatedClusterFixture(withDefaults()).runWithDeadFollower().throughput())
         .isGreaterThan(0.9);
   }
 

@@ -43,7 +43,7 @@ public final class RuleMutants {
     for (Rule rule : Rule.values()) {
       all = add(all, rule, Rule.class.getName() + '.' + rule.name() + ".isOff()");
     }
-    return MemoryCompiler.compile(all.name(), all.sources());
+    return InMemoryCompiler.compile(all.name(), all.sources());
   }
 
   /**

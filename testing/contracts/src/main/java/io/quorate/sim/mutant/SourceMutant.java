@@ -179,7 +179,7 @@ public final class SourceMutant {
 
   private <R extends @Nullable Object> R runIsolated(
       Class<?> entryPoint, MutantLoader.InstanceAction<R> use) {
-    Map<String, byte[]> compiled = MemoryCompiler.compile(name, sources());
+    Map<String, byte[]> compiled = InMemoryCompiler.compile(name, sources());
     try (MutantLoader loader = new MutantLoader(compiled)) {
       return loader.use(entryPoint.getName(), use);
     } catch (IOException e) {

@@ -17,12 +17,12 @@ import java.util.List;
 /** Records the protocol outputs of one step that are relevant to a specification. */
 public final class StepOutputRecorder {
   /** A request to the object store. */
-  public record Asked(long requestId, ObjectRequest request) {}
+  public record RecordedStoreRequest(long requestId, ObjectRequest request) {}
 
   private final List<DurableWrite> writes = new ArrayList<>();
   private final List<Outgoing> sent = new ArrayList<>();
   private final List<Outgoing> released = new ArrayList<>();
-  private final List<Asked> storeRequests = new ArrayList<>();
+  private final List<RecordedStoreRequest> storeRequests = new ArrayList<>();
   private long committed;
   private long notCommittedFrom = Long.MAX_VALUE;
   private long installed;
@@ -44,7 +44,7 @@ public final class StepOutputRecorder {
   }
 
   /** Returns the requests to the object store, in order. */
-  public List<Asked> asked() {
+  public List<RecordedStoreRequest> asked() {
     return storeRequests;
   }
 
@@ -99,7 +99,8 @@ public final class StepOutputRecorder {
       case "notCommitted" -> notCommittedFrom = Math.min(notCommittedFrom, (Long) arguments[0]);
       case "install" -> installed = ((SnapshotRef) arguments[0]).slot();
       case "object" ->
-          storeRequests.add(new Asked((Long) arguments[0], (ObjectRequest) arguments[1]));
+          storeRequests.add(
+              new RecordedStoreRequest((Long) arguments[0], (ObjectRequest) arguments[1]));
       case "role" -> {
         RoleChange change = (RoleChange) arguments[0];
         leaderEpoch = change.role() == Role.LEADER ? change.epoch() : leaderEpoch;

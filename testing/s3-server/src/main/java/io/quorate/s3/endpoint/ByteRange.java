@@ -21,10 +21,10 @@ record ByteRange(long first, long last) {
   }
 
   /** Parses {@code bytes=first-last}, {@code bytes=first-} or {@code bytes=-count}. */
-  static ByteRange ofRead(String header, long size) throws S3Error {
+  static ByteRange ofRead(String header, long size) throws S3ErrorException {
     Matcher ends = FORM.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() && ends.group(2).isEmpty()) {
-      throw S3Error.notImplemented("the range " + header);
+      throw S3ErrorException.notImplemented("the range " + header);
     }
     ByteRange range;
     if (ends.group(1).isEmpty()) {
@@ -34,16 +34,16 @@ record ByteRange(long first, long last) {
       range = new ByteRange(Long.parseLong(ends.group(1)), Math.min(last, size - 1));
     }
     if (range.count() <= 0) {
-      throw new S3Error(416, "InvalidRange", "The requested range is not satisfiable");
+      throw new S3ErrorException(416, "InvalidRange", "The requested range is not satisfiable");
     }
     return range;
   }
 
   /** Returns the range of an uploaded part. An object written by a single PUT has one part. */
-  static ByteRange ofPart(String number, StoredObject object) throws S3Error {
+  static ByteRange ofPart(String number, StoredObject object) throws S3ErrorException {
     List<Long> parts = object.parts().isEmpty() ? List.of(object.content().size()) : object.parts();
     if (!number.matches("[1-9]\\d{0,4}") || Integer.parseInt(number) > parts.size()) {
-      throw new S3Error(
+      throw new S3ErrorException(
           400,
           "InvalidPart",
           "the part number must be between 1 and %s, was %s".formatted(parts.size(), number));
@@ -56,15 +56,15 @@ record ByteRange(long first, long last) {
   }
 
   /** Parses the source range of a copy, which must lie entirely within the object. */
-  static ByteRange ofCopy(String header, long size) throws S3Error {
+  static ByteRange ofCopy(String header, long size) throws S3ErrorException {
     Matcher ends = FORM.matcher(header);
     if (!ends.matches() || ends.group(1).isEmpty() || ends.group(2).isEmpty()) {
-      throw S3Error.invalidArgument(
+      throw S3ErrorException.invalidArgument(
           "x-amz-copy-source-range must have the form bytes=first-last, was " + header);
     }
     ByteRange range = new ByteRange(Long.parseLong(ends.group(1)), Long.parseLong(ends.group(2)));
     if (range.last >= size || range.count() <= 0) {
-      throw new S3Error(
+      throw new S3ErrorException(
           416, "InvalidRange", "invalid range for a source object of %s bytes".formatted(size));
     }
     return range;

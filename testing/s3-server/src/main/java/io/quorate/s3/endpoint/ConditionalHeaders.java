@@ -48,18 +48,18 @@ final class ConditionalHeaders {
   }
 
   /** Returns a write's precondition. As in Amazon S3, {@code If-None-Match} must be {@code *}. */
-  static ObjectIndex.Condition ofWrite(S3Request request) throws S3Error {
+  static ObjectIndex.Condition ofWrite(S3Request request) throws S3ErrorException {
     String match = request.header("If-Match");
     String noneMatch = request.header("If-None-Match");
     if (noneMatch != null && (match != null || !noneMatch.equals(ANY))) {
-      throw S3Error.notImplemented("a write with If-None-Match other than *");
+      throw S3ErrorException.notImplemented("a write with If-None-Match other than *");
     }
     if (noneMatch == null && match == null) {
       return ObjectIndex.NONE;
     }
     return present -> {
       if (noneMatch != null && present != null) {
-        throw S3Error.preconditionFailed();
+        throw S3ErrorException.preconditionFailed();
       }
       if (match != null) {
         require(present, match);
@@ -73,19 +73,21 @@ final class ConditionalHeaders {
    * @param match the required ETag, or null to accept any object or none
    */
   static ObjectIndex.Condition ofDelete(
-      @Nullable String match, @Nullable String size, @Nullable String modified) throws S3Error {
+      @Nullable String match, @Nullable String size, @Nullable String modified)
+      throws S3ErrorException {
     if (size != null || modified != null) {
-      throw S3Error.notImplemented("a delete that is conditional on size or time");
+      throw S3ErrorException.notImplemented("a delete that is conditional on size or time");
     }
     return match == null ? ObjectIndex.NONE : present -> require(present, match);
   }
 
-  private static void require(@Nullable StoredObject present, String match) throws S3Error {
+  private static void require(@Nullable StoredObject present, String match)
+      throws S3ErrorException {
     if (present == null) {
-      throw S3Error.noSuchKey();
+      throw S3ErrorException.noSuchKey();
     }
     if (!matches(match, present)) {
-      throw S3Error.preconditionFailed();
+      throw S3ErrorException.preconditionFailed();
     }
   }
 

@@ -22,17 +22,17 @@ interface ContentStorage extends AutoCloseable {
   Map<String, Instant> buckets() throws IOException;
 
   /** Reads a stream into temporary content, which need not be durable. */
-  ObjectContent receive(InputStream in) throws IOException, S3Error;
+  ObjectContent receive(InputStream in) throws IOException, S3ErrorException;
 
   /** Concatenates the parts into new content, leaving them unchanged. */
-  ObjectContent join(List<ObjectContent> parts) throws IOException, S3Error;
+  ObjectContent join(List<ObjectContent> parts) throws IOException, S3ErrorException;
 
   /**
    * Durably stores received content as an object, replacing any existing one.
    *
    * @return the content at its final location
    */
-  ObjectContent store(String key, StoredObject fresh) throws IOException, S3Error;
+  ObjectContent store(String key, StoredObject fresh) throws IOException, S3ErrorException;
 
   /** Removes the metadata of a replaced or deleted object. */
   void forget(String key, StoredObject old);

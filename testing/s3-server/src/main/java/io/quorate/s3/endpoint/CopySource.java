@@ -18,7 +18,7 @@ record CopySource(String storedKey, SortedMap<String, String> headers, UploadedC
   private record OpenedObject(StoredObject object, InputStream in) {}
 
   /** Copies the requested bytes if the source meets the request's preconditions. */
-  static CopySource copy(S3Request request, ObjectIndex objects) throws S3Error {
+  static CopySource copy(S3Request request, ObjectIndex objects) throws S3ErrorException {
     String source = String.valueOf(request.header(HEADER));
     String[] versioned = source.split("\\?versionId=", 2);
     if (versioned.length > 1) {
@@ -27,24 +27,25 @@ record CopySource(String storedKey, SortedMap<String, String> headers, UploadedC
     String key = S3Request.decodePath(versioned[0]);
     String storedKey = key.startsWith("/") ? key.substring(1) : key;
     if (storedKey.indexOf('/') < 1) {
-      throw S3Error.invalidArgument(HEADER + " must have the form bucket/key, was " + source);
+      throw S3ErrorException.invalidArgument(
+          HEADER + " must have the form bucket/key, was " + source);
     }
     OpenedObject opened = objects.withObject(storedKey, object -> open(request, object));
     try (InputStream in = opened.in) {
       return new CopySource(storedKey, opened.object.headers(), objects.receive(in));
     } catch (IOException e) {
-      throw S3Error.of(e);
+      throw S3ErrorException.of(e);
     }
   }
 
   private static OpenedObject open(S3Request request, @Nullable StoredObject object)
-      throws IOException, S3Error {
+      throws IOException, S3ErrorException {
     if (object == null) {
-      throw S3Error.noSuchKey();
+      throw S3ErrorException.noSuchKey();
     }
     if (ConditionalHeaders.ofRead(request, HEADER + "-", object)
         != ConditionalHeaders.ReadOutcome.READ) {
-      throw S3Error.preconditionFailed();
+      throw S3ErrorException.preconditionFailed();
     }
     ObjectContent content = object.content();
     String range = request.header(HEADER + "-range");

@@ -33,11 +33,12 @@ final class DefaultSubresources {
   private DefaultSubresources() {}
 
   /** Returns the response to a bucket configuration query, or null for any other request. */
-  static @Nullable S3Response ofBucket(S3Request request) throws S3Error {
+  static @Nullable S3Response ofBucket(S3Request request) throws S3ErrorException {
     for (String parameter : request.query().keySet()) {
       String absent = ABSENT.get(parameter);
       if (absent != null) {
-        throw new S3Error(404, absent, "This bucket has no " + parameter + " configuration");
+        throw new S3ErrorException(
+            404, absent, "This bucket has no " + parameter + " configuration");
       }
       String empty = EMPTY.get(parameter);
       if (empty != null) {
@@ -48,9 +49,10 @@ final class DefaultSubresources {
   }
 
   /** Returns the tags or ACL of an object. */
-  static S3Response ofObject(S3Request request, @Nullable StoredObject object) throws S3Error {
+  static S3Response ofObject(S3Request request, @Nullable StoredObject object)
+      throws S3ErrorException {
     if (object == null) {
-      throw S3Error.noSuchKey();
+      throw S3ErrorException.noSuchKey();
     }
     return request.has("acl")
         ? publicAcl()

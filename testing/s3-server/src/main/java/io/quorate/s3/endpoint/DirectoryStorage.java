@@ -303,10 +303,10 @@ final class DirectoryStorage implements ContentStorage {
   }
 
   @Override
-  public ObjectContent store(String key, StoredObject fresh) throws IOException, S3Error {
+  public ObjectContent store(String key, StoredObject fresh) throws IOException, S3ErrorException {
     List<String> names = KeyPaths.names(key);
     if (!KeyPaths.fits(names)) {
-      throw new S3Error(
+      throw new S3ErrorException(
           400,
           "KeyTooLongError",
           "a segment of this key is too long for a file name; split it with slashes, "

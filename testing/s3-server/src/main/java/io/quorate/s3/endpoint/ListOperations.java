@@ -46,7 +46,7 @@ final class ListOperations {
       boolean truncated,
       String last) {}
 
-  S3Response list(S3Request request) throws S3Error {
+  S3Response list(S3Request request) throws S3ErrorException {
     boolean v2 = request.parameter("list-type").equals("2");
     String token = request.parameter("continuation-token");
     String after = request.parameter(v2 ? "start-after" : "marker");
@@ -81,7 +81,7 @@ final class ListOperations {
   }
 
   /** Lists versions. As in an unversioned S3 bucket, each object has one, with the ID "null". */
-  S3Response versions(S3Request request) throws S3Error {
+  S3Response versions(S3Request request) throws S3ErrorException {
     Page page = page(request, request.parameter("key-marker"));
     XmlDocument xml = begin("ListVersionsResult", request);
     xml.text("KeyMarker", encoded(request, request.parameter("key-marker")));
@@ -98,7 +98,7 @@ final class ListOperations {
   }
 
   /** Lists the buckets that were created explicitly or contain objects. */
-  S3Response buckets(S3Request request, Predicate<String> exists) throws S3Error {
+  S3Response buckets(S3Request request, Predicate<String> exists) throws S3ErrorException {
     String token = request.parameter("continuation-token");
     String after = token.isEmpty() ? "" : key(token);
     int max = number(request, "max-buckets", BUCKETS_MAX);
@@ -121,7 +121,7 @@ final class ListOperations {
     return S3Response.document(200, xml.close().bytes());
   }
 
-  private Page page(S3Request request, String after) throws S3Error {
+  private Page page(S3Request request, String after) throws S3ErrorException {
     int max = max(request);
     String prefix = request.parameter("prefix");
     String delimiter = request.parameter("delimiter");
@@ -161,20 +161,21 @@ final class ListOperations {
     return new Page(contents, commonPrefixes, false, last);
   }
 
-  private static int max(S3Request request) throws S3Error {
+  private static int max(S3Request request) throws S3ErrorException {
     return Math.min(number(request, "max-keys", KEYS_MAX), KEYS_MAX);
   }
 
-  private static int number(S3Request request, String parameter, int defaultValue) throws S3Error {
+  private static int number(S3Request request, String parameter, int defaultValue)
+      throws S3ErrorException {
     String text = request.parameter(parameter);
     if (!text.matches("\\d{0,9}")) {
-      throw S3Error.invalidArgument(
+      throw S3ErrorException.invalidArgument(
           "%s must be a non-negative integer, was %s".formatted(parameter, text));
     }
     return text.isEmpty() ? defaultValue : Integer.parseInt(text);
   }
 
-  private static XmlDocument begin(String element, S3Request request) throws S3Error {
+  private static XmlDocument begin(String element, S3Request request) throws S3ErrorException {
     XmlDocument xml = XmlDocument.document(element).text("Name", request.bucket());
     xml.text("Prefix", encoded(request, request.parameter("prefix")));
     text(xml, request, "Delimiter", request.parameter("delimiter"));
@@ -219,11 +220,11 @@ final class ListOperations {
     return Base64.getUrlEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static String key(String token) throws S3Error {
+  private static String key(String token) throws S3ErrorException {
     try {
       return new String(Base64.getUrlDecoder().decode(token), StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw S3Error.invalidArgument("The continuation token provided is incorrect");
+      throw S3ErrorException.invalidArgument("The continuation token provided is incorrect");
     }
   }
 }

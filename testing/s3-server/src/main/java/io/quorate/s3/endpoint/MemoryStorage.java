@@ -49,8 +49,8 @@ final class MemoryStorage implements ContentStorage {
     public void discard() {}
   }
 
-  private static S3Error full() {
-    return new S3Error(
+  private static S3ErrorException full() {
+    return new S3ErrorException(
         507, "InsufficientStorage", "the server is out of memory; start it with --folder");
   }
 
@@ -70,7 +70,7 @@ final class MemoryStorage implements ContentStorage {
   }
 
   @Override
-  public ObjectContent receive(InputStream in) throws IOException, S3Error {
+  public ObjectContent receive(InputStream in) throws IOException, S3ErrorException {
     byte[] bytes;
     try {
       bytes = in.readNBytes(BYTES_MAX + 1);
@@ -78,7 +78,7 @@ final class MemoryStorage implements ContentStorage {
       throw full();
     }
     if (bytes.length > BYTES_MAX) {
-      throw S3Error.tooLarge(
+      throw S3ErrorException.tooLarge(
           ("the request exceeds %s MiB; use a multipart upload, or start the server "
                   + "with --folder")
               .formatted(BYTES_MAX >> 20));

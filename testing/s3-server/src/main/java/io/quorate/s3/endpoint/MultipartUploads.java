@@ -77,10 +77,10 @@ final class MultipartUploads {
             .bytes());
   }
 
-  S3Response put(S3Request request) throws S3Error {
+  S3Response put(S3Request request) throws S3ErrorException {
     int number = number(request.parameter("partNumber"));
     if (number < 1 || number > PART_NUMBER_MAX) {
-      throw S3Error.invalidArgument(
+      throw S3ErrorException.invalidArgument(
           "Part number must be an integer between 1 and 10000, inclusive");
     }
     Upload upload = find(request);
@@ -102,7 +102,7 @@ final class MultipartUploads {
     }
   }
 
-  private Part add(Upload upload, int number, UploadedContent body) throws S3Error {
+  private Part add(Upload upload, int number, UploadedContent body) throws S3ErrorException {
     synchronized (upload) {
       requireOpen(upload);
       Part part =
@@ -115,7 +115,7 @@ final class MultipartUploads {
     }
   }
 
-  S3Response complete(S3Request request) throws S3Error {
+  S3Response complete(S3Request request) throws S3ErrorException {
     String id = request.parameter("uploadId");
     String etag = ended.get(id);
     if (etag == null) {
@@ -131,7 +131,7 @@ final class MultipartUploads {
             .bytes());
   }
 
-  private String complete(String id, Upload upload, S3Request request) throws S3Error {
+  private String complete(String id, Upload upload, S3Request request) throws S3ErrorException {
     List<Map<String, String>> items = XmlDocument.items(request.document(), "Part");
     ObjectIndex.Condition condition = ConditionalHeaders.ofWrite(request);
     synchronized (upload) {
@@ -168,9 +168,11 @@ final class MultipartUploads {
   }
 
   /** Returns the parts that the client lists, after validating their ETags, order and sizes. */
-  private static List<Part> chosen(Upload upload, List<Map<String, String>> items) throws S3Error {
+  private static List<Part> chosen(Upload upload, List<Map<String, String>> items)
+      throws S3ErrorException {
     if (items.isEmpty()) {
-      throw new S3Error(400, "MalformedXML", "completing an upload requires at least one <Part>");
+      throw new S3ErrorException(
+          400, "MalformedXML", "completing an upload requires at least one <Part>");
     }
     List<Part> chosen = new ArrayList<>();
     int last = 0;
@@ -179,17 +181,18 @@ final class MultipartUploads {
       Part part = upload.parts.get(number);
       String etag = item.getOrDefault("ETag", "").replace("\"", "");
       if (part == null || !part.body.etag().equals('"' + etag + '"')) {
-        throw new S3Error(
+        throw new S3ErrorException(
             400,
             "InvalidPart",
             "part %s was not uploaded, or its ETag does not match".formatted(number));
       }
       if (number <= last) {
-        throw new S3Error(400, "InvalidPartOrder", "The list of parts was not in ascending order");
+        throw new S3ErrorException(
+            400, "InvalidPartOrder", "The list of parts was not in ascending order");
       }
       if (!chosen.isEmpty()
           && chosen.get(chosen.size() - 1).body.content().size() < PART_BYTES_MIN) {
-        throw new S3Error(
+        throw new S3ErrorException(
             400,
             "EntityTooSmall",
             "part %s is smaller than 5 MiB and is not the last part".formatted(last));
@@ -200,7 +203,7 @@ final class MultipartUploads {
     return chosen;
   }
 
-  S3Response abort(S3Request request) throws S3Error {
+  S3Response abort(S3Request request) throws S3ErrorException {
     Upload upload = find(request);
     uploads.remove(request.parameter("uploadId"));
     synchronized (upload) {
@@ -209,7 +212,7 @@ final class MultipartUploads {
     return S3Response.empty(204);
   }
 
-  S3Response parts(S3Request request) throws S3Error {
+  S3Response parts(S3Request request) throws S3ErrorException {
     Upload upload = find(request);
     int after =
         request.has("part-number-marker") ? number(request.parameter("part-number-marker")) : 0;
@@ -268,7 +271,7 @@ final class MultipartUploads {
     return S3Response.document(200, xml.bytes());
   }
 
-  private Upload find(S3Request request) throws S3Error {
+  private Upload find(S3Request request) throws S3ErrorException {
     Upload upload = uploads.get(request.parameter("uploadId"));
     if (upload == null
         || !upload.bucket.equals(request.bucket())
@@ -278,25 +281,25 @@ final class MultipartUploads {
     return upload;
   }
 
-  private static void requireOpen(Upload upload) throws S3Error {
+  private static void requireOpen(Upload upload) throws S3ErrorException {
     if (upload.over) {
       throw gone();
     }
   }
 
-  private static S3Error gone() {
-    return new S3Error(
+  private static S3ErrorException gone() {
+    return new S3ErrorException(
         404,
         "NoSuchUpload",
         "The specified upload does not exist. It may have been completed or "
             + "aborted, or the server was restarted.");
   }
 
-  private static int number(String text) throws S3Error {
+  private static int number(String text) throws S3ErrorException {
     try {
       return Integer.parseInt(text);
     } catch (NumberFormatException e) {
-      throw S3Error.invalidArgument("invalid part number or count: " + text);
+      throw S3ErrorException.invalidArgument("invalid part number or count: " + text);
     }
   }
 }

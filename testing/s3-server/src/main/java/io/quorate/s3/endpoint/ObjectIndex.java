@@ -50,7 +50,7 @@ final class ObjectIndex {
      *
      * @param object the object, or null if it does not exist
      */
-    T at(@Nullable StoredObject object) throws IOException, S3Error;
+    T at(@Nullable StoredObject object) throws IOException, S3ErrorException;
   }
 
   /** A precondition for changing an object. */
@@ -59,9 +59,9 @@ final class ObjectIndex {
      * Checks the precondition.
      *
      * @param present the current object, or null if there is none
-     * @throws S3Error if the precondition fails
+     * @throws S3ErrorException if the precondition fails
      */
-    void check(@Nullable StoredObject present) throws S3Error;
+    void check(@Nullable StoredObject present) throws S3ErrorException;
   }
 
   /** Compares in UTF-8 byte order, as S3 does. Java's string order differs for surrogate pairs. */
@@ -79,14 +79,15 @@ final class ObjectIndex {
     return Integer.compare(a.length(), b.length());
   }
 
-  <T extends @Nullable Object> T withObject(String key, ObjectAction<T> action) throws S3Error {
+  <T extends @Nullable Object> T withObject(String key, ObjectAction<T> action)
+      throws S3ErrorException {
     return locked(key, () -> action.at(present(key)));
   }
 
   /** Stores an object if the condition holds. With persistent storage, it is durable on return. */
   StoredObject put(
       String key, UploadedContent body, SortedMap<String, String> headers, Condition condition)
-      throws S3Error {
+      throws S3ErrorException {
     return locked(
         key,
         () -> {
@@ -108,7 +109,7 @@ final class ObjectIndex {
   }
 
   /** Deletes an object if the condition holds. */
-  void delete(String key, Condition condition) throws S3Error {
+  void delete(String key, Condition condition) throws S3ErrorException {
     @Nullable StoredObject unused =
         locked(
             key,
@@ -128,7 +129,7 @@ final class ObjectIndex {
   }
 
   private @Nullable StoredObject checkCondition(String key, Condition condition)
-      throws IOException, S3Error {
+      throws IOException, S3ErrorException {
     if (condition.equals(NONE)) {
       return objects.get(key); // avoids computing the ETag
     }
@@ -173,7 +174,7 @@ final class ObjectIndex {
     return found;
   }
 
-  void makeBucket(String bucket) throws S3Error {
+  void makeBucket(String bucket) throws S3ErrorException {
     Instant unused =
         locked(
             bucket,
@@ -183,14 +184,14 @@ final class ObjectIndex {
             });
   }
 
-  void removeBucket(String bucket) throws S3Error {
+  void removeBucket(String bucket) throws S3ErrorException {
     @Nullable Instant unused =
         locked(
             bucket,
             () -> {
               String first = objects.ceilingKey(bucket + "/");
               if (first != null && first.startsWith(bucket + "/")) {
-                throw new S3Error(
+                throw new S3ErrorException(
                     409, "BucketNotEmpty", "The bucket you tried to delete is not empty");
               }
               storage.removeBucket(bucket);
@@ -199,16 +200,16 @@ final class ObjectIndex {
   }
 
   /** Receives the content of an object or part. */
-  UploadedContent receive(InputStream in) throws S3Error {
+  UploadedContent receive(InputStream in) throws S3ErrorException {
     return guarded(() -> UploadedContent.from(in, storage));
   }
 
   /** Retains a request's content beyond the end of the request. */
-  ObjectContent claim(UploadedContent body) throws S3Error {
+  ObjectContent claim(UploadedContent body) throws S3ErrorException {
     return guarded(() -> body.content().claim());
   }
 
-  ObjectContent join(List<ObjectContent> parts) throws S3Error {
+  ObjectContent join(List<ObjectContent> parts) throws S3ErrorException {
     return guarded(() -> storage.join(parts));
   }
 
@@ -233,19 +234,20 @@ final class ObjectIndex {
   }
 
   private interface StorageAction<T extends @Nullable Object> {
-    T run() throws IOException, S3Error;
+    T run() throws IOException, S3ErrorException;
   }
 
-  private <T extends @Nullable Object> T locked(String key, StorageAction<T> work) throws S3Error {
+  private <T extends @Nullable Object> T locked(String key, StorageAction<T> work)
+      throws S3ErrorException {
     synchronized (locks.get(Math.floorMod(key.hashCode(), LOCKS))) {
       return guarded(work);
     }
   }
 
-  private <T extends @Nullable Object> T guarded(StorageAction<T> work) throws S3Error {
+  private <T extends @Nullable Object> T guarded(StorageAction<T> work) throws S3ErrorException {
     String fault = broken;
     if (fault != null) {
-      throw new S3Error(403, "AccessDenied", fault);
+      throw new S3ErrorException(403, "AccessDenied", fault);
     }
     try {
       return work.run();
@@ -254,9 +256,9 @@ final class ObjectIndex {
           "fsync failed on the server (%s); check the disk, then restart"
               .formatted(ObjectFiles.reason(e));
       broken = failed;
-      throw S3Error.internal(failed);
+      throw S3ErrorException.internal(failed);
     } catch (IOException e) {
-      throw S3Error.of(e);
+      throw S3ErrorException.of(e);
     }
   }
 }

@@ -22,18 +22,18 @@ final class ObjectOperations {
     this.objects = objects;
   }
 
-  S3Response read(S3Request request) throws S3Error {
+  S3Response read(S3Request request) throws S3ErrorException {
     return objects.withObject(request.storedKey(), object -> read(request, object));
   }
 
   private static S3Response read(S3Request request, @Nullable StoredObject object)
-      throws IOException, S3Error {
+      throws IOException, S3ErrorException {
     if (object == null) {
-      throw S3Error.noSuchKey();
+      throw S3ErrorException.noSuchKey();
     }
     S3Response response =
         switch (ConditionalHeaders.ofRead(request, "", object)) {
-          case FAILED -> throw S3Error.preconditionFailed();
+          case FAILED -> throw S3ErrorException.preconditionFailed();
           case NOT_MODIFIED -> S3Response.empty(304);
           case READ -> bytes(request, object);
         };
@@ -49,7 +49,7 @@ final class ObjectOperations {
   }
 
   private static S3Response bytes(S3Request request, StoredObject object)
-      throws IOException, S3Error {
+      throws IOException, S3ErrorException {
     long size = object.content().size();
     ByteRange part = part(request, object);
     ByteRange range = part == null ? new ByteRange(0, size - 1) : part;
@@ -70,7 +70,8 @@ final class ObjectOperations {
   }
 
   /** Returns the requested range, or null for the whole object. */
-  private static @Nullable ByteRange part(S3Request request, StoredObject object) throws S3Error {
+  private static @Nullable ByteRange part(S3Request request, StoredObject object)
+      throws S3ErrorException {
     if (request.has("partNumber")) {
       ByteRange part = ByteRange.ofPart(request.parameter("partNumber"), object);
       return part.count() == 0 ? null : part;
@@ -82,7 +83,7 @@ final class ObjectOperations {
         : ByteRange.ofRead(range, object.content().size());
   }
 
-  S3Response write(S3Request request) throws S3Error {
+  S3Response write(S3Request request) throws S3ErrorException {
     ObjectIndex.Condition condition = ConditionalHeaders.ofWrite(request);
     if (request.header(CopySource.HEADER) != null) {
       return copy(request, condition);
@@ -92,12 +93,13 @@ final class ObjectOperations {
     return S3Response.empty(200).with("ETag", String.valueOf(stored.etag()));
   }
 
-  private S3Response copy(S3Request request, ObjectIndex.Condition condition) throws S3Error {
+  private S3Response copy(S3Request request, ObjectIndex.Condition condition)
+      throws S3ErrorException {
     boolean replace = "REPLACE".equalsIgnoreCase(request.header("x-amz-metadata-directive"));
     CopySource source = CopySource.copy(request, objects);
     try {
       if (source.storedKey().equals(request.storedKey()) && !replace) {
-        throw S3Error.invalid(
+        throw S3ErrorException.invalid(
             "This copy request is illegal because it is trying to copy an object to itself without"
                 + " changing the object's metadata");
       }
@@ -114,7 +116,7 @@ final class ObjectOperations {
     }
   }
 
-  S3Response delete(S3Request request) throws S3Error {
+  S3Response delete(S3Request request) throws S3ErrorException {
     objects.delete(
         request.storedKey(),
         ConditionalHeaders.ofDelete(
@@ -125,10 +127,10 @@ final class ObjectOperations {
   }
 
   /** Implements DeleteObjects. Each delete succeeds or fails independently. */
-  S3Response deleteAll(S3Request request) throws S3Error {
+  S3Response deleteAll(S3Request request) throws S3ErrorException {
     List<Map<String, String>> items = XmlDocument.items(request.document(), "Object");
     if (items.size() - 1 > DELETES_MAX) {
-      throw new S3Error(400, "MalformedXML", "a request can delete at most 1000 objects");
+      throw new S3ErrorException(400, "MalformedXML", "a request can delete at most 1000 objects");
     }
     boolean quiet = Boolean.parseBoolean(items.get(0).get("Quiet"));
     XmlDocument xml = XmlDocument.document("DeleteResult");
@@ -143,7 +145,7 @@ final class ObjectOperations {
         if (!quiet) {
           xml.open("Deleted").text("Key", key).close();
         }
-      } catch (S3Error e) {
+      } catch (S3ErrorException e) {
         xml.open("Error")
             .text("Key", key)
             .text("Code", e.code())

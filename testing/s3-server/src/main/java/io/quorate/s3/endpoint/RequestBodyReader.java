@@ -32,10 +32,10 @@ final class RequestBodyReader {
    * Reads a body.
    *
    * @throws EOFException if the connection closes before the body is complete
-   * @throws S3Error if the body does not match its headers
+   * @throws S3ErrorException if the body does not match its headers
    */
   static UploadedContent read(Headers headers, InputStream in, ContentStorage storage)
-      throws IOException, S3Error {
+      throws IOException, S3ErrorException {
     CountingInputStream sent = new CountingInputStream(in);
     String sha256 = headers.getFirst(SHA256);
     ChunkedInputStream chunks =
@@ -79,9 +79,10 @@ final class RequestBodyReader {
     }
   }
 
-  private static void requireEqual(String code, String expected, String found) throws S3Error {
+  private static void requireEqual(String code, String expected, String found)
+      throws S3ErrorException {
     if (!expected.equals(found)) {
-      throw new S3Error(
+      throw new S3ErrorException(
           400, code, "checksum mismatch: expected %s, computed %s".formatted(expected, found));
     }
   }

@@ -65,9 +65,10 @@ final class RequestHandler implements HttpHandler {
         count("request.cut");
         return;
       } catch (IOException e) {
-        respond(exchange, error(S3Error.of(e), exchange.getRequestURI().getPath(), id), id);
+        respond(
+            exchange, error(S3ErrorException.of(e), exchange.getRequestURI().getPath(), id), id);
         return;
-      } catch (S3Error e) {
+      } catch (S3ErrorException e) {
         respond(exchange, error(e, exchange.getRequestURI().getPath(), id), id);
         return;
       }
@@ -96,11 +97,14 @@ final class RequestHandler implements HttpHandler {
     return switch (outcome.fault()) {
       case NONE -> execute(request, id);
       case THROTTLED ->
-          refused(request, new S3Error(503, "SlowDown", "Please reduce your request rate."), id);
+          refused(
+              request,
+              new S3ErrorException(503, "SlowDown", "Please reduce your request rate."),
+              id);
       case CONFLICT ->
           refused(
               request,
-              new S3Error(
+              new S3ErrorException(
                   409,
                   "ConditionalRequestConflict",
                   "A conflicting conditional operation is currently in progress"),
@@ -125,7 +129,7 @@ final class RequestHandler implements HttpHandler {
   private S3Response execute(S3Request request, String id) {
     try {
       return operations.execute(request);
-    } catch (S3Error e) {
+    } catch (S3ErrorException e) {
       return error(e, request.path(), id);
     } finally {
       request.body().content().discard();
@@ -133,16 +137,16 @@ final class RequestHandler implements HttpHandler {
   }
 
   /** Returns an error response without executing the request. */
-  private static S3Response refused(S3Request request, S3Error error, String id) {
+  private static S3Response refused(S3Request request, S3ErrorException error, String id) {
     request.body().content().discard();
     return error(error, request.path(), id);
   }
 
-  private static S3Error internalError() {
-    return S3Error.internal("We encountered an internal error. Please try again.");
+  private static S3ErrorException internalError() {
+    return S3ErrorException.internal("We encountered an internal error. Please try again.");
   }
 
-  private static S3Response error(S3Error error, String path, String id) {
+  private static S3Response error(S3ErrorException error, String path, String id) {
     return S3Response.document(error.status(), XmlDocument.error(error, path, id));
   }
 

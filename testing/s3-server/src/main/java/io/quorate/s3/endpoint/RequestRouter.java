@@ -39,45 +39,45 @@ final class RequestRouter {
     uploads = new MultipartUploads(table);
   }
 
-  S3Response execute(S3Request request) throws S3Error {
+  S3Response execute(S3Request request) throws S3ErrorException {
     requireSupported(request);
     if (request.bucket().isEmpty()) {
       return listBuckets(request);
     }
     if (!exists(request.bucket())) {
-      throw new S3Error(404, "NoSuchBucket", "The specified bucket does not exist");
+      throw new S3ErrorException(404, "NoSuchBucket", "The specified bucket does not exist");
     }
     return request.key().isEmpty() ? executeOnBucket(request) : executeOnObject(request);
   }
 
-  private static void requireSupported(S3Request request) throws S3Error {
+  private static void requireSupported(S3Request request) throws S3ErrorException {
     for (String header : request.headers().keySet()) {
       String name = header.toLowerCase(Locale.ROOT);
       if (!name.equals("x-amz-tagging-directive")
           && NOT_IMPLEMENTED.stream().anyMatch(name::startsWith)) {
-        throw S3Error.notImplemented(name);
+        throw S3ErrorException.notImplemented(name);
       }
     }
     String storage = request.header("x-amz-storage-class");
     if (storage != null && !storage.equals("STANDARD")) {
-      throw S3Error.notImplemented("the storage class " + storage);
+      throw S3ErrorException.notImplemented("the storage class " + storage);
     }
     if ("true".equalsIgnoreCase(request.header("x-amz-bucket-object-lock-enabled"))) {
-      throw S3Error.notImplemented("object lock");
+      throw S3ErrorException.notImplemented("object lock");
     }
   }
 
   /** Rejects unknown query parameters, because they may request an unsupported feature. */
-  private static void requireOnly(S3Request request, String... known) throws S3Error {
+  private static void requireOnly(S3Request request, String... known) throws S3ErrorException {
     Set<String> more = new TreeSet<>(request.query().keySet());
     more.removeAll(Set.of(known));
     if (!more.isEmpty()) {
-      throw S3Error.notImplemented(
+      throw S3ErrorException.notImplemented(
           "%s with ?%s".formatted(request.method(), String.join("&", more)));
     }
   }
 
-  private S3Response listBuckets(S3Request request) throws S3Error {
+  private S3Response listBuckets(S3Request request) throws S3ErrorException {
     if (!request.method().equals("GET")) {
       throw notAllowed(request);
     }
@@ -89,7 +89,7 @@ final class RequestRouter {
     return buckets.isEmpty() || buckets.contains(bucket);
   }
 
-  private S3Response executeOnBucket(S3Request request) throws S3Error {
+  private S3Response executeOnBucket(S3Request request) throws S3ErrorException {
     return switch (request.method()) {
       case "GET" -> getBucket(request);
       case "HEAD" -> S3Response.empty(200).with("x-amz-bucket-region", "us-east-1");
@@ -105,7 +105,7 @@ final class RequestRouter {
       }
       case "POST" -> {
         if (!request.has("delete")) {
-          throw S3Error.notImplemented("this POST operation");
+          throw S3ErrorException.notImplemented("this POST operation");
         }
         yield objects.deleteAll(request);
       }
@@ -113,7 +113,7 @@ final class RequestRouter {
     };
   }
 
-  private S3Response getBucket(S3Request request) throws S3Error {
+  private S3Response getBucket(S3Request request) throws S3ErrorException {
     S3Response fact = DefaultSubresources.ofBucket(request);
     if (fact != null) {
       return fact;
@@ -137,7 +137,7 @@ final class RequestRouter {
     return all.toArray(new String[0]);
   }
 
-  private S3Response executeOnObject(S3Request request) throws S3Error {
+  private S3Response executeOnObject(S3Request request) throws S3ErrorException {
     S3Request.requireOnlyVersion(request.query().getOrDefault("versionId", "null"));
     boolean upload = request.has("uploadId");
     return switch (request.method()) {
@@ -158,18 +158,18 @@ final class RequestRouter {
         if (upload) {
           yield uploads.complete(request);
         }
-        throw S3Error.notImplemented("this POST operation");
+        throw S3ErrorException.notImplemented("this POST operation");
       }
       default -> throw notAllowed(request);
     };
   }
 
-  private S3Response parts(S3Request request) throws S3Error {
+  private S3Response parts(S3Request request) throws S3ErrorException {
     requireOnly(request, "uploadId", "max-parts", "part-number-marker", "encoding-type");
     return uploads.parts(request);
   }
 
-  private S3Response read(S3Request request) throws S3Error {
+  private S3Response read(S3Request request) throws S3ErrorException {
     requireOnly(
         request,
         "versionId",
@@ -188,8 +188,8 @@ final class RequestRouter {
         : objects.read(request);
   }
 
-  private static S3Error notAllowed(S3Request request) {
-    return new S3Error(
+  private static S3ErrorException notAllowed(S3Request request) {
+    return new S3ErrorException(
         405, "MethodNotAllowed", request.method() + " is not allowed against this resource");
   }
 }

@@ -46,7 +46,8 @@ record S3Request(
    *
    * @param storage receives the body if it is an object or part
    */
-  static S3Request read(HttpExchange exchange, ContentStorage storage) throws IOException, S3Error {
+  static S3Request read(HttpExchange exchange, ContentStorage storage)
+      throws IOException, S3ErrorException {
     String path = exchange.getRequestURI().getRawPath();
     String resource = path.substring(1);
     String host = exchange.getRequestHeaders().getFirst("Host");
@@ -106,22 +107,22 @@ record S3Request(
   }
 
   /** Returns the body of a request that carries a document instead of object content. */
-  byte[] document() throws S3Error {
+  byte[] document() throws S3ErrorException {
     try (InputStream in = body.content().open(0, body.content().size())) {
       return in.readAllBytes();
     } catch (IOException e) {
-      throw S3Error.of(e);
+      throw S3ErrorException.of(e);
     }
   }
 
   /** Rejects every version ID except "null", the only version of an unversioned object. */
-  static void requireOnlyVersion(String versionId) throws S3Error {
+  static void requireOnlyVersion(String versionId) throws S3ErrorException {
     if (!versionId.equals("null")) {
-      throw new S3Error(404, "NoSuchVersion", "The specified version does not exist.");
+      throw new S3ErrorException(404, "NoSuchVersion", "The specified version does not exist.");
     }
   }
 
-  private static Map<String, String> query(@Nullable String raw) throws S3Error {
+  private static Map<String, String> query(@Nullable String raw) throws S3ErrorException {
     Map<String, String> query = new TreeMap<>();
     for (String part : raw == null || raw.isEmpty() ? new String[0] : raw.split("&")) {
       String[] pair = part.split("=", 2);
@@ -138,11 +139,11 @@ record S3Request(
   }
 
   /** Rejects an expiry period that S3 would reject. Signatures and expiry are not enforced. */
-  private static void requireWithinAWeek(String seconds) throws S3Error {
+  private static void requireWithinAWeek(String seconds) throws S3ErrorException {
     if (!seconds.matches("\\d{1,6}")
         || Integer.parseInt(seconds) < 1
         || Integer.parseInt(seconds) > WEEK_SECONDS) {
-      throw new S3Error(
+      throw new S3ErrorException(
           403,
           "AuthorizationQueryParametersError",
           "X-Amz-Expires must be between 1 and 604800 seconds, was " + seconds);
@@ -150,15 +151,15 @@ record S3Request(
   }
 
   /** Decodes a URL path, in which a plus sign is literal, unlike in a query. */
-  static String decodePath(String raw) throws S3Error {
+  static String decodePath(String raw) throws S3ErrorException {
     return decode(raw.replace("+", "%2B"));
   }
 
-  private static String decode(String raw) throws S3Error {
+  private static String decode(String raw) throws S3ErrorException {
     try {
       return URLDecoder.decode(raw, StandardCharsets.UTF_8);
     } catch (IllegalArgumentException e) {
-      throw new S3Error(400, "InvalidURI", "Couldn't parse the specified URI.");
+      throw new S3ErrorException(400, "InvalidURI", "Couldn't parse the specified URI.");
     }
   }
 }

@@ -21,7 +21,8 @@ import java.util.List;
 record UploadedContent(ObjectContent content, String etag, List<Long> parts) {
 
   /** Reads a whole stream into storage. */
-  static UploadedContent from(InputStream in, ContentStorage storage) throws IOException, S3Error {
+  static UploadedContent from(InputStream in, ContentStorage storage)
+      throws IOException, S3ErrorException {
     DigestInputStream digested = new DigestInputStream(in, Checksums.digest("MD5"));
     ObjectContent content = storage.receive(digested);
     return new UploadedContent(content, quoted(digested.getMessageDigest().digest()), List.of());

@@ -53,7 +53,7 @@ final class XmlDocument {
     return new XmlDocument(element, NAMESPACE);
   }
 
-  static byte[] error(S3Error error, String resource, String requestId) {
+  static byte[] error(S3ErrorException error, String resource, String requestId) {
     return new XmlDocument("Error", "")
         .text("Code", error.code())
         .text("Message", String.valueOf(error.getMessage()))
@@ -126,7 +126,7 @@ final class XmlDocument {
    * @return maps from element name to text: first for the elements outside any item, then one per
    *     item
    */
-  static List<Map<String, String>> items(byte[] document, String element) throws S3Error {
+  static List<Map<String, String>> items(byte[] document, String element) throws S3ErrorException {
     List<Map<String, String>> items = new ArrayList<>();
     Map<String, String> beside = new TreeMap<>();
     items.add(beside);
@@ -149,7 +149,7 @@ final class XmlDocument {
       }
       return items;
     } catch (XMLStreamException e) {
-      throw new S3Error(
+      throw new S3ErrorException(
           400,
           "MalformedXML",
           "the body is not a valid XML document with <%s> elements".formatted(element));

@@ -175,7 +175,7 @@ final class ObjectOperationsTest {
   }
 
   private record ObjectWriter(ObjectIndex objects) {
-    void text(String text) throws S3Error {
+    void text(String text) throws S3ErrorException {
       UploadedContent body =
           objects.receive(new ByteArrayInputStream(text.getBytes(StandardCharsets.US_ASCII)));
       StoredObject unused = objects.put("b/a", body, new TreeMap<>(), ObjectIndex.NONE);

@@ -181,14 +181,14 @@ final class HistoryJsonCodec {
     while (at < line.length() && ",}] ".indexOf(line.charAt(at)) < 0) {
       at++;
     }
-    String word = line.substring(from, at);
-    if (word.equals("null")) {
+    String token = line.substring(from, at);
+    if (token.equals("null")) {
       return null;
     }
     try {
-      return Long.valueOf(word);
+      return Long.valueOf(token);
     } catch (NumberFormatException e) {
-      throw new IOException("unexpected " + word + " in " + line, e);
+      throw new IOException("unexpected " + token + " in " + line, e);
     }
   }
 

@@ -117,8 +117,8 @@ public record Fault(
     return parse(kind, words, next + 1, line, atNanos, read.trigger()).only(protocol);
   }
 
-  private static String protocol(String word) {
-    String lower = word.toLowerCase(Locale.ROOT);
+  private static String protocol(String token) {
+    String lower = token.toLowerCase(Locale.ROOT);
     return BUILT_IN_BACKENDS.contains(lower) || isInstalled(lower) ? lower : "";
   }
 
@@ -195,12 +195,12 @@ public record Fault(
     }
   }
 
-  private static long number(String word, String line) {
+  private static long number(String token, String line) {
     try {
-      return Long.parseLong(word);
+      return Long.parseLong(token);
     } catch (NumberFormatException e) {
       throw new IllegalArgumentException(
-          "\"" + word + "\" in \"" + line + "\" must be a whole number", e);
+          "\"" + token + "\" in \"" + line + "\" must be a whole number", e);
     }
   }
 
@@ -208,22 +208,22 @@ public record Fault(
    * Converts replica and client names to lower case, and accepts commas between them. Other targets
    * are case-sensitive.
    */
-  private static String place(FaultKind kind, String word) {
-    return kind.isOfReplicas() ? word.toLowerCase(Locale.ROOT).replace(',', '+') : word;
+  private static String place(FaultKind kind, String token) {
+    return kind.isOfReplicas() ? token.toLowerCase(Locale.ROOT).replace(',', '+') : token;
   }
 
-  private static FaultKind kindOf(String word, String line) {
-    if (word.equalsIgnoreCase("kill")) {
+  private static FaultKind kindOf(String token, String line) {
+    if (token.equalsIgnoreCase("kill")) {
       return FaultKind.CRASH;
     }
     StringBuilder known = new StringBuilder();
     for (FaultKind kind : FaultKind.values()) {
-      if (kind.word().equalsIgnoreCase(word)) {
+      if (kind.word().equalsIgnoreCase(token)) {
         return kind;
       }
       known.append(known.isEmpty() ? "" : ", ").append(kind.word());
     }
     throw new IllegalArgumentException(
-        "\"" + word + "\" in \"" + line + "\" is not a known fault; use one of " + known);
+        "\"" + token + "\" in \"" + line + "\" is not a known fault; use one of " + known);
   }
 }

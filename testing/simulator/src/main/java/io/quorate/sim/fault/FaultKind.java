@@ -164,17 +164,17 @@ public enum FaultKind {
   /** Stops a replica; it restarts with version {@code amount} of the state machine. */
   DEPLOY("deploy", "upgrade");
 
-  private final String word;
+  private final String keyword;
   private final String family;
 
-  FaultKind(String word, String family) {
-    this.word = word;
+  FaultKind(String keyword, String family) {
+    this.keyword = keyword;
     this.family = family;
   }
 
   /** Returns the keyword used in scripts. */
   public String word() {
-    return word;
+    return keyword;
   }
 
   /** Returns the name of the fault family. */
@@ -219,7 +219,7 @@ public enum FaultKind {
 
   /** Returns true if the fault requires a backend with an object store. */
   public boolean needsStore() {
-    return this == WIPE || word.startsWith("store-");
+    return this == WIPE || keyword.startsWith("store-");
   }
 
   /** Returns true if the amount is a duration in nanoseconds. */

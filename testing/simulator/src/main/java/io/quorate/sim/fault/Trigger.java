@@ -30,7 +30,7 @@ public record Trigger(String who, Deed deed, String message) {
     /** The replica sends a message of a given type. */
     SENDS;
 
-    private String word() {
+    private String keyword() {
       return name().toLowerCase(Locale.ROOT);
     }
   }
@@ -47,15 +47,16 @@ public record Trigger(String who, Deed deed, String message) {
             .equalsIgnoreCase(ANY_COMMIT)) {
       return new ParseResult(new Trigger("somebody", Deed.COMMITS, ""), at + 4);
     }
-    for (Deed deed : Deed.values()) {
-      int more = deed == Deed.SENDS ? 3 : 2;
-      if (at + more <= words.length && words[at + 1].equalsIgnoreCase(deed.word())) {
-        String who = words[at].toLowerCase(Locale.ROOT);
-        if (!who.matches("n[1-9]|somebody") && !(who.equals("another") && deed == Deed.LEADS)) {
+    for (Deed action : Deed.values()) {
+      int more = action == Deed.SENDS ? 3 : 2;
+      if (at + more <= words.length && words[at + 1].equalsIgnoreCase(action.keyword())) {
+        String subject = words[at].toLowerCase(Locale.ROOT);
+        if (!subject.matches("n[1-9]|somebody")
+            && !(subject.equals("another") && action == Deed.LEADS)) {
           break;
         }
-        String message = deed == Deed.SENDS ? words[at + 2] : "";
-        return new ParseResult(new Trigger(who, deed, message), at + more);
+        String message = action == Deed.SENDS ? words[at + 2] : "";
+        return new ParseResult(new Trigger(subject, action, message), at + more);
       }
     }
     throw new IllegalArgumentException(
@@ -70,6 +71,6 @@ public record Trigger(String who, Deed deed, String message) {
     if (deed == Deed.COMMITS && who.equals("somebody")) {
       return ANY_COMMIT;
     }
-    return who + " " + deed.word() + (message.isEmpty() ? "" : " " + message);
+    return who + " " + deed.keyword() + (message.isEmpty() ? "" : " " + message);
   }
 }

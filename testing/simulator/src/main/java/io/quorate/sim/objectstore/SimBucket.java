@@ -346,7 +346,7 @@ public final class SimBucket {
       if (result instanceof ObjectResult.Found found) {
         text.append(described(key, found.bytes()));
       } else if (result != null) {
-        text.append(word(result));
+        text.append(describeResult(result));
       }
       return text.toString();
     }
@@ -371,7 +371,7 @@ public final class SimBucket {
     return text.toString();
   }
 
-  private static String word(ObjectResult result) {
+  private static String describeResult(ObjectResult result) {
     return switch (result) {
       case ObjectResult.Stored stored -> "200";
       case ObjectResult.Deleted deleted -> "204";

@@ -76,13 +76,13 @@ public enum Rule {
 
   private static @Nullable Rule off;
 
-  private final String word;
+  private final String id;
   private final String heading;
   private final String instead;
   private final String protocols;
 
-  Rule(String word, String heading, String instead, String... protocols) {
-    this.word = word;
+  Rule(String id, String heading, String instead, String... protocols) {
+    this.id = id;
     this.heading = heading;
     this.instead = instead;
     this.protocols = String.join(" ", protocols);
@@ -90,7 +90,7 @@ public enum Rule {
 
   /** Returns the name used on the command line and in files. */
   public String word() {
-    return word;
+    return id;
   }
 
   /** Returns the rule's heading in the protocol documentation. */
@@ -149,7 +149,7 @@ public enum Rule {
    */
   public static String option() {
     Rule rule = off;
-    return rule == null ? "" : " --without " + rule.word;
+    return rule == null ? "" : " --without " + rule.id;
   }
 
   /**
@@ -157,15 +157,15 @@ public enum Rule {
    *
    * @throws IllegalArgumentException if there is none; the message lists the valid names
    */
-  public static Rule named(String word) {
+  public static Rule named(String id) {
     for (Rule rule : values()) {
-      if (rule.word.equals(word.strip().toLowerCase(Locale.ROOT))) {
+      if (rule.id.equals(id.strip().toLowerCase(Locale.ROOT))) {
         return rule;
       }
     }
     throw new IllegalArgumentException(
         "unknown rule \""
-            + word
+            + id
             + "\"; use one of: "
             + Arrays.stream(values()).map(Rule::word).collect(Collectors.joining(", ")));
   }

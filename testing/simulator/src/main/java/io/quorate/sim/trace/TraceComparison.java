@@ -108,8 +108,8 @@ public final class TraceComparison {
   }
 
   private static String describe(TraceLine line) {
-    String word = line.kind() == TraceKind.FAULT ? "FAULT" : line.at();
-    return word + " " + line.what();
+    String label = line.kind() == TraceKind.FAULT ? "FAULT" : line.at();
+    return label + " " + line.what();
   }
 
   /** Wraps text to the column width at spaces, splitting words that are too long. */

@@ -37,14 +37,14 @@ public enum TraceKind {
   /** A protocol core ignored a message and reported why. */
   IGNORED("ignore");
 
-  private final String word;
+  private final String label;
 
-  TraceKind(String word) {
-    this.word = word;
+  TraceKind(String label) {
+    this.label = label;
   }
 
   /** Returns the label shown in traces. */
   public String word() {
-    return word;
+    return label;
   }
 }

@@ -11,10 +11,10 @@ import java.time.temporal.ChronoUnit;
  * Warns if the local clock is behind during a recovery, which derives the new indexes from the
  * time.
  */
-final class ClockWarning {
+final class RecoveryClockCheck {
   private static final Duration SKEW_MAX = Duration.ofMinutes(1);
 
-  private ClockWarning() {}
+  private RecoveryClockCheck() {}
 
   /**
    * Prints a warning to standard error if the current time is earlier than the time at which the

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Checks that a reader that skips the state machine's section still finds the next section and
  * still detects corruption.
  */
-class SnapshotTailTest {
+class SnapshotTailLocatorTest {
   private long chunkBytes;
 
   @ParameterizedTest
@@ -72,12 +72,12 @@ class SnapshotTailTest {
   }
 
   private SnapshotInput open(byte[] bytes, InputStream in) throws IOException {
-    SnapshotTail.Chunks chunks =
+    SnapshotTailLocator.Chunks chunks =
         (offset, length) -> {
           chunkBytes += length;
           return Arrays.copyOfRange(bytes, (int) offset, (int) offset + length);
         };
-    var snapshot = new SnapshotInput(in, new SnapshotTail(bytes.length, chunks));
+    var snapshot = new SnapshotInput(in, new SnapshotTailLocator(bytes.length, chunks));
     snapshot.section(SnapshotSection.SESSIONS).close();
     return snapshot;
   }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * lose nor duplicate acknowledged writes. The settings match {@code samples/conf/s3-3.conf}, except
  * that the startup probe is disabled to speed up restarts. It is tested separately.
  */
-class KilledS3ReplicasTest extends AbstractCrashTest {
+class S3CrashRecoveryTest extends AbstractCrashTest {
   /** The maximum time without progress after a leader crash. */
   private static final Duration TAKE_OVER_MAX = Duration.ofSeconds(8);
 

@@ -2,9 +2,9 @@
 
 package io.quorate.it.process;
 
-class KilledVsrReplicasTest extends AbstractCrashAndRepairTest {
+class PaxosCrashRecoveryTest extends AbstractCrashAndRepairTest {
   @Override
   String backend() {
-    return "vsr";
+    return "paxos";
   }
 }

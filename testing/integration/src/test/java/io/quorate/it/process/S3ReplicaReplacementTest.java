@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 @Timeout(300)
-class ReplacedS3ReplicasTest {
+class S3ReplicaReplacementTest {
   @TempDir private static Path tempDir;
 
   private final List<Integer> ports = new ArrayList<>();

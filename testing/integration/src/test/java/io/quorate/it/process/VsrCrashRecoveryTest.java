@@ -2,9 +2,9 @@
 
 package io.quorate.it.process;
 
-class KilledPaxosReplicasTest extends AbstractCrashAndRepairTest {
+class VsrCrashRecoveryTest extends AbstractCrashAndRepairTest {
   @Override
   String backend() {
-    return "paxos";
+    return "vsr";
   }
 }

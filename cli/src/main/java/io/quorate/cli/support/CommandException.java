@@ -3,24 +3,24 @@
 package io.quorate.cli.support;
 
 /** Thrown if a command fails. The user sees only the message. */
-public final class CommandFailure extends RuntimeException {
+public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final int exitCode;
 
-  private CommandFailure(int exitCode, String message) {
+  private CommandException(int exitCode, String message) {
     super(message, null, false, false);
     this.exitCode = exitCode;
   }
 
   /** Returns a runtime failure, which has exit status 1. */
-  public static CommandFailure failed(String message) {
-    return new CommandFailure(1, message);
+  public static CommandException failed(String message) {
+    return new CommandException(1, message);
   }
 
   /** Returns a usage error, which has exit status 2. */
-  public static CommandFailure usageError(String message) {
-    return new CommandFailure(2, message);
+  public static CommandException usageError(String message) {
+    return new CommandException(2, message);
   }
 
   int exitCode() {

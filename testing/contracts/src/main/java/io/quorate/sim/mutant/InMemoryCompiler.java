@@ -22,8 +22,8 @@ import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
 /** Compiles sources in memory against the class path of this JVM. */
-final class MemoryCompiler {
-  private MemoryCompiler() {}
+final class InMemoryCompiler {
+  private InMemoryCompiler() {}
 
   /** Returns the bytecode of all generated classes, by class name. */
   static Map<String, byte[]> compile(String title, Map<String, String> sources) {

@@ -16,15 +16,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Implements {@link Lead} for one period of leadership, and tracks the threads that run its tasks.
  */
-final class LeaderTerm implements Lead {
-  private static final Logger LOG = LoggerFactory.getLogger(LeaderTerm.class);
+final class LeadershipContext implements Lead {
+  private static final Logger LOG = LoggerFactory.getLogger(LeadershipContext.class);
 
   private final long epoch;
   private final ReplicatedLog log;
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean ended;
 
-  LeaderTerm(long epoch, ReplicatedLog log) {
+  LeadershipContext(long epoch, ReplicatedLog log) {
     this.epoch = epoch;
     this.log = log;
   }

@@ -6,7 +6,7 @@ import io.quorate.core.port.ActorHost;
 import org.jspecify.annotations.Nullable;
 
 /** Wakes an actor from any thread. Does nothing until the actor has been started. */
-public final class Waker {
+public final class ActorWaker {
   private volatile ActorHost.@Nullable Handle handle;
 
   /**

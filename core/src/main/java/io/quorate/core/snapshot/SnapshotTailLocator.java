@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * that section. A section ends with the length of its content and only its last block is partial,
  * so its start can be computed.
  */
-public final class SnapshotTail {
+public final class SnapshotTailLocator {
   private static final int CHUNK_BYTES = 1 << 20;
 
   /** Random access to a stored snapshot. */
@@ -28,7 +28,7 @@ public final class SnapshotTail {
   private final Chunks chunks;
 
   /** Creates a reader for the end of a snapshot whose total size is {@code sizeBytes}. */
-  public SnapshotTail(long sizeBytes, Chunks chunks) {
+  public SnapshotTailLocator(long sizeBytes, Chunks chunks) {
     this.sizeBytes = sizeBytes;
     this.chunks = chunks;
   }

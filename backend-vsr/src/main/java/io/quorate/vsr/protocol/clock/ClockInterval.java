@@ -6,8 +6,8 @@ import io.quorate.core.check.Check;
 import java.util.List;
 
 /** A closed interval. */
-record Interval(long low, long high) {
-  Interval {
+record ClockInterval(long low, long high) {
+  ClockInterval {
     Check.that(low <= high, "invalid interval %s..%s", low, high);
   }
 
@@ -22,21 +22,21 @@ record Interval(long low, long high) {
   /**
    * The interval on which the most sources agree (Marzullo 1984), and the number of those sources.
    */
-  record Overlap(Interval interval, int sources) {}
+  record Overlap(ClockInterval interval, int sources) {}
 
   /**
    * Returns the range contained in the largest number of intervals. Ties go to the lowest range.
    *
    * @param sources at least one interval
    */
-  static Overlap agreement(List<Interval> sources) {
-    Interval best = sources.get(0);
+  static Overlap agreement(List<ClockInterval> sources) {
+    ClockInterval best = sources.get(0);
     int most = 0;
-    for (Interval candidate : sources) {
+    for (ClockInterval candidate : sources) {
       // The best overlap always starts at the lower bound of some interval.
       int count = 0;
       long high = Long.MAX_VALUE;
-      for (Interval other : sources) {
+      for (ClockInterval other : sources) {
         if (other.has(candidate.low)) {
           count++;
           high = Math.min(high, other.high);
@@ -44,7 +44,7 @@ record Interval(long low, long high) {
       }
       if (count > most || (count == most && candidate.low < best.low)) {
         most = count;
-        best = new Interval(candidate.low, high);
+        best = new ClockInterval(candidate.low, high);
       }
     }
     return new Overlap(best, most);

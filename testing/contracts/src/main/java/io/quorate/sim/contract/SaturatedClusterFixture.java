@@ -24,7 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /** Three simulated replicas whose links are saturated with large commands. */
-final class SaturatedGroup {
+final class SaturatedClusterFixture {
   private static final int COMMAND_BYTES = 900 << 10;
   private static final int COMMANDS = 150;
   private static final int COMMANDS_IN_FLIGHT = 24;
@@ -53,7 +53,7 @@ final class SaturatedGroup {
   private final SimNode leader;
   private final SimNode slow;
 
-  SaturatedGroup(SimBackend backend) {
+  SaturatedClusterFixture(SimBackend backend) {
     cluster =
         new SimCluster(
             world, ClusterOptions.calm(3), backend.ordinarily(), node -> new DiscardingMachine());

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Locale;
 
 /** Formats values for human-readable output. */
-public final class Formats {
-  private Formats() {}
+public final class FormatUtils {
+  private FormatUtils() {}
 
   /** Formats a role in lowercase. */
   public static String role(Role role) {

@@ -18,7 +18,8 @@ import io.quorate.node.plugin.StorageEngine;
 import java.util.stream.Stream;
 
 /** The replica components that the configuration selects. Creating them opens no files or ports. */
-record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
+record ReplicaPlugins(
+    Backend backend, StorageEngine storage, ObjectStorage objects, Network network) {
 
   /**
    * Creates the components in a separate injector, so that the bindings of plugins never conflict
@@ -26,7 +27,7 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
    *
    * @throws ConfigurationException if a plugin lacks a required binding
    */
-  static Plugins of(QuorateConfig config) {
+  static ReplicaPlugins of(QuorateConfig config) {
     Injector injector;
     try {
       injector =
@@ -44,7 +45,7 @@ record Plugins(Backend backend, StorageEngine storage, ObjectStorage objects, Ne
           e.getErrorMessages().stream().map(Message::getMessage).toList());
     }
     Backend backend = injector.getInstance(Backend.class);
-    return new Plugins(
+    return new ReplicaPlugins(
         backend,
         injector.getInstance(StorageEngine.class),
         injector.getExistingBinding(Key.get(ObjectStorage.class)) == null

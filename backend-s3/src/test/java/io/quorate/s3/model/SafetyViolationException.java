@@ -3,7 +3,7 @@
 package io.quorate.s3.model;
 
 /** Thrown when the model violates a safety invariant. */
-final class SafetyViolation extends RuntimeException {
+final class SafetyViolationException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   /** The safety invariants of the protocol. */
@@ -24,7 +24,7 @@ final class SafetyViolation extends RuntimeException {
 
   private final Invariant invariant;
 
-  SafetyViolation(Invariant invariant, String what) {
+  SafetyViolationException(Invariant invariant, String what) {
     super(invariant + ": " + what, null, false, false);
     this.invariant = invariant;
   }

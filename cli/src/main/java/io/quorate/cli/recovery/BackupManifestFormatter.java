@@ -3,14 +3,14 @@
 package io.quorate.cli.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.quorate.cli.support.Formats;
+import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.Json;
 import io.quorate.node.backup.BackupManifest;
 import java.util.HexFormat;
 
 /** Formats a backup's manifest as text or JSON. */
-final class BackupFormats {
-  private BackupFormats() {}
+final class BackupManifestFormatter {
+  private BackupManifestFormatter() {}
 
   static String describe(BackupManifest manifest) {
     return "group "
@@ -22,9 +22,9 @@ final class BackupFormats {
         + ", taken "
         + manifest.taken()
         + ", "
-        + Formats.bytes(manifest.sizeBytes())
+        + FormatUtils.bytes(manifest.sizeBytes())
         + ", state machine "
-        + Formats.printable(manifest.stateMachine())
+        + FormatUtils.printable(manifest.stateMachine())
         + " "
         + manifest.version();
   }

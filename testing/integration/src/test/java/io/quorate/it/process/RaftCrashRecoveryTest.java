@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Kills Raft replica processes under load. The group must stay available, and must neither lose nor
  * duplicate acknowledged writes.
  */
-class KilledRaftReplicasTest extends AbstractCrashTest {
+class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   @Override
   ReplicaGroup startGroup() throws IOException {
