@@ -212,7 +212,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
         : raised.withWorkload(raised.workload().withClients(setup.clients()));
   }
 
-  /** The simulation of one seed and the workload of its latest run. */
+  /**
+   * Runs one seed and keeps the workload of the most recent run, so that a failure can be
+   * diagnosed.
+   */
   private static final class SeedRun<M extends StateMachine, C, Q> {
     private final Simulation simulation;
     private @Nullable StateMachineWorkload<M, C, Q> last;

@@ -69,8 +69,8 @@ public final class Minimiser {
   }
 
   /**
-   * Truncates the run at the failure. If it failed after the fault phase, halves that phase
-   * repeatedly instead.
+   * Shortens the plan so that it ends just after the failure. If the failure occurred after fault
+   * injection had ended, halves the duration repeatedly for as long as the run still fails.
    */
   private SimPlan shorter(SimResult failed, String kind) {
     SimPlan best = failed.plan();

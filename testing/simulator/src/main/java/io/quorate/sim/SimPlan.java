@@ -44,7 +44,10 @@ public record SimPlan(
     this(seed, base, timeNanos, proofNanos, cluster, workload, faults, 0);
   }
 
-  /** Creates a plan with custom options, which a script cannot express. */
+  /**
+   * Creates a plan with custom cluster and workload options. These options cannot be saved in a
+   * scenario file.
+   */
   public SimPlan(
       long seed,
       long timeNanos,
@@ -82,7 +85,10 @@ public record SimPlan(
     return withCluster(cluster.withPeerLink(cluster.peerLink().withoutFaults()));
   }
 
-  /** Returns true if {@link #withCalmNetwork} would change nothing. */
+  /**
+   * Returns true if the links between replicas have no background faults, such as random message
+   * loss.
+   */
   boolean hasCalmNetwork() {
     return cluster.peerLink().equals(cluster.peerLink().withoutFaults());
   }

@@ -26,16 +26,16 @@ final class SimRun {
   private static final long EVENTS_MAX = 3_000_000;
 
   /**
-   * A sustained event rate above this limit indicates a livelock. Even the busiest groups stay far
-   * below it.
+   * The maximum average number of events per simulated second. A run that exceeds it is assumed to
+   * be in a livelock.
    */
   private static final long EVENTS_PER_SECOND_MAX = 50_000;
 
   private static final long RESPONSE_TIMEOUT_NANOS = 20_000_000_000L;
 
   /**
-   * The time allowed for a session to expire. It is long because a leader delays expiry after a
-   * long pause.
+   * How long to wait for an abandoned session to expire. The timeout is generous because a leader
+   * postpones session expiry after it has been paused.
    */
   private static final long SESSION_EXPIRY_TIMEOUT_NANOS = 90_000_000_000L;
 
@@ -156,9 +156,7 @@ final class SimRun {
         && !MembershipChangeRules.steps(members).getLast().equals(members);
   }
 
-  /**
-   * Checks that every timer that was due when the dead client's session expired eventually fires.
-   */
+  /** Checks that every timer that is due at the current consensus time eventually fires. */
   private void checkTimersFire() {
     long timeNanos = cluster.oracle().lastTimeNanos();
     world.runUntil(() -> workload.overdue(timeNanos) == null, world.now() + RESPONSE_TIMEOUT_NANOS);

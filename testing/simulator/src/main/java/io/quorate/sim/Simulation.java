@@ -39,7 +39,7 @@ public final class Simulation {
   private final RunOptions runOptions;
 
   /**
-   * Less common options.
+   * The optional settings of a simulation.
    *
    * @param capture whether to keep the full trace
    * @param audit whether to apply every command twice
@@ -69,12 +69,18 @@ public final class Simulation {
     this.runOptions = runOptions;
   }
 
-  /** Creates a simulation of a built-in backend with seed 1 and 20 seconds of swarm faults. */
+  /**
+   * Creates a simulation of a built-in backend. By default, it uses seed 1 and injects a random mix
+   * of faults for 20 seconds.
+   */
   public static Simulation of(Backends backend) {
     return of(backend.simulated());
   }
 
-  /** Creates a simulation with seed 1 and 20 seconds of swarm faults. */
+  /**
+   * Creates a simulation of the given backend. By default, it uses seed 1 and injects a random mix
+   * of faults for 20 seconds.
+   */
   public static Simulation of(SimBackend backend) {
     RunOptions none = new RunOptions(false, false, null, 0, null);
     return new Simulation(
@@ -146,7 +152,10 @@ public final class Simulation {
             runOptions.workloadFactory));
   }
 
-  /** Returns a copy with a fixed group size. No shell command reproduces such a run. */
+  /**
+   * Returns a copy with a fixed number of replicas instead of a random number. There is no
+   * equivalent command-line option.
+   */
   public Simulation nodes(int number) {
     String command = "a test with " + number + " replicas and seed " + seed;
     return with(

@@ -142,8 +142,8 @@ final class SwarmPlanGenerator {
   }
 
   /**
-   * Returns a random commit quorum size, or 0 for a majority. A group whose members change keeps
-   * majorities, because a fixed number does not fit every size.
+   * Returns a random commit quorum size, or 0 for a majority. Plans with membership changes always
+   * use a majority, because a fixed quorum size may become invalid when the group grows or shrinks.
    */
   static int quorum(SimPlan plan) {
     SimRandom random = new SimRandom(plan.seed()).child("swarm").child("quorum");

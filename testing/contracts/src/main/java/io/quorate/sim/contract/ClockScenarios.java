@@ -55,7 +55,8 @@ public final class ClockScenarios {
   }
 
   /**
-   * Checks that a paused follower measures a lease from when it resumes, not from before the pause.
+   * Checks that a follower that was paused starts its lease timer when it resumes, instead of using
+   * a clock reading from before the pause.
    */
   public static void pausedFollower(Supplier<SimBackend> backend) {
     for (int seed = 1; seed <= SEEDS; seed++) {

@@ -242,8 +242,8 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Tests the cases in which the recovered log is longer than, as long as, and shorter than the log
-   * that was lost.
+   * Checks that the store detects a lost truncation, whether the log that reappears is longer than,
+   * as long as or shorter than the log that was lost.
    */
   @Test
   public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
@@ -265,7 +265,8 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Tests the case in which the lost writes included a log compaction, but the snapshot survived.
+   * Checks that the store detects a lost truncation when a later log compaction was also lost but
+   * its snapshot survived.
    */
   @Test
   public void lostTruncationMakesHeadUncertainWithNewerSnapshot() throws IOException {

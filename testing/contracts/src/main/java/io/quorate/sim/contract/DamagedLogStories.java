@@ -114,7 +114,10 @@ public final class DamagedLogStories {
         d.sessionsMax());
   }
 
-  /** Returns a stopped replica whose log holds entries that it had truncated. */
+  /**
+   * Makes a former leader truncate its uncommitted entries, then crashes it and undoes the
+   * truncation on its disk. Returns that replica.
+   */
   private static SimNode loseTruncation(Scenario s, int uncommitted, int committed) {
     s.puts(1, 3, 10);
     s.untilEqual();
@@ -160,7 +163,8 @@ public final class DamagedLogStories {
     s.puts(2, 1, 10);
     s.check();
 
-    // Now the commit marker is trusted again, and must describe the repaired log.
+    // Restart once more. The replica trusts its persisted commit marker again after recovery, so
+    // the marker must match the repaired log.
     s.crash(node);
     s.check();
     assertThat(roleOf(node)).isEqualTo(Role.FOLLOWER);

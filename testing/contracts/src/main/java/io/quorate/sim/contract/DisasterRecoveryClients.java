@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs clients across all disaster recoveries and checks their results. Each writer submits unique
- * words through a session, and one additional client watches the events.
+ * values through a session, and one additional client watches the events.
  */
 final class DisasterRecoveryClients {
   static final List<String> WRITERS = List.of("c1", "c2", "c3");
@@ -40,10 +40,13 @@ final class DisasterRecoveryClients {
   private final List<Writer> writers = new ArrayList<>();
   private final ReplicatedLog reader;
 
-  /** The command acknowledged at each index, by any group. */
+  /**
+   * The operation that was acknowledged at each index, across all recoveries. Used to detect reused
+   * indexes.
+   */
   private final Map<Long, String> acknowledged = new HashMap<>();
 
-  /** Acknowledged words that the current group must have, by index. */
+  /** The acknowledged writes that the current group must contain, by index. */
   private NavigableMap<Long, String> expected = new TreeMap<>();
 
   private final TreeSet<Long> recoveryFloors = new TreeSet<>();
@@ -65,7 +68,7 @@ final class DisasterRecoveryClients {
     world.after(0, this::poll);
   }
 
-  /** Returns the acknowledged words that a snapshot at the given index must contain. */
+  /** Returns the acknowledged writes that a snapshot at the given index must contain. */
   NavigableMap<Long, String> wordsUpTo(long index) {
     return new TreeMap<>(expected.headMap(index, true));
   }
@@ -73,7 +76,7 @@ final class DisasterRecoveryClients {
   /**
    * Records that a new group has replaced a lost one.
    *
-   * @param kept the words that the recovery must have preserved
+   * @param kept the acknowledged writes that the recovery must have preserved
    * @param floor the index above which the new group continues
    */
   void recovered(SimCluster lost, NavigableMap<Long, String> kept, long floor) {
@@ -97,7 +100,7 @@ final class DisasterRecoveryClients {
         && (recoveryFloors.isEmpty() || watchPosition > recoveryFloors.last());
   }
 
-  /** Reads the state, and fails the run unless it has each acknowledged word exactly once. */
+  /** Reads the state, and fails the run unless it contains each acknowledged write exactly once. */
   CompletableFuture<?> checkState() {
     List<String> words = List.copyOf(expected.values());
     return reader
@@ -135,8 +138,9 @@ final class DisasterRecoveryClients {
   }
 
   /**
-   * Checks a fencing token. A call that began before the last recovery may get its original index
-   * again, but no index may ever be acknowledged for two different operations.
+   * Checks that an index is safe to use as a fencing token. It must not have been returned for
+   * another operation. Unless the call started before the last recovery, it must also exceed every
+   * index of the lost groups.
    */
   private void checkIndex(long index, String what, boolean begunInThisGroup) {
     String other = acknowledged.putIfAbsent(index, what);

@@ -186,9 +186,9 @@ public final class DisasterRecoverySimulation {
   }
 
   /**
-   * Returns the time on the operator's clock, which is sometimes far behind. In that case, recovery
-   * only guarantees fencing tokens above those of the group that wrote the data, so earlier backups
-   * are discarded.
+   * Returns the time on the operator's clock, which is sometimes far behind. With a wrong clock,
+   * new indexes are only guaranteed to exceed those of the group being recovered. The simulation
+   * therefore discards the existing backups in that case.
    */
   private long operatorSecond(long second, boolean ofLastGroup) {
     if (!ofLastGroup || !random.chance(0.2)) {

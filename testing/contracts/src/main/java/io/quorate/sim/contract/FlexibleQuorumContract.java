@@ -11,7 +11,10 @@ import io.quorate.sim.trace.TraceKind;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** The swarm tests for a backend whose commit quorum need not be a majority. */
+/**
+ * Additional randomized simulation tests for backends that support commit quorums other than a
+ * majority.
+ */
 public interface FlexibleQuorumContract extends SwarmContract {
   @Test
   default void seedsChooseQuorumsBelowAndAboveMajority() {

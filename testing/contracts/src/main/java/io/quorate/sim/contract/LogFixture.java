@@ -195,7 +195,7 @@ public final class LogFixture {
     return entries.isEmpty() ? base.hash() : entries.getLast().hash();
   }
 
-  /** Returns a write with the next token, without applying it to this log. */
+  /** Creates a write request with a new token. The write is not applied to this log. */
   public DurableWrite write(
       byte @Nullable [] hardState,
       long truncateFrom,

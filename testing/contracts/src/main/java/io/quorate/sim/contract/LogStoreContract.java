@@ -224,7 +224,10 @@ public abstract class LogStoreContract extends DamagedLogContract {
     assertRecovers(disk, null, log);
   }
 
-  /** An installed snapshot replaces a log that ends before it, or that differs from it. */
+  /**
+   * Checks that installing a snapshot replaces a log that ends before the snapshot or conflicts
+   * with it.
+   */
   @Test
   public void logIsResetToSnapshot() throws IOException {
     LogFixture elsewhere = LogFixture.empty();

@@ -24,7 +24,10 @@ public interface LogStoreHarness extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Returns the number of randomized test runs. Adapters with slow writes can lower it. */
+  /**
+   * Returns the number of randomized test runs. Override this to reduce the number for a store with
+   * slow writes.
+   */
   default int walks() {
     return 3;
   }
@@ -84,7 +87,7 @@ public interface LogStoreHarness extends AutoCloseable {
     throw new UnsupportedOperationException("the adapter cannot roll a log back");
   }
 
-  /** Removes the files. */
+  /** Deletes the files that the store created. */
   @Override
   default void close() throws IOException {}
 }

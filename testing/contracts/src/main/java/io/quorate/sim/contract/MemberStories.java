@@ -18,7 +18,10 @@ public interface MemberStories {
   /** The timeout for expected events. */
   Duration SOON = Duration.ofSeconds(10);
 
-  /** A delay shorter than the time after which a leader without a quorum steps down. */
+  /**
+   * How long to wait when checking that an entry does not commit. It is short enough that a leader
+   * without a quorum has not stepped down yet.
+   */
   Duration AT_ONCE = Duration.ofMillis(140);
 
   /** Returns a group of three replicas that has just elected a leader. */
@@ -48,9 +51,9 @@ public interface MemberStories {
   }
 
   /**
-   * Checks that a replacement does not commit if only the leader and the new member have it. The
-   * other two replicas are a majority of the old voters and can elect a leader that lacks the
-   * change.
+   * Checks that a member replacement does not commit if only the leader and the new member have
+   * stored the new configuration. The other two replicas are a majority of the old voters and can
+   * elect a leader that lacks the change.
    */
   @Test
   default void nothingIsDecidedWithoutTheOldVoters() {
@@ -75,8 +78,8 @@ public interface MemberStories {
   }
 
   /**
-   * Checks that a replacement does not commit if a majority of the old voters has it, but only a
-   * minority of the new voters.
+   * Checks that a member replacement does not commit if the new configuration is stored by a
+   * majority of the old voters but only a minority of the new voters.
    */
   @Test
   default void nothingIsDecidedWithoutTheNewVoters() {
@@ -186,8 +189,8 @@ public interface MemberStories {
   }
 
   /**
-   * Checks the replacement of the only voter. No other replica could lead the change, so the new
-   * member first becomes a voter and then takes over.
+   * Checks that the only voter of a group can be replaced. The new member must become a voter and
+   * take over leadership before the old one is removed.
    */
   @Test
   default void theOnlyVoterIsReplaced() {

@@ -140,7 +140,10 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
     assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
   }
 
-  /** Checks that a delayed create succeeds after a delete, which the protocol must tolerate. */
+  /**
+   * Checks that a key can be created again after it is deleted. The protocol must therefore
+   * tolerate a delayed create request that recreates a deleted object.
+   */
   @Test
   public void deletedObjectCanBeRecreated() {
     String key = bucket.prefix() + "slot";

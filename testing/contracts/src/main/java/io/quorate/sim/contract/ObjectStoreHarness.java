@@ -39,7 +39,7 @@ public interface ObjectStoreHarness extends AutoCloseable {
     return Await.poll(Duration.ofSeconds(30), 200_000, condition);
   }
 
-  /** Removes the objects. */
+  /** Deletes the objects that the test created. */
   @Override
   default void close() throws IOException {}
 }

@@ -41,7 +41,8 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
   @Test // Rule: Slow down for a voter that lags
   default void slowerFollowerStaysOnTheLog() {
     SaturatedClusterFixture.Result result = new SaturatedClusterFixture(withDefaults()).run(0.65);
-    // Raft retains the least log by default: 64 MiB.
+    // The lag must stay well below the amount of log that the leader retains. Raft has the smallest
+    // default, 64 MiB.
     assertThat(result.lagBytesMax()).as("lag of the slower follower").isLessThan(34L << 20);
     assertThat(result.throughput()).isGreaterThan(0.4);
   }

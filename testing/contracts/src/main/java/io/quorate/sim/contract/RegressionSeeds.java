@@ -8,7 +8,7 @@ import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import java.util.Set;
 
-/** Replays regression seeds that predate some of the fault families. */
+/** Replays seeds that once exposed a bug, without the fault families that were added later. */
 public final class RegressionSeeds {
   private static final Set<String> LATER_FAMILIES = Set.of("election", "drift", "other-group");
 

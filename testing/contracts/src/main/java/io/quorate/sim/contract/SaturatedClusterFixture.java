@@ -93,8 +93,9 @@ final class SaturatedClusterFixture {
   }
 
   /**
-   * Delays a message until the earlier ones have been transmitted, unless it is allowed to overtake
-   * them.
+   * Simulates limited bandwidth by delaying each message until the earlier ones have been
+   * transmitted. Messages that bypass the send queue, such as heartbeats, are delivered
+   * immediately.
    */
   private boolean delay(NodeId from, NodeId to, SimNetwork.Frame frame, double speed) {
     for (int i = 0; i < frame.messages().size(); i++) {

@@ -232,8 +232,8 @@ public abstract class SnapshotStoreContract {
   }
 
   /**
-   * A store may keep or drop partial snapshots on restart, but must return the offset to resume
-   * from.
+   * Checks that a snapshot transfer completes after a restart. The store may keep or drop the
+   * partial snapshot, but must return the offset to resume from.
    */
   @Test
   public void transferResumesAfterRestart() throws IOException {

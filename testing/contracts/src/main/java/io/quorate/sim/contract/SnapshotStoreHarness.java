@@ -33,7 +33,7 @@ public interface SnapshotStoreHarness extends AutoCloseable {
     return false;
   }
 
-  /** Removes the files. */
+  /** Deletes the files that the store created. */
   @Override
   default void close() throws IOException {}
 }

@@ -44,7 +44,10 @@ final class SumClusterFixture {
     this(backend, Variant.VERSION_1, ApplyOptions.DEFAULT);
   }
 
-  /** Starts all replicas with the same code, and commits the command 1. */
+  /**
+   * Starts all replicas with the same state machine variant, and commits a command that adds 1 to
+   * the sum.
+   */
   SumClusterFixture(SimBackend backend, Variant code, ApplyOptions options) {
     cluster =
         new SimCluster(

@@ -12,7 +12,8 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /**
- * A state machine that sums one-byte commands. Once version 2 is active, it multiplies each by ten.
+ * A test state machine that keeps the sum of its one-byte commands. Once version 2 is active, each
+ * value is multiplied by ten before it is added.
  */
 final class SumMachine implements StateMachine {
   /** The command on which a faulty {@link Variant} misbehaves. */
@@ -31,15 +32,18 @@ final class SumMachine implements StateMachine {
      * on the apply loop.
      */
     NOT_THREAD_SAFE,
-    /** Throws an exception. */
+    /** Throws a runtime exception when it applies the trigger command. */
     THROWS,
-    /** Throws an error. */
+    /** Throws a {@code StackOverflowError} when it applies the trigger command. */
     CRASHES,
-    /** Counts the command twice, without declaring a new version. */
+    /**
+     * Adds the value of the trigger command twice, simulating a change in application logic without
+     * a new version.
+     */
     CHANGED_RULE,
     /** Changes state that affects the digest but not the results. */
     HIDDEN_STATE,
-    /** Cannot decode the command. */
+    /** Fails to decode the trigger command. */
     CANNOT_DECODE
   }
 

@@ -11,8 +11,8 @@ public final class ClientMutants {
   private ClientMutants() {}
 
   /**
-   * A session reports a rejected retry as not applied, although an earlier attempt may have been
-   * applied.
+   * Returns a mutant in which a session reports a rejected retry as not applied, although an
+   * earlier attempt may have been applied.
    */
   public static SourceMutant sessionIgnoresOpenAttempt() {
     return SourceMutant.named("fail a session command after one rejection")
@@ -24,8 +24,8 @@ public final class ClientMutants {
   }
 
   /**
-   * An idempotent command is reported as not applied, although an earlier attempt may have been
-   * applied.
+   * Returns a mutant in which an idempotent command is reported as not applied, although an earlier
+   * attempt may have been applied.
    */
   public static SourceMutant oneShotIgnoresOpenAttempt() {
     return SourceMutant.named("fail an idempotent command after one rejection")
@@ -33,14 +33,18 @@ public final class ClientMutants {
   }
 
   /**
-   * A command is reported as not applied, although another client can resubmit it with its ticket.
+   * Returns a mutant in which a command is reported as not applied, although another client can
+   * resubmit it with its ticket.
    */
   public static SourceMutant ticketIgnored() {
     return SourceMutant.named("report a command with a ticket as not applied")
         .replace(SESSION, "call.ticketed = true;", "");
   }
 
-  /** A command is reported as applied, although resubmitting a later ticket skipped it. */
+  /**
+   * Returns a mutant that reports a command as applied, although it was skipped when a later
+   * command of the session was resubmitted with its ticket.
+   */
   public static SourceMutant skippedIsApplied() {
     return SourceMutant.named("report a skipped command as applied")
         .replace(
@@ -54,7 +58,10 @@ public final class ClientMutants {
             """);
   }
 
-  /** The client retries a {@code submitAs} command when the response is late. */
+  /**
+   * Returns a mutant in which the client retries a {@code submitAs} command when the response is
+   * late.
+   */
   public static SourceMutant epochCommandRetried() {
     return SourceMutant.named("retry submitAs")
         .replace(
@@ -63,7 +70,10 @@ public final class ClientMutants {
             "RetryingCall.Kind.COMMAND");
   }
 
-  /** A replica that loaded a snapshot does not report that it lacks the events before it. */
+  /**
+   * Returns a mutant in which a replica that has loaded a snapshot does not notify watchers that
+   * earlier events are unavailable.
+   */
   public static SourceMutant eventsSilentlyLost() {
     return SourceMutant.named("hide the events that a snapshot replaced")
         .replace(

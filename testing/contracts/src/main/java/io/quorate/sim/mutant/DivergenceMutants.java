@@ -12,7 +12,9 @@ public final class DivergenceMutants {
 
   private DivergenceMutants() {}
 
-  /** Returns the mutants, each with the scenario of the given test that finds it. */
+  /**
+   * Returns the mutants, each paired with the method of the given test class that must detect it.
+   */
   public static List<MutantCase> foundBy(Class<?> test) {
     return List.of(
         MutantCase.story(

@@ -18,7 +18,7 @@ public final class MemberMutants {
 
   private MemberMutants() {}
 
-  /** Learners count toward the quorum. */
+  /** Returns a mutant in which learners count toward the quorum. */
   public static SourceMutant learnersVote() {
     return SourceMutant.named("count a learner's vote")
         .replace(
@@ -27,7 +27,7 @@ public final class MemberMutants {
             "LEARNER(true, true, \"learner\")");
   }
 
-  /** A removed replica is not notified of its removal. */
+  /** Returns a mutant in which a removed replica is not notified of its removal. */
   public static SourceMutant removedReplicaKeepsRunning() {
     return SourceMutant.named("keep a removed replica running")
         .replace(
@@ -36,7 +36,10 @@ public final class MemberMutants {
             "return NonMemberOutcome.AHEAD;");
   }
 
-  /** A replica accepts a peer with matching names but a different group id. */
+  /**
+   * Returns a mutant in which a replica accepts a peer with matching names but a different group
+   * id.
+   */
   public static SourceMutant groupIdIgnored() {
     return SourceMutant.named("ignore the group id of a peer")
         .replace(
@@ -45,7 +48,10 @@ public final class MemberMutants {
             "false &&");
   }
 
-  /** A leader starts a membership change before the previous one is committed. */
+  /**
+   * Returns a mutant in which a leader starts a membership change before the previous one is
+   * committed.
+   */
   public static SourceMutant twoChangesAtOnce() {
     return SourceMutant.named(
             "start a change before the last one commits (rule: Finish one change before the next)")
@@ -56,7 +62,8 @@ public final class MemberMutants {
   }
 
   /**
-   * A replica keeps its old configuration when a snapshot replaces a damaged configuration entry.
+   * Returns a mutant in which a replica keeps its old configuration when a snapshot replaces a
+   * damaged configuration entry.
    */
   public static SourceMutant snapshotMembersIgnored() {
     String log = "io.quorate.core.entries.EntryLog";
@@ -66,7 +73,10 @@ public final class MemberMutants {
         .replace(log, "!membersUnreadThrough(cut.slot())", "true");
   }
 
-  /** All voters are removed in a single step, so none of them can lead the change. */
+  /**
+   * Returns a mutant that removes all voters in a single step, which leaves no leader to complete
+   * the membership change.
+   */
   public static SourceMutant allVotersRemovedAtOnce() {
     return SourceMutant.named("remove all voters in one step")
         .replace(
@@ -76,8 +86,8 @@ public final class MemberMutants {
   }
 
   /**
-   * The leader compacts entries that a new member needs, so the new member keeps receiving
-   * snapshots and is never promoted.
+   * Returns a mutant in which the leader compacts entries that a new member needs, so the new
+   * member keeps receiving snapshots and is never promoted.
    */
   public static SourceMutant compactPastSentSnapshot() {
     return SourceMutant.named(
@@ -86,7 +96,10 @@ public final class MemberMutants {
         .replace("io.quorate.core.quorum.CatchUpRetention", "sent = slot;", "sent = NONE;");
   }
 
-  /** The leader does not slow down for lagging voters, so they can fall arbitrarily far behind. */
+  /**
+   * Returns a mutant in which the leader does not slow down for lagging voters, so they can fall
+   * arbitrarily far behind.
+   */
   public static SourceMutant laggingVoterIgnored() {
     return SourceMutant.named("ignore a voter's lag (rule: Slow down for a voter that lags)")
         .replace("io.quorate.core.quorum.FollowerPacer", "return waiting;", "return false;");

@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
  */
 public record MutantCase(SourceMutant mutant, Scene scene, String found) {
 
-  /** A way to detect a mutant. */
+  /**
+   * The test that must detect a mutant: either a range of simulation seeds or a JUnit test method.
+   */
   public sealed interface Scene {}
 
   /**
@@ -32,7 +34,7 @@ public record MutantCase(SourceMutant mutant, Scene scene, String found) {
       implements Scene {}
 
   /**
-   * A JUnit test that also runs on the unmodified code.
+   * A JUnit test method that must fail on the mutant and pass on the unmodified code.
    *
    * @param method the name of a test method without parameters
    */

@@ -12,7 +12,10 @@ public final class OutboxMutants {
 
   private OutboxMutants() {}
 
-  /** A new leader runs effects before it has applied all entries of the previous leader. */
+  /**
+   * Returns a mutant in which a new leader runs effects before it has applied all entries of the
+   * previous leader.
+   */
   public static SourceMutant beforeBarrier() {
     return SourceMutant.named("run effects before the barrier")
         .replace(
@@ -21,7 +24,7 @@ public final class OutboxMutants {
             "read(ReadConsistency.local(0), NOTHING, question, sink, tag);");
   }
 
-  /** Any replica that knows the leader runs effects. */
+  /** Returns a mutant in which followers also run effects. */
   public static SourceMutant onFollower() {
     return SourceMutant.named("run effects on a follower")
         .replace(
@@ -34,7 +37,7 @@ public final class OutboxMutants {
             "return current.epoch() == leaderEpoch;");
   }
 
-  /** An effect is logged as completed before it runs. */
+  /** Returns a mutant in which an effect is logged as completed before it runs. */
   public static SourceMutant acknowledgedFirst() {
     return SourceMutant.named("acknowledge an effect before running it")
         .replace(
@@ -47,26 +50,29 @@ public final class OutboxMutants {
             """);
   }
 
-  /** Each retry has a different idempotency key, so the receiver cannot deduplicate it. */
+  /**
+   * Returns a mutant in which each retry of an effect has a different idempotency key, so the
+   * receiver cannot deduplicate it.
+   */
   public static SourceMutant keyOfAttempt() {
     return SourceMutant.named("give a retry a new key")
         .replace(RUNNER, "effect.idempotencyKey(group)", "effect.idempotencyKey(group) + number");
   }
 
-  /** Timers use the leader's wall clock instead of consensus time. */
+  /** Returns a mutant in which timers use the leader's wall clock instead of consensus time. */
   public static SourceMutant timersByWallClock() {
     return SourceMutant.named("fire timers by the wall clock")
         .replace(TIMER_PROPOSER, "time.at(now, floorNanos).wallNanos();", "now.wallNanos();")
         .replace(OUTBOX, "if (timer.dueNanos() > timeNanos) {", "if (false) {");
   }
 
-  /** Snapshots omit pending timers. */
+  /** Returns a mutant in which snapshots omit pending timers. */
   public static SourceMutant timersNotSaved() {
     return SourceMutant.named("lose timers in a snapshot")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(new Timer[0], effects.toArray())");
   }
 
-  /** Snapshots omit pending effects. */
+  /** Returns a mutant in which snapshots omit pending effects. */
   public static SourceMutant effectsNotSaved() {
     return SourceMutant.named("lose effects in a snapshot")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(timers.toArray(), new WaitingEffect[0])");

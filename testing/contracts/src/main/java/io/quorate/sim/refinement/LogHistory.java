@@ -10,7 +10,10 @@ import io.quorate.core.log.LogBase;
 import java.util.HashMap;
 import java.util.Map;
 
-/** All logs that any replica of a group ever had. */
+/**
+ * Records every state that the log of any replica has been in, indexed by the hash of its last
+ * entry.
+ */
 public final class LogHistory {
   private final Map<ChainHash, ImmutableLog> logs = new HashMap<>();
 

@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 record KeyHistory(List<Operation> operations, int[] events) {
 
-  /** A search over a part of the history. */
+  /**
+   * A linearization search that is ready to run, with the mapping from its operation numbers back
+   * to the history.
+   */
   record PreparedSearch<S>(
       LinearizationSearch search,
       TransitionTable<S> steps,
@@ -117,8 +120,9 @@ record KeyHistory(List<Operation> operations, int[] events) {
   }
 
   /**
-   * Ranks the operations by log index if all completed commands have one, otherwise by their {@code
-   * ValueLifetimes} period. Indeterminate operations without a hint come last.
+   * Computes the order in which the search tries operations. Uses log indexes if all completed
+   * commands have one, and otherwise the estimates from {@code ValueLifetimes}. Indeterminate
+   * operations without an estimate come last.
    */
   private int[] ranks(
       Model<?> model,
@@ -164,7 +168,10 @@ record KeyHistory(List<Operation> operations, int[] events) {
     return ranks;
   }
 
-  /** Returns the operation numbers sorted by hint, then by completion. */
+  /**
+   * Returns the operation numbers sorted by estimated linearization point, with ties broken by
+   * completion order.
+   */
   private static int[] sortedBy(long[] hints, long[] ends) {
     Integer[] boxed = new Integer[hints.length];
     Arrays.setAll(boxed, i -> i);

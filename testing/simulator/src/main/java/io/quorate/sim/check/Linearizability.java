@@ -23,7 +23,10 @@ public final class Linearizability {
   private static final int SHRINK_OPERATIONS_MAX = 2000;
   private static final int SHRINK_RUNS_MAX = 400;
 
-  /** The search budget per key in the first round. */
+  /**
+   * The number of search steps allowed for each key in the first round. Later rounds raise the
+   * limit.
+   */
   private static final long FIRST_STEPS = 10_000;
 
   private Linearizability() {}
@@ -36,11 +39,11 @@ public final class Linearizability {
    * @param time the time limit for the whole history
    */
   public record Limits(long stepsPerKey, Duration time) {
-    /** Four million steps per key, ten minutes. */
+    /** The default limits: four million search steps per key, and ten minutes in total. */
     public static final Limits DEFAULT = new Limits(4_000_000, Duration.ofMinutes(10));
   }
 
-  /** Checks with {@link Limits#DEFAULT}. */
+  /** Checks that the history is linearizable, using {@link Limits#DEFAULT}. */
   public static Verdict check(History history, Model<?> model) {
     return check(history, model, Limits.DEFAULT);
   }
@@ -238,7 +241,10 @@ public final class Linearizability {
       }
     }
 
-    /** Removes reads only. Removing a write could create a violation, since reads depend on it. */
+    /**
+     * Removes the reads that are not needed to show the violation. Writes are kept, because
+     * removing one could make a valid read look like a violation.
+     */
     void removeReads() {
       if (key.operations().size() > SHRINK_OPERATIONS_MAX) {
         return;

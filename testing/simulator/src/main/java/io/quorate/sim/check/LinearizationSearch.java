@@ -218,8 +218,9 @@ final class LinearizationSearch {
   }
 
   /**
-   * Returns the unvisited candidate with the lowest priority value above {@code after}, or {@code
-   * NONE}. Candidates that unblock the most urgent operation come first.
+   * Returns the next operation to try, or {@code NONE} if there is none. This is the candidate with
+   * the lowest priority value above {@code after} that leads to an unvisited search state.
+   * Candidates that make a blocked operation valid are preferred.
    */
   private int candidate(int after) {
     int above = after;
@@ -247,8 +248,8 @@ final class LinearizationSearch {
   }
 
   /**
-   * Returns the lowest-ranked determinate candidate if the current state blocks it, otherwise
-   * {@code NONE}.
+   * Finds the completed operation that is expected to be linearized next. Returns it if its
+   * response is impossible in the current state, and {@code NONE} otherwise.
    */
   private int stuckOperation() {
     int urgent = NONE;
@@ -294,7 +295,8 @@ final class LinearizationSearch {
 
   private boolean addConfiguration(int operation) {
     int after = steps.next(state, symbol[operation]);
-    // After an indeterminate operation, the next choices also depend on the state before it.
+    // Pruning after an indeterminate operation depends on the preceding state, so include that
+    // state in the cache key.
     long context = endNode[operation] == NONE ? state + 1L : 0;
     long stateMix = mix(after * 0x1_0000_0001L + 0x5851F42D4C957F2DL * context + 1);
     return seen.add(

@@ -77,7 +77,7 @@ public final class Models {
    * @param text the value, or null if the key is absent
    */
   public record Value(@Nullable String text) {
-    /** No value. */
+    /** The state of a key that does not exist. */
     public static final Value ABSENT = new Value(null);
   }
 

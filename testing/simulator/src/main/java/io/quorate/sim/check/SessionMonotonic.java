@@ -25,9 +25,9 @@ public final class SessionMonotonic {
     ALWAYS,
 
     /**
-     * Clients may pass any minimum index. A local read must reflect only that index, and a bounded
-     * read has no minimum. The index returned by either kind of read is still a lower bound for
-     * later commands and linearizable reads.
+     * Clients may pass any minimum index. A local read must be at least as recent as that index,
+     * and a bounded read has no minimum. Later commands and linearizable reads must not return a
+     * lower index than either kind of read did.
      */
     AS_PASSED,
 

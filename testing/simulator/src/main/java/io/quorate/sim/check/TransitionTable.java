@@ -38,7 +38,10 @@ final class TransitionTable<S> {
     number(model.initial());
   }
 
-  /** Returns the symbol for a call and its answer, which is null if unknown. */
+  /**
+   * Returns the integer id (symbol) of a call and its response, assigning a new id if necessary.
+   * The response is null if it is unknown.
+   */
   int symbol(Call call, @Nullable Answer answer) {
     TransitionLabel symbol = new TransitionLabel(call, answer);
     Integer known = symbolNumbers.get(symbol);
@@ -51,7 +54,7 @@ final class TransitionTable<S> {
     return symbols.size() - 1;
   }
 
-  /** Returns true if the symbol never changes a state. */
+  /** Returns true if the operation identified by this symbol is read-only. */
   boolean isRead(int symbol) {
     return reads.get(symbol);
   }

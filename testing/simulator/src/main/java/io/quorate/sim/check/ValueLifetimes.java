@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ValueLifetimes {
   /**
-   * Two periods that must each precede the other.
+   * Evidence of a linearizability violation: two values, each of which must have been written
+   * before the other.
    *
    * @param reasons the explanation of both orderings
    * @param window the conflicting operations and the writers of both values
@@ -81,7 +82,7 @@ final class ValueLifetimes {
   private ValueLifetimes() {}
 
   /**
-   * Computes the periods of a key.
+   * Computes the interval during which the key held each of its values.
    *
    * @param answers each operation's response, by position; null if it is indeterminate
    * @return the periods, or null if the model cannot identify the values
@@ -116,12 +117,17 @@ final class ValueLifetimes {
     return unwritten;
   }
 
-  /** Returns two periods that must each precede the other, or null if there are none. */
+  /**
+   * Returns two values whose ordering constraints contradict each other, or null if there are none.
+   */
   @Nullable OrderingConflict conflict() {
     return conflict;
   }
 
-  /** Returns the lowest index reported in an operation's period, or {@code Long.MAX_VALUE}. */
+  /**
+   * Returns the lowest log index among the operations that read or wrote the same value as this
+   * operation, or {@code Long.MAX_VALUE} if none is known.
+   */
   long leastIndex(int place) {
     ValueInterval period = periodOf.get(place);
     return period == null ? Long.MAX_VALUE : period.leastIndex;
@@ -189,7 +195,11 @@ final class ValueLifetimes {
     }
   }
 
-  /** Checks that forward periods are disjoint and that none contains a backward period. */
+  /**
+   * Detects conflicts using the zone conditions of Gibbons and Korach: forward intervals must not
+   * overlap, and must not contain a backward interval. An interval is forward if one of its
+   * operations completes before another is invoked, and backward otherwise.
+   */
   private void order() {
     List<ValueInterval> forward = new ArrayList<>();
     for (ValueInterval period : periods) {
@@ -243,7 +253,10 @@ final class ValueLifetimes {
     return value.startsWith("=") ? value.substring(1) : value;
   }
 
-  /** Returns a point within the given period that lies outside all other forward periods. */
+  /**
+   * Estimates when the value was written, as a position in the event sequence. Avoids the intervals
+   * during which the key is known to have held another value.
+   */
   private long position(ValueInterval period) {
     long[] starts = forwardStarts;
     long end = period.endedAt();

@@ -3,15 +3,18 @@
 package io.quorate.sim.check;
 
 /**
- * The configurations that a search has visited, stored as 128-bit hashes. Each half is the XOR of
- * one random number per linearized operation, mixed with the state. Among a billion configurations,
- * the probability of a collision is below 1e-20.
+ * The set of states that a linearization search has visited, stored as 128-bit hashes. Each hash
+ * combines the model state with the XOR of one random number per linearized operation. With a
+ * billion states, the probability of a collision is below 1e-20.
  */
 final class VisitedStateSet {
   private long[] slots = new long[128];
   private int size;
 
-  /** Adds a configuration. Returns false if it was already present. */
+  /**
+   * Adds a search state, given as the two halves of its hash. Returns false if it was already
+   * present.
+   */
   boolean add(long first, long second) {
     // Two zeros mark an empty slot.
     long a = first == 0 && second == 0 ? 1 : first;

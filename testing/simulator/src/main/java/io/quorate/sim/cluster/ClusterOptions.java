@@ -96,7 +96,10 @@ public record ClusterOptions(
     return with(nodes, peerLink, limits, other);
   }
 
-  /** Returns a copy with the given command size limit and a sufficient in-flight limit. */
+  /**
+   * Returns a copy with the given command size limit. Raises the limit on in-flight bytes to at
+   * least twice that size.
+   */
   public ClusterOptions withRoom(int bytes) {
     RuntimeLimits drawn = limits;
     return withLimits(

@@ -77,7 +77,8 @@ public final class DeploymentTracker {
   }
 
   /**
-   * Checks the versions with which a replica applies a command.
+   * Checks that a replica applies a command using the state machine version that is active at the
+   * command's index.
    *
    * @param code the highest version that its code supports
    * @param state the version to which its state was migrated
@@ -104,7 +105,8 @@ public final class DeploymentTracker {
 
   /** Returns true if a replica has stopped because its code is older than the active version. */
   boolean isTooOld(int code, String reason) {
-    // The activation may be committed although no replica has applied it yet.
+    // A newer version may already be activated in the committed log, even though no replica has
+    // applied that entry yet.
     return code < active
         ? reason.contains("version")
         : code < newest && reason.contains("supports only version " + code + ".");

@@ -11,7 +11,10 @@ import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.trace.TraceKind;
 import io.quorate.sim.world.World;
 
-/** Checks that every halt of a replica, and every exclusion from the quorum, is justified. */
+/**
+ * Fails the run if a replica halts or is excluded from the quorum, unless an injected fault or a
+ * membership change explains it.
+ */
 final class HaltChecker implements ReplicaObserver {
   private final SimNode node;
   private final World world;

@@ -22,7 +22,7 @@ final class SimActorHost implements ActorHost {
 
   /** The scheduling behaviour of the machine that hosts the process. */
   interface HostMachine {
-    /** Returns the delay between a wake-up and the turn. */
+    /** Returns the scheduling delay between waking an actor and running it. */
     long delayNanos(String actor);
 
     /** Returns the virtual time before which the actor must not run. */
@@ -31,10 +31,10 @@ final class SimActorHost implements ActorHost {
     /** Returns true if the actor must wait for {@link SimActorHost#resume}. */
     boolean frozen(String actor);
 
-    /** Called when the power is cut during a turn. */
+    /** Called when a simulated power failure interrupts a running actor. */
     void onPowerCut(SimulatedCrash crash);
 
-    /** Called when a turn throws, after the actor's own failure handler. */
+    /** Called when an actor throws an exception, after the actor's own failure handler has run. */
     void onFailure(String actor, Throwable failure);
   }
 
@@ -64,8 +64,8 @@ final class SimActorHost implements ActorHost {
   }
 
   /**
-   * Pauses the process at an arbitrary instruction. Some actors have already read the clock for a
-   * turn, and finish that turn when the process resumes.
+   * Pauses the process. Some actors are paused in the middle of a loop iteration, after they have
+   * read the clock, and so continue with an outdated time when the process resumes.
    *
    * @param isInsideTurn decides for each actor whether it is paused mid-turn
    */
@@ -79,7 +79,7 @@ final class SimActorHost implements ActorHost {
   }
 
   /**
-   * Schedules the turns that the pause deferred or interrupted.
+   * Reschedules the actors that were interrupted by the pause or became runnable during it.
    *
    * @param behindNanos supplies the extra delay for an actor that was paused mid-turn
    */
@@ -102,10 +102,13 @@ final class SimActorHost implements ActorHost {
     private boolean parked;
     private int busyTurns;
 
-    /** The clock reading of the interrupted turn, while the process is paused mid-turn. */
+    /**
+     * The time that the actor read just before it was paused in the middle of an iteration, or null
+     * if no iteration is in progress.
+     */
     private @Nullable Now begun;
 
-    /** Whether the actor was woken mid-turn and needs another turn. */
+    /** Whether the actor was woken during its current iteration and must therefore run again. */
     private boolean woken;
 
     HostedActor(String name, Actor actor, FailureHandler onFailure) {
@@ -117,7 +120,7 @@ final class SimActorHost implements ActorHost {
     @Override
     public void wake() {
       if (begun != null) {
-        woken = true; // The interrupted turn has not resumed yet.
+        woken = true; // Run again after the paused iteration completes.
         return;
       }
       if (closed || (next != null && next.nanos() <= world.now() + 1)) {
@@ -187,7 +190,7 @@ final class SimActorHost implements ActorHost {
       } catch (SimulatedCrash crash) {
         machine.onPowerCut(crash);
         return;
-      } catch (Throwable failure) { // The top-level handler, as in production.
+      } catch (Throwable failure) { // Catch everything, as the production host does.
         closed = true;
         onFailure.onFailure(failure);
         machine.onFailure(name, failure);

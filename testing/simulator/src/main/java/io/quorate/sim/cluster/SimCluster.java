@@ -286,8 +286,8 @@ public final class SimCluster {
   }
 
   /**
-   * Returns the number of disk failures that the group tolerates. If the run includes membership
-   * changes, assumes that there are at most three voters.
+   * Returns the number of disk failures that the group tolerates. In runs with membership changes
+   * this is at most one, because the group may shrink to three voters.
    */
   private int toleratedFailures() {
     int ofFounders = (members.size() - 1) / 2;
@@ -313,8 +313,8 @@ public final class SimCluster {
   }
 
   /**
-   * Creates a client that, like a real client, does not know the machines that are waiting to join.
-   * There can be dozens of them, and a watch would wait on each in turn.
+   * Creates a client that contacts only replicas that have joined the group. Dozens of machines may
+   * be waiting to join, and trying each of them would stall a watch.
    */
   public LogClient clientOfMembers(String name, ClientOptions clientOptions) {
     return client(name, clientOptions, new SimConnections(this, name, this::admitted));
@@ -326,7 +326,8 @@ public final class SimCluster {
   }
 
   /**
-   * Creates a client that sends each call to the current group, even after the group is replaced.
+   * Creates a client that looks up the cluster on every call, so that it keeps working after a
+   * disaster recovery replaces the cluster.
    */
   public static LogClient clientOf(
       Supplier<SimCluster> current, String name, ClientOptions clientOptions) {

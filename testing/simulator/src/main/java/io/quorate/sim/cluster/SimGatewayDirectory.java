@@ -38,7 +38,8 @@ final class SimGatewayDirectory implements GatewayDirectory {
 
   @Override
   public Gateway gateway(NodeId node) {
-    // A client may still prefer a member that the current group has never had.
+    // After a recovery, the client may ask for a node that exists only in the old group. Fall back
+    // to the first node in that case.
     SimConnections open = connections();
     return open.gateway(connectedTo.machines().contains(node) ? node : open.nodes().getFirst());
   }

@@ -189,7 +189,8 @@ public final class SimNode implements SimActorHost.HostMachine {
     SimRandom own = random.child("incarnation/" + incarnation);
     SimActorHost ownHost = new SimActorHost(world, clock, this);
     host = ownHost;
-    // A replica with a rolled-back disk would violate the invariants. Its peers must ignore it.
+    // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
+    // violate them, and safety relies on its peers rejecting it.
     List<ProtocolInvariant> rules = rolledBack ? List.of() : cluster.protocolInvariants();
     CoreObserver watching = new CoreObserver(world, cluster.oracle(), id, rules);
     Membership ownMembers =
@@ -265,8 +266,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Retries handshakes until all peers are connected. Keeps retrying after that if members may
-   * disconnect.
+   * Retries handshakes until all peers are connected. In runs with membership changes, retries
+   * continue indefinitely because the set of peers can change.
    */
   private void connect(int started) {
     SimTransport own = transport;
@@ -344,8 +345,8 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Returns true if the replica lost its disk and cannot tell whether it was removed. It waits,
-   * because no peer contacts it.
+   * Returns true if the replica has lost its disk and no peer has confirmed yet that it is still a
+   * member. A removed replica stays in this state, because no peer contacts it.
    */
   public boolean hasForgotten() {
     Membership known = members;
@@ -410,7 +411,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     dead = false;
   }
 
-  /** Cuts the power between two events. Unsynced writes are lost. */
+  /** Simulates a power failure, which stops the replica and discards its unsynced writes. */
   public void crash() {
     end();
     disk.losePower();
@@ -431,7 +432,10 @@ public final class SimNode implements SimActorHost.HostMachine {
     clearVolatileState();
   }
 
-  /** Breaks all connections. Most peers, chosen at random, are notified. */
+  /**
+   * Simulates a reset of this node's connections. Each peer detects the reset with a probability of
+   * 80%.
+   */
   public void breakConnections(SimRandom chance) {
     for (SimNode other : cluster.nodes()) {
       if (other != this && chance.chance(0.8)) {
@@ -663,7 +667,7 @@ public final class SimNode implements SimActorHost.HostMachine {
       return false;
     }
     if (ioContinues && actor.endsWith("-log")) {
-      ioContinues = false; // The sync in progress.
+      ioContinues = false; // Let only the sync in progress complete.
       return false;
     }
     return true;
@@ -705,7 +709,10 @@ public final class SimNode implements SimActorHost.HostMachine {
     world.after(0, this::crash);
   }
 
-  /** Schedules a restart of a halted process. The machine keeps its power and its page cache. */
+  /**
+   * Schedules a restart of a halted replica. Only the process restarts, so unsynced writes in the
+   * page cache survive.
+   */
   void restartSoon() {
     int halted = incarnation;
     world.after(

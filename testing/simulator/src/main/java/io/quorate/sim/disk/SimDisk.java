@@ -19,8 +19,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The durable contents of one machine's disk, which survive crashes. A store adds a write only when
- * its sync has finished.
+ * The durable contents of one machine's disk, which survive crashes. A write is added only after it
+ * has been synced.
  */
 public final class SimDisk {
   /** The space that is reserved for the log on a full disk, in bytes. */
@@ -33,8 +33,8 @@ public final class SimDisk {
   }
 
   /**
-   * A stored entry: the original, the bytes on disk, and whether the separate header copy is
-   * intact.
+   * A log entry on the simulated disk. It holds the entry as written, the stored bytes (which may
+   * be corrupt), and whether the redundant copy of its header is intact.
    */
   private record StoredEntry(Entry entry, byte[] frame, boolean headerIntact) {
     static StoredEntry intact(Entry entry) {
@@ -58,7 +58,10 @@ public final class SimDisk {
     }
   }
 
-  /** The log just before a truncation. */
+  /**
+   * The contents of the log just before a truncation, saved so that a fault can undo the
+   * truncation.
+   */
   private record PreTruncationState(LogBase base, List<StoredEntry> log) {}
 
   private final List<StoredEntry> log = new ArrayList<>();
@@ -143,7 +146,10 @@ public final class SimDisk {
     };
   }
 
-  /** Returns the file with the hashes of the replica's results. */
+  /**
+   * Returns the file in which the replica stores the hashes of command results for divergence
+   * detection.
+   */
   public SmallFile results() {
     return new SmallFile() {
       @Override
@@ -218,7 +224,8 @@ public final class SimDisk {
   }
 
   /**
-   * Drops the writes that a failed sync left only in the page cache, and all that depend on them.
+   * Simulates a power failure. Discards the writes that a failed sync left in the page cache, and
+   * all later writes.
    */
   public void losePower() {
     Runnable back = undoUnsyncedWrites;
@@ -335,8 +342,8 @@ public final class SimDisk {
    * recovery detects the loss, and reports the end of the log as uncertain until the protocol has
    * persisted that fact.
    *
-   * <p>Truncations are rare, and undoing one is the harder case. So if the log was truncated, the
-   * loss extends back to the most recent truncation instead (see {@link #undoLastTruncation}).
+   * <p>If the log has been truncated, all writes since the most recent truncation are lost instead,
+   * because that case is rare and harder to recover from (see {@link #undoLastTruncation}).
    */
   public void loseTail(int entries) {
     if (entries > 0 && undoLastTruncation()) {
@@ -389,8 +396,9 @@ public final class SimDisk {
   }
 
   /**
-   * Loses the marker stored next to the log, and the latest hard state. Recovery finds the previous
-   * hard state and cannot tell what is missing.
+   * Simulates the loss of the latest hard state and of the marker that the store uses to detect
+   * lost writes. Recovery finds the previous hard state and cannot determine how much data is
+   * missing.
    */
   public void loseMarker() {
     hardState = hardStateBefore;
@@ -460,17 +468,26 @@ public final class SimDisk {
         };
   }
 
-  /** Rewrites and syncs everything that is readable. */
+  /**
+   * Makes the writes in the page cache durable, simulating a store that rewrites them during
+   * recovery.
+   */
   void writeAgain() {
     undoUnsyncedWrites = null;
   }
 
-  /** Returns true if the disk has lost a truncation, and so must fail the current write. */
+  /**
+   * Returns true if the lost-truncation fault has triggered, in which case the current write must
+   * fail.
+   */
   boolean hasLostTruncation() {
     return pendingLoss.hasTriggered();
   }
 
-  /** Rolls the log back if a truncation was lost while the last replica ran. */
+  /**
+   * Undoes the last truncation if the lost-truncation fault triggered before the restart. Called
+   * during log recovery.
+   */
   void revealLostTruncation() {
     if (pendingLoss.takeTriggered()) {
       undoLastTruncation();
@@ -488,12 +505,15 @@ public final class SimDisk {
     return full;
   }
 
-  /** Returns the remaining reserve of a full disk. */
+  /** Returns the number of bytes that the log can still write while the disk is full. */
   long reserveBytes() {
     return reserveBytes;
   }
 
-  /** Returns true if a write fits. On a full disk, deducts it from the reserve. */
+  /**
+   * Returns true if there is enough space for a write. If the disk is full, the write uses up space
+   * reserved for the log.
+   */
   boolean allocateSpace(long bytes) {
     if (full && bytes > reserveBytes) {
       return false;
@@ -519,7 +539,7 @@ public final class SimDisk {
     return stored.headerIntact() ? stored.entry() : null;
   }
 
-  /** Rewrites a header copy. */
+  /** Restores the redundant copy of an entry's header from the intact entry. */
   void completeHeader(long slot) {
     set(slot, StoredEntry.intact(at(slot).entry()));
   }

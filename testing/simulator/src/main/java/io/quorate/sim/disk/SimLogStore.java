@@ -24,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log store of one running replica, backed by a {@link SimDisk}.
  *
- * <p>Sync latency elapses before the log writer's turn, so a crash during that time persists
- * nothing. A crash inside {@link #write} persists a prefix of the writes, each atomically, like a
- * write-ahead log.
+ * <p>Sync latency is simulated by a delay before the log writer runs, so a crash during that time
+ * persists nothing. A crash inside {@link #write} persists a prefix of the writes, each atomically,
+ * like a write-ahead log.
  */
 public final class SimLogStore implements LogStore {
   /** The minimum free space needed to append an entry. */

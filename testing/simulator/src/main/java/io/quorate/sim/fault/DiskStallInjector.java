@@ -9,8 +9,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Stalls the disk of a replica until the replica has received more messages. Its replies then
- * overtake the messages that wait for the sync, even on an ordered connection.
+ * Stalls a replica's disk until the replica has received a given number of messages. Replies that
+ * need no sync are then sent before earlier messages that do, which reorders messages even on an
+ * ordered connection.
  */
 final class DiskStallInjector {
   /**

@@ -56,8 +56,8 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private final double restartRate;
 
   /**
-   * The events that release this round's long hold. Empty if no long hold is planned or it has
-   * already started.
+   * The sequence of events that the message chosen for a long delay must wait for. Empty if no long
+   * delay is planned for this election, or if it has already started.
    */
   private List<ReleaseCondition> longHoldEvents = List.of();
 
@@ -67,7 +67,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    */
   private boolean holdsLaterEpoch;
 
-  /** The number of eligible messages to let through before the long hold starts. */
+  /** The number of eligible messages to deliver normally before one is chosen for a long delay. */
   private int passing;
 
   private @Nullable HeldMessage longHold;
@@ -101,8 +101,8 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   }
 
   /**
-   * Randomly chooses which message of the next election gets a long hold, and which events release
-   * it.
+   * Randomly chooses which message of the next election gets a long delay, and which events end
+   * that delay.
    */
   void planRound(boolean withLongHold) {
     if (withLongHold) {
@@ -171,8 +171,9 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   }
 
   /**
-   * Returns the release events for a message that is held across a restart. Most holds wait for the
-   * next election, because a receiver that has a leader ignores election messages.
+   * Returns the events to wait for before delivering a message that is delayed until its sender has
+   * restarted. These usually include the receiver's next election, because a replica that has a
+   * leader ignores election messages.
    */
   private List<ReleaseCondition> afterRestart() {
     return random.chance(0.8)
@@ -188,7 +189,10 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     return sent instanceof ProtocolMessage message && message.bringsEntries();
   }
 
-  /** Picks distinct release events at random, usually one or two. */
+  /**
+   * Picks a random sequence of distinct events, usually one or two, that must occur before a
+   * delayed message is delivered.
+   */
   private List<ReleaseCondition> drawEvents() {
     List<ReleaseCondition> left = new ArrayList<>(LONG_HOLDS);
     List<ReleaseCondition> events = new ArrayList<>();

@@ -34,8 +34,8 @@ final class ElectionStormInjector implements World.Listener {
   private static final long LONG_HOLD_NANOS_MAX = 5_000 * MILLI;
 
   /**
-   * The probability of a restart. Restarts reset the adaptive election timeouts, which would
-   * otherwise grow and slow the storm down.
+   * The probability of restarting the followers between elections. A restart resets their adaptive
+   * election timeouts, which would otherwise keep growing and make elections less frequent.
    */
   private static final double RESTART_RATE = 0.3;
 
@@ -110,7 +110,8 @@ final class ElectionStormInjector implements World.Listener {
   }
 
   /**
-   * Cuts one link after each new entry, so that the followers' logs and commit slots all differ.
+   * Disconnects one more follower each time the leader sends entries, so that the followers end up
+   * with different logs and commit slots.
    */
   private void cutNextLink(SimNode leader, List<SimNode> followers) {
     if (!followers.isEmpty()) {
@@ -129,7 +130,8 @@ final class ElectionStormInjector implements World.Listener {
   }
 
   /**
-   * Extends the round while a message is subject to a long delay. That delay has its own timeout.
+   * Postpones the end of the election round while a message is being delayed, and continues once
+   * the message is released.
    */
   private void onLongHold(boolean active) {
     if (active) {
@@ -139,7 +141,10 @@ final class ElectionStormInjector implements World.Listener {
     }
   }
 
-  /** Delays the end of the round, so that the old leader misses the new leader's first steps. */
+  /**
+   * Keeps the old leader disrupted for a few more messages, so that it misses the start of the new
+   * epoch.
+   */
   private void endRoundLate() {
     messages.cancelLongHold();
     await(AwaitedEvent.MESSAGE, random.logBetween(1, 60), 100 * MILLI, this::endRound);
@@ -151,8 +156,8 @@ final class ElectionStormInjector implements World.Listener {
   }
 
   /**
-   * Lets the new leader run until the next round. A short term leaves the replicas with different
-   * commit slots.
+   * Lets the new leader run for a random time before the next election is forced. Some of these
+   * periods are very short, which leaves the replicas with different commit slots.
    */
   private void letLead() {
     SimNode node = random.pick(cluster.nodes());
@@ -195,7 +200,7 @@ final class ElectionStormInjector implements World.Listener {
 
   private void signal(AwaitedEvent signal) {
     if (signal == awaited && --signalsLeft == 0) {
-      scheduleNext(0); // Let the replica finish its turn first.
+      scheduleNext(0); // Defer until the current event is handled.
     }
   }
 

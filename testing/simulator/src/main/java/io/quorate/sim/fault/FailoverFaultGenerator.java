@@ -17,7 +17,8 @@ final class FailoverFaultGenerator {
 
   /** Generates the faults for one leader change that starts at the given time. */
   static List<Fault> generate(SimRandom random, int nodes, long at) {
-    // Schedules are protocol-independent, so this range covers every election timeout.
+    // The backend's election timeout is unknown here, so pick a value from a range that covers all
+    // backends.
     long timeoutNanos = random.logBetween(40, 1_500) * MILLI;
     return switch (random.below(4)) {
       case 0, 1 -> delayedResponses(random, at);
@@ -39,8 +40,8 @@ final class FailoverFaultGenerator {
   }
 
   /**
-   * Crashes the leader, delays vote requests and restarts voters, so that a voter sees several
-   * candidates in one epoch.
+   * Crashes the leader, delays vote requests and restarts voters, so that a voter receives requests
+   * from several candidates in the same epoch.
    */
   private static List<Fault> contestedElection(
       SimRandom random, int nodes, long at, long timeoutNanos) {

@@ -32,7 +32,10 @@ public final class FaultInjector {
   private boolean stopped;
   private long injected;
 
-  /** Creates an injector for one run. The script's writes and reads go to {@code calls}. */
+  /**
+   * Creates an injector for one run. The {@code write} and {@code read} lines of a scenario are
+   * executed by {@code calls}.
+   */
   public FaultInjector(World world, SimCluster cluster, ScriptedClient calls) {
     this.calls = calls;
     this.world = world;
@@ -393,7 +396,8 @@ public final class FaultInjector {
       currentFault.addSkipReason("nothing was sent yet");
       return;
     }
-    // Schedules are protocol-independent, so a number selects among the message types seen so far.
+    // Generated schedules do not know the protocol's message names. They use "no.N" as an index
+    // into the message types seen so far.
     String kind =
         fault.place().startsWith("no.")
             ? seen.get(Integer.parseInt(fault.place().substring(3)) % seen.size())
@@ -462,8 +466,9 @@ public final class FaultInjector {
   }
 
   /**
-   * Rolls a disk back, but only if the peers can detect it. They must all have seen an incarnation
-   * of the replica that is newer than the copy.
+   * Replaces a replica's disk with an older copy. The fault is skipped unless every peer has seen
+   * the replica restart since the copy was made, because the rollback could not be detected
+   * otherwise.
    */
   private void rollBack(Fault fault, SimNode node) {
     if (!expend(node)) {
@@ -487,7 +492,10 @@ public final class FaultInjector {
         });
   }
 
-  /** Corrupts an entry but leaves its header copy intact. The replica must not halt as a result. */
+  /**
+   * Corrupts either a log entry or the redundant copy of its header, but never both. The replica
+   * must repair the damage without halting.
+   */
   private void rotEntry(Fault fault, SimNode node) {
     SimDisk disk = node.disk();
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
@@ -513,8 +521,8 @@ public final class FaultInjector {
   }
 
   /**
-   * Resolves a target. The meaning of {@code leader} and {@code follower} depends on the current
-   * roles.
+   * Resolves the target of a fault to a node name. The targets {@code leader} and {@code follower}
+   * resolve to a replica that currently has that role.
    */
   private String name(String place) {
     String name = nameNow(place);

@@ -62,8 +62,8 @@ public enum FaultKind {
    */
   LOSE_TAIL("lose-tail", "disk-tail"),
   /**
-   * Like {@code LOSE_TAIL}, but also loses the marker stored next to the log. The disk has an older
-   * hard state, and the extent of the loss is unknown.
+   * Like {@code LOSE_TAIL}, but also loses the latest hard state and the marker used to detect lost
+   * writes. The replica cannot determine how much data it has lost.
    */
   LOSE_MARKER("lose-marker", "disk-tail"),
   /** Crashes a replica and destroys its disk. It restarts on a new disk prepared for recovery. */
@@ -114,7 +114,8 @@ public enum FaultKind {
   /** Corrupts the header copy of the entry {@code amount} slots before the end of the log. */
   ROT_HEADER("rot-header", "log-rot"),
   /**
-   * Overwrites the entry {@code amount} slots before the end of the log with the preceding entry.
+   * Overwrites the entry {@code amount} slots before the end of the log with an adjacent entry,
+   * simulating a misdirected write.
    */
   MISDIRECT("misdirect", "log-rot"),
   /** Makes the object store run out of space. */
@@ -217,7 +218,7 @@ public enum FaultKind {
         && this != WRITE;
   }
 
-  /** Returns true if the fault requires a backend with an object store. */
+  /** Returns true if the fault applies only to backends that use an object store. */
   public boolean needsStore() {
     return this == WIPE || keyword.startsWith("store-");
   }

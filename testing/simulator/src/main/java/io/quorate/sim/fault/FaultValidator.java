@@ -113,7 +113,10 @@ public final class FaultValidator {
     };
   }
 
-  /** Returns true if the amount is a clock offset or a seed. */
+  /**
+   * Returns true if the fault accepts a negative amount, as it does for clock offsets, drift rates
+   * and seeds.
+   */
   private static boolean allowsNegativeAmount(FaultKind kind) {
     return switch (kind) {
       case STEP_CLOCK, DRIFT, ELECTION_STORM, OTHER_GROUP, CHANGE_MEMBERS -> true;

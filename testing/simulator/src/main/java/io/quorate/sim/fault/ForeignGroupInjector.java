@@ -68,7 +68,10 @@ final class ForeignGroupInjector {
     }
   }
 
-  /** Changes one replica at random, then performs its handshakes with the others. */
+  /**
+   * Randomly restarts the replica, replaces its disk or changes its membership, and then performs
+   * handshakes with its peers.
+   */
   private void step(ForeignReplica changed) {
     switch (random.below(3)) {
       case 0 -> changed.replica = changed.start();
@@ -90,8 +93,8 @@ final class ForeignGroupInjector {
   }
 
   /**
-   * Connects every foreign replica to the node, unless the node has no group id to check them
-   * against yet.
+   * Attempts a handshake from each replica of the other group, and checks that the node rejects it.
+   * Does nothing if the node does not know its own group id yet.
    */
   void connectTo(SimNode node, World world) {
     Membership target = node.membership();

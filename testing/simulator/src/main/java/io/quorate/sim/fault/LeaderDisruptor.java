@@ -63,8 +63,8 @@ final class LeaderDisruptor {
   }
 
   /**
-   * Transfers leadership. Sometimes drops the successor's requests, so the leader does not step
-   * down.
+   * Transfers leadership to a random peer. Half of the time, also drops that peer's messages to the
+   * old leader, so that the old leader does not learn of the election from it.
    */
   private void transfer(SimNode leader) {
     List<SimNode> others = others(leader);

@@ -41,7 +41,7 @@ final class MembershipChanger {
     SimNode leader = cluster.leader();
     Configuration now = leader == null ? null : cluster.oracle().configurationOf(leader.id());
     if (leader == null || now == null || now.members().isEmpty()) {
-      return; // An operator would try again.
+      return; // Skip the change, because there is no leader to submit it to.
     }
     SimRandom random = new SimRandom(fault.amount()).child("change");
     boolean forced = fault.kind() != FaultKind.CHANGE_MEMBERS || random.chance(0.3);
@@ -64,7 +64,10 @@ final class MembershipChanger {
     }
   }
 
-  /** Starts or stops a machine. With a shared store, this needs no membership request. */
+  /**
+   * Starts or stops a random node. Object store backends need no explicit membership change,
+   * because replicas register themselves.
+   */
   private void startOrStopNode(SimRandom random) {
     List<SimNode> running =
         cluster.nodes().stream().filter(n -> !n.isGone() && !stopping.contains(n.id())).toList();
@@ -96,8 +99,8 @@ final class MembershipChanger {
   }
 
   /**
-   * Picks a random change. For fault tolerance, keeps at least three voters, or the initial number
-   * if that is lower.
+   * Picks a random membership change. Never reduces the number of voters below three, or below the
+   * initial group size if that is smaller.
    */
   private @Nullable MemberChange randomChange(Configuration now, SimRandom random) {
     int least = Math.min(3, cluster.members().size());

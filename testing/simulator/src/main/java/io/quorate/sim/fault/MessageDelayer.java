@@ -127,7 +127,7 @@ final class MessageDelayer implements World.Listener {
       if (hold.awaits(event, at)) {
         hold.awaited.removeFirst();
         world.coverage().hit("storm.held until " + event);
-        world.after(0, () -> proceed(hold)); // Let the replica finish its turn first.
+        world.after(0, () -> proceed(hold)); // Defer until the current event is handled.
       }
     }
   }

@@ -24,7 +24,8 @@ final class RolloutGenerator {
         newest += random.chance(0.2) ? 2 : 1;
       }
       int version = back ? newest - 1 : newest;
-      // A partial rollout leaves mixed versions behind, from which a rollback is still possible.
+      // Sometimes upgrade only some of the replicas. The new version then stays inactive and can
+      // still be rolled back.
       int replicas = random.chance(back ? 0.3 : 0.7) ? nodes : 1 + random.below(nodes);
       int first = random.below(nodes);
       for (int i = 0; i < replicas && at < untilNanos; i++) {

@@ -21,8 +21,8 @@ final class TriggerMonitor {
   private final List<PendingFault> waiting = new ArrayList<>();
 
   /**
-   * A fault that waits for its trigger. It records the leader at the time of arming, because the
-   * target {@code another} excludes that replica.
+   * A fault whose trigger condition has not been met yet. It records the initial leader, so that
+   * the condition {@code another leads} can detect a leader change.
    */
   private static final class PendingFault {
     final Fault fault;
@@ -67,7 +67,7 @@ final class TriggerMonitor {
       PendingFault each = waiting.get(i);
       if (matches(each, kind, at, what)) {
         waiting.remove(i--);
-        // Let the replica finish its turn first.
+        // Defer the fault until the replica has finished handling the current event.
         world.at(world.now(), () -> injector.accept(each.fault));
       }
     }

@@ -36,13 +36,17 @@ public final class CommandFailureTracker {
   }
 
   /**
-   * Returns true if no command has succeeded and too many have thrown for this to be a coincidence.
+   * Returns true if no command has succeeded and at least {@code CONCLUSIVE_FAILURES} commands have
+   * thrown an exception.
    */
   public boolean isConclusive() {
     return failures >= CONCLUSIVE_FAILURES && versionsWithSuccess.isEmpty();
   }
 
-  /** Returns a report if no command succeeded under some version; otherwise null. */
+  /**
+   * Returns an error message if there is a state machine version under which every command threw an
+   * exception, or null otherwise.
+   */
   public @Nullable String problem() {
     for (Map.Entry<Integer, String> first : firstFailureByVersion.entrySet()) {
       if (!versionsWithSuccess.contains(first.getKey())) {

@@ -42,7 +42,10 @@ final class DivergenceAnalyzer {
     return of(factory, log, System::currentTimeMillis);
   }
 
-  /** Examines a state machine that may read the given clock. */
+  /**
+   * Returns the first defect found in the state machine, or null. Uses {@code millis} to detect
+   * when the wall clock advances.
+   */
   static @Nullable StateMachineDefect of(
       Supplier<? extends StateMachine> factory, ExecutionLog log, LongSupplier millis) {
     return new DivergenceAnalyzer(factory, log).run(new NondeterminismClassifier(millis));
@@ -98,8 +101,8 @@ final class DivergenceAnalyzer {
         captured.close();
         return finding;
       }
-      // Apply to the copy first. If the clock ticks before the model runs, later copies also see a
-      // different time than this copy.
+      // Replay on the restored copy first. If a clock tick makes it differ from the model, it will
+      // also differ from the copies that are replayed later to classify the cause.
       ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
       ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
       if (!Arrays.equals(before, StateSerializer.written(captured))) {

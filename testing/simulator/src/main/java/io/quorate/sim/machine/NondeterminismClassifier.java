@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Determines whether nondeterminism is caused by reading a clock or by randomness. It applies a
  * command to identical copies of the state machine. With randomness, the copies diverge even within
- * one clock tick. With a clock, they diverge only across ticks. This class checks the clock instead
- * of assuming that attempts are fast, because the thread may be paused at any point.
+ * one clock tick. With a clock, they diverge only across ticks. The clock is read before and after
+ * each comparison, because the thread may be descheduled at any point.
  */
 final class NondeterminismClassifier {
   private static final int PAIRS = 16;
@@ -25,7 +25,7 @@ final class NondeterminismClassifier {
 
   private final LongSupplier millis;
 
-  /** Creates an instance for the clock that a faulty state machine might read. */
+  /** Creates a classifier that uses the given millisecond clock to detect clock ticks. */
   NondeterminismClassifier(LongSupplier millis) {
     this.millis = millis;
   }
@@ -74,7 +74,8 @@ final class NondeterminismClassifier {
     if (!changed) {
       return null;
     }
-    // If the command is too slow to run twice in one tick, give the advice that covers both causes.
+    // If no two replays fit within one clock tick, the causes cannot be distinguished. Report
+    // RANDOMNESS, whose message also mentions clocks.
     return pairs == 0 ? DivergenceCause.RANDOMNESS : DivergenceCause.CLOCK;
   }
 }

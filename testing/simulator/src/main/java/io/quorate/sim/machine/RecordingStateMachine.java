@@ -129,7 +129,8 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   private AppliedCommand record(
       ReplayContext context, int fromVersion, byte[] command, CommandOutcome outcome) {
     index = context.index();
-    // While both versions can run, their exception texts and snapshot bytes may differ.
+    // Until the new version is active, replicas may run different code, so do not compare exception
+    // messages or snapshot bytes.
     UpgradeSpec upgrade = setup.upgrade();
     boolean mixed = upgrade != null && context.version() <= upgrade.oldVersion();
     AppliedCommand applied =

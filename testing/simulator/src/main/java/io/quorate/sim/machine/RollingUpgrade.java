@@ -57,8 +57,8 @@ final class RollingUpgrade {
 
   /** Schedules the restarts during the first two thirds of the fault phase. */
   void start(SimCluster cluster) {
-    // Snapshots may differ: sessions store exception texts, and the new code may encode the old
-    // format differently.
+    // Do not compare snapshots byte for byte. They contain exception messages, which may change
+    // between versions, and the new code may serialize the same state differently.
     cluster.oracle().allowDifferentSnapshots();
     List<SimNode> order = new ArrayList<>(cluster.nodes());
     Collections.rotate(order, random.below(order.size()));
@@ -125,8 +125,8 @@ final class RollingUpgrade {
   }
 
   /**
-   * Returns true if the deployment can start. A group that has applied no commands, or does not
-   * know all its replicas yet, would upgrade too early.
+   * Returns true once the group has applied a command and the leader knows all replicas. Starting
+   * the deployment earlier could activate the new version before the rollback is tested.
    */
   private boolean isEstablished(SimCluster cluster) {
     SimNode leader = cluster.leader();

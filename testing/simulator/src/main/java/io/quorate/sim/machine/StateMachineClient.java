@@ -185,12 +185,13 @@ final class StateMachineClient<C, Q> {
   }
 
   private void onFailure(Session open, byte[] command, Throwable cause) {
-    if (cause instanceof CommandFailed) { // An exception is a result, too.
+    if (cause instanceof CommandFailed) { // The command was applied, although it threw.
       completed++;
       recovered |= checkingLiveness;
     } else if (cause instanceof ReadRefused) {
       log.onRejected(command, String.valueOf(cause.getMessage()));
-      // The final check fails if all commands were rejected.
+      // If the leader rejects every command, let the liveness check pass. The final check reports
+      // that problem with a more helpful message.
       recovered |= checkingLiveness && !log.hasCommands();
     } else if (cause instanceof CommandTooLarge) {
       world.fail("a command of " + command.length + " bytes is too large: " + cause.getMessage());

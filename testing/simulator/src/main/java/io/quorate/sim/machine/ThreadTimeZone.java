@@ -24,7 +24,10 @@ final class ThreadTimeZone extends TimeZone {
     this.ofOthers = ofOthers;
   }
 
-  /** Runs a task with another default zone. Calls must not overlap. */
+  /**
+   * Runs a task with a different default time zone for the calling thread. Must not be called
+   * concurrently.
+   */
   static <T> T call(String zone, Supplier<T> task) {
     TimeZone before = TimeZone.getDefault();
     ThreadTimeZone split = new ThreadTimeZone(TimeZone.getTimeZone(zone), before);

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * recovers when all have ended.
  */
 public final class Link {
-  /** The delay that makes {@link #single} drop the message. */
+  /** A special delay value for {@link #single} that drops the message instead of delaying it. */
   public static final long LOST = -1;
 
   private static final long CONGESTION_BYTES = 1_000;
@@ -95,7 +95,10 @@ public final class Link {
     messageFaults.add(new MessageFault(number, lateNanos));
   }
 
-  /** Counts a message and returns its extra delay, 0 for none, or {@link #LOST}. */
+  /**
+   * Returns the extra delay in nanoseconds for the next message, 0 if no fault applies to it, or
+   * {@link #LOST} if it must be dropped. Call this once per message.
+   */
   long nextIsLate() {
     long late = 0;
     for (int i = 0; i < messageFaults.size(); i++) {
@@ -157,19 +160,19 @@ public final class Link {
         });
   }
 
-  /** Sends a message that may overtake earlier ones. */
+  /** Sends a message that may be delivered before messages that were sent earlier. */
   void carryAhead(long sizeBytes, World.Action arrival) {
     world.at(world.now() + delay(sizeBytes), () -> arrive(arrival));
   }
 
-  /** Sends a delayed message that later ones may overtake. */
+  /** Sends a message with an extra delay, without delaying the messages that follow it. */
   void carryLate(long sizeBytes, long lateNanos, World.Action arrival) {
     world.at(world.now() + delay(sizeBytes) + lateNanos, () -> arrive(arrival));
   }
 
   /**
-   * Returns true if enough bytes are in flight for small messages to overtake them. The threshold
-   * is low, because simulations send little data.
+   * Returns true if the link is congested, in which case heartbeats are sent ahead of queued
+   * messages. The threshold is low, because simulations send little data.
    */
   boolean isCongested() {
     return bytesInFlight > CONGESTION_BYTES;

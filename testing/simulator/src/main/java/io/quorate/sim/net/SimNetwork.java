@@ -129,7 +129,10 @@ public final class SimNetwork {
     return lost;
   }
 
-  /** Returns true if the link is congested, so that eligible messages overtake others. */
+  /**
+   * Returns true if the link is congested, in which case heartbeats are sent ahead of queued
+   * messages.
+   */
   boolean isCongested(NodeId from, NodeId to) {
     return link(from.value(), to.value()).isCongested();
   }

@@ -59,7 +59,8 @@ public final class SimTransport implements Transport {
   }
 
   /**
-   * Restricts connections to these peers until the replica updates them. The default is any peer.
+   * Sets the peers whose addresses this replica knows until its next membership update. By default,
+   * it knows all peers.
    */
   public void knowsOnly(List<NodeId> members) {
     known = Set.copyOf(members);
@@ -84,7 +85,8 @@ public final class SimTransport implements Transport {
     if (closed || messages.isEmpty()) {
       return;
     }
-    // The runtime never batches these messages with others.
+    // Verification messages are always sent individually, so it is enough to check the first
+    // message.
     if (messages.getFirst() instanceof VerifyMessage message) {
       network.sendUntraced(
           self,
@@ -170,8 +172,9 @@ public final class SimTransport implements Transport {
   }
 
   /**
-   * Performs the handshake before the first message, like a real connection. If the sender has
-   * closed since, only its half of the handshake is delivered.
+   * Performs the handshake before the first message from a sender is delivered. If the sender has
+   * already shut down, only the receiver validates the handshake. Returns false if the connection
+   * is refused.
    */
   private boolean handshakeWith(NodeId from, @Nullable SimTransport sender, Listener own) {
     if (sender == null || connected.contains(sender)) {

@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * A simulated bucket and its in-flight requests. Requests execute atomically, responses are
  * consistent, and acknowledged writes are never lost.
  *
- * <p>ETags are content hashes, as they usually are in S3. Equal content has equal ETags, which
- * exposes writers that assume otherwise.
+ * <p>ETags are content hashes, as they usually are in S3. This exposes bugs in code that assumes
+ * that every write produces a new ETag.
  */
 public final class SimBucket {
   private final World world;

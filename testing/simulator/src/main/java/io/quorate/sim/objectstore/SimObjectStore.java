@@ -95,7 +95,10 @@ public final class SimObjectStore implements ObjectStore {
     abandoned = true;
   }
 
-  /** Schedules the execution and the response of a request, if any. */
+  /**
+   * Decides, based on the active faults, whether and when the request is executed and its response
+   * is delivered.
+   */
   private void plan(SimRequest sent, long timeoutNanos) {
     StoreFaults faults = bucket.faults();
     long up = oneWayLatencyNanos() + faults.delayNanos(sent.key());

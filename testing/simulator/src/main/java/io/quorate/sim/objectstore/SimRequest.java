@@ -92,7 +92,7 @@ public final class SimRequest {
         id);
   }
 
-  /** Drops the response, whatever the outcome. */
+  /** Records that the response to this request will never reach the sender. */
   void loseAnswer() {
     answerLost = true;
   }

@@ -175,10 +175,11 @@ public final class CoreObserver {
         proposingMembers(Configuration.decode(entry.body()));
       }
     }
-    // Use the previous commit slot: this step may commit entries that it appends after truncating.
+    // Check the truncation against the commit slot from before this step. A single step may
+    // truncate the log, append new entries and commit them.
     long kept = committedBefore;
     LogBase base = write.base();
-    boolean replaced = base != null && base.slot() >= kept; // by a snapshot, in one write
+    boolean replaced = base != null && base.slot() >= kept; // A snapshot replaces the log.
     if (write.truncateFrom() > 0 && write.truncateFrom() <= kept && !replaced) {
       world.fail(
           node
@@ -235,7 +236,10 @@ public final class CoreObserver {
     world.coverage().hit(what);
   }
 
-  /** Called after restore and after every step, when the core's log reflects its outputs. */
+  /**
+   * Checks the role changes and commits that the core has just reported. Called after {@code
+   * restore} and after every step, once the core's log is up to date.
+   */
   void stepped(ReplicaCore core) {
     for (RoleChange change : roles) {
       oracle.onRole(node, change, core.log());

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * of such votes, a write and a read within the same interval. A {@link ProtocolInvariant} reports
  * the messages of its protocol to this checker.
  *
- * <p>A replica grants a lease by answering a heartbeat round. The lease starts when the round first
- * leaves the leader, and is measured on the leader's clock.
+ * <p>A replica grants a lease by answering a heartbeat round. The lease starts when the leader
+ * sends the first heartbeat of that round, and is measured on the leader's clock.
  */
 public final class LeaseChecker {
   private final long leaseNanos;
@@ -70,7 +70,8 @@ public final class LeaseChecker {
   }
 
   /**
-   * Checks a vote, which may be for the voter itself.
+   * Checks that a replica does not vote, even for itself, while a lease that it granted may still
+   * be valid.
    *
    * @throws InvariantViolation if a lease that the voter granted may still hold
    */

@@ -77,7 +77,7 @@ public final class Oracle {
   }
 
   /**
-   * Initializes the committed log from the group that this group was recovered from.
+   * Initializes the committed log with the entries preserved by a restore or a forced recovery.
    *
    * @param log all entries from slot 1 on, including those that a snapshot covers
    * @param lastIndex the index after which commands continue

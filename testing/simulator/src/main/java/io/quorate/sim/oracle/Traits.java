@@ -32,10 +32,13 @@ public record Traits(
     this(quorumOfDisks, leaderComplete, sharedStore, shownIsKnown, repairs, 0);
   }
 
-  /** Protocols that replicate to the members' own disks. */
+  /** The traits of a protocol that replicates its log to the disks of its members. */
   public static final Traits REPLICATED_DISKS = new Traits(true, true, false, true, false);
 
-  /** Protocols that replicate to disks and repair corrupt entries from other replicas. */
+  /**
+   * The traits of a protocol that replicates its log to disks and repairs corrupt entries from
+   * other replicas.
+   */
   public static final Traits REPAIRED_DISKS = new Traits(true, true, false, true, true);
 
   /** Returns a copy with the given quorum size. */
@@ -44,12 +47,15 @@ public record Traits(
   }
 
   /**
-   * Protocols whose log is in an object store. A follower may read an entry before the leader knows
-   * that it is stored.
+   * The traits of a protocol that keeps its log in an object store, where a follower may read an
+   * entry before the leader knows that it is stored.
    */
   public static final Traits SHARED_STORE = new Traits(false, false, true, false, false);
 
-  /** Object store protocols in which the leader's reads wait for earlier writes to the store. */
+  /**
+   * The traits of an object store protocol whose leader waits for its in-flight writes before it
+   * serves a read.
+   */
   public static final Traits SHARED_STORE_WITH_BARRIER =
       new Traits(false, false, true, true, false);
 }

@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * some succeed but lose their response.
  */
 public final class Receiver {
-  /** The type of unordered effects. */
+  /** The effect type that the workload uses for effects without an ordering key. */
   public static final String FREE = "mail";
 
-  /** The type of effects that are ordered per key. */
+  /**
+   * The effect type that the workload uses for effects that must be executed in order for each key.
+   */
   public static final String IN_LINE = "pay";
 
   private static final long PROMPT_NANOS = 1_000_000;
@@ -209,7 +211,7 @@ public final class Receiver {
     return payload;
   }
 
-  /** Returns the command in a payload, whether or not a response was requested. */
+  /** Extracts the encoded command from an effect payload. */
   public static byte[] content(byte[] payload) {
     return Arrays.copyOfRange(payload, 1, payload.length);
   }

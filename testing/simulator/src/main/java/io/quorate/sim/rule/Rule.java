@@ -53,14 +53,15 @@ public enum Rule {
       "a new leader does not seal the old epoch, so the old leader's late writes still succeed",
       "s3"),
   /**
-   * The leader reads the object back after HTTP 412, which its own earlier attempt may have caused.
+   * After an HTTP 412 response, the leader reads the object to check whether its own earlier
+   * attempt created it.
    */
   READ_BACK(
       "read-back",
       "Read back a write with an unknown outcome",
       "a leader treats every 412 as lost leadership, even if the existing object is its own entry",
       "s3"),
-  /** A completed write is not committed while an earlier one is in flight. */
+  /** An entry is committed only after all earlier entries have been stored. */
   NO_GAPS(
       "no-gaps",
       "Acknowledge without gaps",

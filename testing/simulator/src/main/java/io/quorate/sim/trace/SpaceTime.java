@@ -12,7 +12,7 @@ public final class SpaceTime {
 
   private SpaceTime() {}
 
-  /** Renders all lines. Traces already omit turns that had no visible effect. */
+  /** Renders the given trace lines as a text diagram. */
   public static String draw(List<TraceLine> lines) {
     TreeSet<String> names = new TreeSet<>();
     for (TraceLine line : lines) {

@@ -17,9 +17,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Clients that each use only one replica, as co-located clients do. After each election, the new
- * leader's client writes. Once the write is acknowledged, the other clients read. A deposed leader
- * must not return the stale value.
+ * Detects stale reads after a leader change, using one client pinned to each replica. After each
+ * election, the new leader's client writes a value and the other clients then read it. A deposed
+ * leader must not return the old value.
  */
 final class ColocatedClients {
   private static final ClientOptions CLIENT_OPTIONS =
@@ -30,7 +30,10 @@ final class ColocatedClients {
           Duration.ofMillis(50),
           4);
 
-  /** The first client number, above those of all other clients. */
+  /**
+   * The id of the first co-located client. It is high in order to avoid the ids of the regular
+   * clients.
+   */
   private static final int FIRST_CLIENT_ID = 100;
 
   private static final int READS = 3;
@@ -91,7 +94,8 @@ final class ColocatedClients {
   }
 
   /**
-   * Sends a read to a replica whose incoming responses are delayed, so that it contacts its peers.
+   * Sends a read to a replica whose incoming messages are being delayed. This makes a leader ask
+   * its peers to confirm its leadership, and their responses arrive late.
    */
   private void onHoldUp(NodeId node) {
     if (!stopped) {

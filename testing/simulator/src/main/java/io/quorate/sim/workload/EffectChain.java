@@ -9,8 +9,9 @@ import io.quorate.sim.world.SimRandom;
 import java.util.List;
 
 /**
- * A chain of timers and effects attached to a command. The command performs the first step, and
- * each resulting command performs the next.
+ * A sequence of timer and effect operations attached to a test command. Applying the command
+ * performs the first operation. The command submitted by the resulting timer or effect performs the
+ * next one, and so on.
  *
  * @param cause the source of the command
  * @param name identifies the timer, or the ordering key of the effect
@@ -18,7 +19,7 @@ import java.util.List;
  * @param millis the timer delay
  */
 record EffectChain(CommandSource cause, int name, int steps, int millis) {
-  /** No timers or effects, as for most commands. */
+  /** The empty chain, used by commands that have no timers or effects. */
   static final EffectChain NONE = new EffectChain(CommandSource.CLIENT, 0, 0, 0);
 
   private static final int NAMES = 6;
@@ -57,7 +58,8 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
     record Cancel(String name) implements Request {}
 
     /**
-     * Emits an effect. The command identifies the effect and is also its response, if it has one.
+     * A request to emit an effect. The command identifies the effect, and the receiver returns it
+     * if a response is requested.
      */
     record Emit(Effect effect, KvCommand command) implements Request {}
   }
@@ -82,7 +84,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
     return new EffectChain(CommandSource.CLIENT, line, Step.EMIT_IN_LINE.ordinal(), 0);
   }
 
-  /** Returns the requests that a command makes, in order. */
+  /** Returns the timer and effect operations that applying the command performs, in order. */
   static List<Request> requests(KvCommand command, long timeNanos) {
     EffectChain chain = command.chain();
     String name = "e" + chain.name;
@@ -111,7 +113,10 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
     return new Request.Emit(new Effect(type, key, payload), answer);
   }
 
-  /** Returns the follow-up command, which has a unique ID. */
+  /**
+   * Returns the command that performs the next step of the chain. Its unique id is derived from the
+   * id of the given command.
+   */
   private static KvCommand next(KvCommand command, CommandSource cause, int ordinal) {
     EffectChain chain = command.chain();
     long depth = command.id() >>> DEPTH_SHIFT & STEPS_MAX - 1;

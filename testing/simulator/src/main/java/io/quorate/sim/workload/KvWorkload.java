@@ -254,7 +254,10 @@ public final class KvWorkload implements SimWorkload {
         });
   }
 
-  /** Looks up the ledger lazily, because state machines are created before it. */
+  /**
+   * Forwards state machine events to the checkers. The ledger is looked up on each call, because it
+   * may not exist yet when a state machine is created.
+   */
   private final class ForwardingApplyListener implements SimKvStateMachine.ApplyListener {
     @Override
     public void onApplied(

@@ -41,7 +41,10 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   private static final Linearizability.Limits SEARCH =
       new Linearizability.Limits(300_000, Duration.ofHours(1)); // Limit steps, not time.
 
-  /** How far a replica's clock may fall behind over the longest staleness bound. */
+  /**
+   * The clock error tolerated when checking bounded reads. It covers the drift that accumulates
+   * over the longest staleness bound.
+   */
   private static final long CLOCK_SLACK_NANOS = 5_000_001;
 
   /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
@@ -230,7 +233,8 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         switch (consistency) {
           case ReadConsistency.Linearizable linearizable -> operation.knownIndex;
           case ReadConsistency.Lease lease -> operation.knownIndex;
-          // Measured by the replica's clock, which may run a little slow.
+          // Add 0.1% to the staleness bound, because the replica measures it with a clock that may
+          // run slow.
           case ReadConsistency.Bounded bounded ->
               knownIndexAt(
                   operation.calledNanos - bounded.maxStaleness().toNanos() * 1001 / 1000 - 1);

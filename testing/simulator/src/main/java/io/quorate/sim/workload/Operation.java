@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 final class Operation {
   /** The outcome of an operation. */
   enum Status {
-    /** Still pending. */
+    /** The operation has not completed yet. */
     OPEN,
-    /** Completed with a result. */
+    /** The operation completed and returned a result. */
     DONE,
-    /** Applied, but the result is an error or is no longer available. */
+    /** The command was applied, but it threw an exception or its result is no longer available. */
     DONE_WITHOUT_RESULT,
-    /** Definitely not applied. */
+    /** The operation was rejected and had no effect. */
     REFUSED,
-    /** May or may not have been applied. */
+    /** The operation may or may not have been applied. */
     UNKNOWN
   }
 
@@ -79,7 +79,9 @@ final class Operation {
     this.knownIndex = knownIndex;
   }
 
-  /** Returns the operation in which another client resubmits this operation's ticket. */
+  /**
+   * Creates an operation that represents another client resubmitting this command with its ticket.
+   */
   Operation repeatedBy(String other, long nanos) {
     Operation again = new Operation(other, id, command, null, key, 0, false, 0, nanos, knownIndex);
     again.repetition = true;

@@ -41,7 +41,10 @@ public final class SessionExpiryProbe implements ReplySink {
     open();
   }
 
-  /** Returns true if the session count has dropped below its peak since this session opened. */
+  /**
+   * Returns true once the session has expired, which is detected by a drop in the leader's session
+   * count.
+   */
   public boolean isExpired() {
     SimNode leader = cluster.leader();
     ReplicaReport report = !opened || leader == null ? null : leader.report();

@@ -27,7 +27,7 @@ final class SimClient {
   /** Fraction of commands that use timers or effects. */
   private static final double EFFECT_CHAIN_RATE = 0.15;
 
-  /** Fractions of commands that use a ticket or an epoch, if these are enabled. */
+  /** The fraction of session commands that are submitted with a ticket, if tickets are enabled. */
   private static final double TICKET_RATE = 0.15;
 
   private static final double EPOCH_RATE = 0.1;
@@ -257,8 +257,8 @@ final class SimClient {
   }
 
   /**
-   * Checks that a session expires only after inactivity, regardless of clock steps. Consensus time
-   * runs fast to catch up after an outage, but never enough to halve the expiry time.
+   * Fails the run if a session expired after less than half of its timeout. The margin is needed
+   * because consensus time runs faster than real time while it catches up after an outage.
    */
   private void checkPrematureExpiry(ConsensusException why) {
     long silentNanos = world.now() - aliveNanos;

@@ -44,7 +44,10 @@ public final class SimKvStateMachine implements StateMachine {
     /** Reports a migration of the state. */
     default void onUpgrade(NodeId node, long index, int from, int to) {}
 
-    /** Reports the versions of the code, the state and the context of a command. */
+    /**
+     * Reports, for each command, the highest version that the code supports, the version of the
+     * state, and the version in the apply context.
+     */
     default void onVersions(NodeId node, long index, int code, int state, int given) {}
 
     /** Reports that the state was restored from a snapshot. */
@@ -76,7 +79,10 @@ public final class SimKvStateMachine implements StateMachine {
     this.watcher = watcher;
   }
 
-  /** Creates an empty instance without a watcher, for use as a shadow copy. */
+  /**
+   * Creates an empty state machine that reports no events, for use as the second copy in a
+   * determinism audit.
+   */
   static SimKvStateMachine unwatched(NodeId node, int codeVersion) {
     return new SimKvStateMachine(
         node,

@@ -18,8 +18,8 @@ final class StandbyClient {
   private static final long MILLI = 1_000_000;
 
   /**
-   * Options with short retry delays, so that the standby skips missing commands while the original
-   * client is still waiting for them.
+   * Client options with short retry delays. They make the standby quickly skip the session's
+   * missing earlier commands, while the original client is still waiting for their results.
    */
   private static final ClientOptions OPTIONS =
       new ClientOptions(

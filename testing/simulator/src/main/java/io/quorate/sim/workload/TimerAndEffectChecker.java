@@ -84,8 +84,8 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
   }
 
   /**
-   * Handles {@link SimKvStateMachine.ApplyListener#onErrand}. Only the first report of each index
-   * counts.
+   * Updates the model with the timers and effects of an applied command. Every replica reports each
+   * command, so duplicates are ignored.
    */
   void onApplied(long index, long timeNanos, KvCommand command, boolean cancelled) {
     if (index <= lastIndex) {

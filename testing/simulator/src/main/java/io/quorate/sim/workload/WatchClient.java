@@ -19,8 +19,8 @@ final class WatchClient {
   private static final long POLL_MEAN_NANOS = 50_000_000;
 
   /**
-   * The probability of reopening the watch after an event. The watch is reopened only after it has
-   * delivered an event, because a new watch restarts the search for a usable replica.
+   * The probability of reopening the watch after each event. Reopening at arbitrary times could
+   * starve the watch, because a new watch must first find a usable replica.
    */
   private static final double REOPEN_RATE = 0.01;
 
