@@ -50,8 +50,8 @@ public record PaxosConfig(
     }
 
     /**
-     * Returns the default limit of the adaptive timeout: 3 s, or the given timeout if that is
-     * longer.
+     * Returns the default upper limit for the adaptive timeout, which is the larger of 3 seconds
+     * and the given timeout.
      */
     public static Duration patienceMax(Duration electionTimeoutMax) {
       Duration usual = Duration.ofSeconds(3);
@@ -125,8 +125,8 @@ public record PaxosConfig(
     }
 
     /**
-     * Returns the defaults: 1 MiB per message, 24 KiB after a gap, 32 entries and 16 MiB undecided,
-     * and a 4 MiB log window.
+     * Returns the default limits: 1 MiB per message, 24 KiB of out-of-order entries, 32 undecided
+     * entries totaling at most 16 MiB, and 4 MiB of log cached in memory.
      */
     public static Pipeline defaults() {
       return new Pipeline(1 << 20, AHEAD_BYTES_MAX, 32, 16L << 20, 4L << 20);

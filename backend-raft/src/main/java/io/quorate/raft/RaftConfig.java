@@ -92,8 +92,8 @@ public record RaftConfig(
     }
 
     /**
-     * Returns the default limit of the adaptive timeout: 3 s, or the given timeout if that is
-     * longer.
+     * Returns the default upper limit for the adaptive timeout, which is the larger of 3 seconds
+     * and the given timeout.
      */
     public static Duration patienceMax(Duration electionTimeoutMax) {
       Duration usual = Duration.ofSeconds(3);
@@ -168,8 +168,9 @@ public record RaftConfig(
     }
 
     /**
-     * Returns the defaults: 1 MiB per message, 64 messages and 16 MiB in flight per follower, 32
-     * batches and 16 MiB uncommitted, and a 4 MiB log window.
+     * Returns the default limits. A message carries up to 1 MiB, and each follower may have 64
+     * messages or 16 MiB in flight. The leader allows 32 uncommitted batches totaling at most 16
+     * MiB, and caches 4 MiB of log in memory.
      */
     public static Pipeline defaults() {
       return new Pipeline(1 << 20, 64, 16L << 20, 32, 16L << 20, 4L << 20);

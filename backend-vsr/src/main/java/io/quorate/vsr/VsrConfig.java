@@ -76,8 +76,8 @@ public record VsrConfig(
     }
 
     /**
-     * Returns the default limit of the adaptive timeout: 3 s, or the given timeout if that is
-     * longer.
+     * Returns the default upper limit for the adaptive timeout, which is the larger of 3 seconds
+     * and the given timeout.
      */
     public static Duration patienceMax(Duration viewChangeTimeout) {
       Duration usual = Duration.ofSeconds(3);
@@ -158,8 +158,8 @@ public record VsrConfig(
     }
 
     /**
-     * Returns the defaults: 1 MiB per reply, 16 MiB out of order, 32 ops and 16 MiB uncommitted,
-     * and a 4 MiB log window.
+     * Returns the default limits: 1 MiB per reply, 16 MiB of out-of-order ops, 32 uncommitted ops
+     * totaling at most 16 MiB, and 4 MiB of log cached in memory.
      */
     public static Pipeline defaults() {
       return new Pipeline(1 << 20, 16L << 20, 32, 16L << 20, 4L << 20);

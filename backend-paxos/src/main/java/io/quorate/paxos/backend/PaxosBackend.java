@@ -49,7 +49,8 @@ public final class PaxosBackend implements Backend {
 
   /**
    * Returns the hard state for a replica that has lost its disk. The other replicas must form a
-   * quorum for both phases, because this one counts in neither until it has recovered.
+   * quorum for both phases, because the recovering replica does not count toward any quorum until
+   * it has recovered.
    */
   @Override
   public byte[] afterLostDisk(int members) throws CannotRecover {

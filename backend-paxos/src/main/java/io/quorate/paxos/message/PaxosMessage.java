@@ -95,7 +95,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Acceptor to proposer: rejects a request of either phase.
+   * Acceptor to proposer: rejects a phase 1 or phase 2 request.
    *
    * @param ballot the rejected ballot
    * @param promised the ballot that the proposer must exceed; less than {@code ballot} if the
@@ -199,8 +199,8 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record SnapshotAck(long ballot, String snapshotId, long nextOffset) implements ToLeader {}
 
   /**
-   * Follower to leader: requests a snapshot, because an unapplied entry is damaged locally and
-   * another replica has compacted it.
+   * Follower to leader: requests a snapshot, because the follower has a damaged entry that it has
+   * not applied yet, and the peer that it asked for a copy has compacted that entry.
    */
   record SnapshotWanted(long ballot, long slot) implements ToLeader {}
 
@@ -216,7 +216,10 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   /** Identifies an entry by its slot and the ballot in which it was created. */
   record EntryId(long slot, long epoch) {}
 
-  /** Any replica to any other: requests copies of entries that are damaged on the sender's disk. */
+  /**
+   * Requests copies of entries that are damaged on the sender's disk. Any replica may send this
+   * message, regardless of its role.
+   */
   record RepairRequest(long ballot, List<EntryId> wanted) implements PaxosMessage {}
 
   /**
@@ -238,8 +241,8 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * A recovery request from a replica that has lost promises or accepted entries. It asks for the
-   * receiver's highest ballot and, from the leader, the last slot.
+   * Sent by a replica that has lost promises or accepted entries. Every receiver replies with its
+   * highest ballot, and the leader also reports the last slot of its log.
    */
   record RecoveryRequest(long ballot, long nonce) implements PaxosMessage {}
 

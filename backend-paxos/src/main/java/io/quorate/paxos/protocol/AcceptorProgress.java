@@ -8,7 +8,7 @@ import io.quorate.core.quorum.Follower;
 import io.quorate.paxos.message.PaxosMessage.Accepted;
 import java.util.TreeSet;
 
-/** The slots that another acceptor has accepted in the leader's ballot. */
+/** Tracks, on the leader, which slots an acceptor has accepted in the current ballot. */
 final class AcceptorProgress extends Follower {
   private final TreeSet<Long> beyond = new TreeSet<>();
   private long through;
@@ -39,7 +39,10 @@ final class AcceptorProgress extends Follower {
     return slot <= through || beyond.contains(slot);
   }
 
-  /** Returns true if the acceptor has accepted slots after a gap. */
+  /**
+   * Returns true if the acceptor has accepted entries out of order and is still missing earlier
+   * ones.
+   */
   boolean hasGaps() {
     return !beyond.isEmpty();
   }

@@ -19,10 +19,10 @@ import java.util.TreeSet;
 
 /**
  * Recovers an acceptor that has lost accepted entries or promises. It asks the leader for its last
- * slot, and makes promises again once its own log is durable up to that slot. This covers every
- * entry decided with a lost vote. If promises were lost, it must also learn the highest ballot of
- * every other possible proposer, and does not acknowledge proposals or heartbeats until it has
- * recovered.
+ * slot, and makes promises again once its own log is durable up to that slot. At that point, it
+ * again has every entry that one of its lost votes may have helped to decide. If promises were
+ * lost, it must also learn the highest ballot of every other possible proposer, and does not
+ * acknowledge proposals or heartbeats until it has recovered.
  *
  * <p>Rule: Promise only with intact state. Rule: Ask twice after a lost disk.
  */
@@ -32,10 +32,13 @@ final class AcceptorRecovery {
   private final long nonce;
   private final long retryNanos;
 
-  /** Members that have answered at least once. */
+  /** The members that have replied to at least one recovery request. */
   private final TreeSet<NodeId> answered = new TreeSet<>();
 
-  /** Members that have answered a request sent after the last addition to {@code answered}. */
+  /**
+   * The members that have replied in the current round of recovery requests. A new round starts
+   * whenever a member replies for the first time.
+   */
   private final TreeSet<NodeId> confirmed = new TreeSet<>();
 
   private long nextRequestNanos = Long.MIN_VALUE;
@@ -62,9 +65,9 @@ final class AcceptorRecovery {
   }
 
   /**
-   * Returns the possible proposers that have not reported their ballots yet. A member that is
-   * joining or leaving according to the local log may be a voter according to its own log, and may
-   * hold a promise that this replica has forgotten.
+   * Returns the peers that must still report their highest ballot before recovery can complete.
+   * Joining and leaving members are included, because such a member may be a voter according to its
+   * own log, and may hold a promise that this replica has forgotten.
    */
   private List<NodeId> pendingPeers() {
     List<NodeId> pendingPeers = new ArrayList<>();
@@ -95,20 +98,23 @@ final class AcceptorRecovery {
 
   /** Handles a reply to a recovery request. */
   void onRecoveryResponse(NodeId from, RecoveryResponse response, Effects out) {
-    // The round is the number of peers that had replied when the request was sent.
+    // The nonce encodes the request round, which is the number of peers that had replied when the
+    // request was sent.
     long round = response.nonce() - nonce;
     if (state.isIntact() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
       return;
     }
     if (answered.add(from)) {
-      // This peer may have won a ballot after the others answered, and then lost its own disk.
+      // Query all peers again. This peer may have won a ballot after the others replied, and then
+      // lost its own disk, in which case only the others can report that ballot.
       confirmed.clear();
     } else if (round == answered.size()) {
       confirmed.add(from);
     }
     if (withholdsAcks() && response.ballot() > log.promised()) {
-      // This replica may have promised this ballot before it lost its disk.
+      // Promise the reported ballot, because this replica may already have promised it before
+      // losing its disk.
       log.promise(response.ballot(), null);
     }
     if (response.last() >= 0 && response.ballot() == log.promised()) {

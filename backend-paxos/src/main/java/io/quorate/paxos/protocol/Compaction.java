@@ -14,7 +14,10 @@ import java.util.List;
 final class Compaction {
   private final PaxosLog log;
 
-  /** Pending compaction points, oldest first. Each waits until its entries are no longer needed. */
+  /**
+   * The snapshots up to which the log will be compacted, oldest first. Compaction is deferred while
+   * a peer that is catching up still needs the entries.
+   */
   private final List<SnapshotRef> pending = new ArrayList<>();
 
   Compaction(PaxosLog log) {

@@ -48,7 +48,9 @@ final class EntrySender {
     this.log = log;
   }
 
-  /** Sends accepted entries to the proposer of the promised ballot. */
+  /**
+   * Answers a proposer's phase 1 fetch request with the entries that this acceptor has accepted.
+   */
   void sendAccepted(NodeId proposer, Fetch request, Effects out) {
     long from = request.from();
     if (from <= log.last() && from < log.window().firstSlot()) {
@@ -137,7 +139,7 @@ final class EntrySender {
           && log.hasIntact(entryId.slot(), entryId.epoch())
           && (firstOnDisk == 0 || entryId.slot() == lastOnDisk + 1)) {
         firstOnDisk = firstOnDisk == 0 ? entryId.slot() : firstOnDisk;
-        lastOnDisk = entryId.slot(); // a load reads one range; the peer retries the rest
+        lastOnDisk = entryId.slot(); // One range per disk read; the peer asks again for the rest.
       }
     }
     if (held.isEmpty() && firstOnDisk > 0) {
@@ -148,7 +150,9 @@ final class EntrySender {
   }
 
   /**
-   * Sends entries read from disk. Except for repairs, they are dropped if the ballot has changed.
+   * Sends entries that were read from disk to the replica that requested them. If the promised
+   * ballot has changed since the request, the entries are sent only if they were requested for a
+   * repair.
    */
   void onLoaded(Event.Loaded loaded, boolean leads, Effects out) {
     PendingLoad pending = loads.remove(loaded.loadId());
@@ -168,8 +172,8 @@ final class EntrySender {
   }
 
   /**
-   * Sends a snapshot to a follower whose damaged, unapplied entry has been compacted by another
-   * replica.
+   * Sends the latest snapshot to a follower that cannot repair a damaged entry because a peer has
+   * compacted it.
    */
   void onSnapshotWanted(AcceptorProgress peer, long slot, Now now, Effects out) {
     SnapshotRef newest = log.snapshot();

@@ -69,8 +69,8 @@ final class Leader implements LeaderProtocol {
         config.timing().heartbeatInterval().toNanos(),
         config.timing().electionTimeoutMax().toNanos(),
         config.leaseNanos(),
-        // Paxos heartbeats have no field for an extra delay, so an idle group keeps the normal
-        // interval.
+        // Do not slow down heartbeats while the group is idle. The Paxos heartbeat message has no
+        // field to announce a longer interval.
         0,
         config.pipeline().batchesInFlightMax(),
         config.pipeline().uncommittedBytesMax());
@@ -146,8 +146,8 @@ final class Leader implements LeaderProtocol {
 
   /**
    * Advances the commit slot. Slots may be decided in any order, but are applied in order. Each
-   * slot is decided by a quorum of the preceding configuration. A configuration entry also needs a
-   * quorum of the voters that it lists.
+   * slot is decided by a quorum of the latest configuration that precedes it in the log. A
+   * configuration entry also needs a quorum of the voters that it lists.
    *
    * <p>Rule: Count votes within one ballot. Rule: Apply in order.
    */
@@ -168,7 +168,8 @@ final class Leader implements LeaderProtocol {
     }
     duties.commitTo(decided, out);
     if (decided >= firstSlot) {
-      // The commit slot now covers everything that earlier leaders committed.
+      // Reads can now be served, because the commit slot covers everything that earlier leaders
+      // committed.
       heartbeats.startServing(now, out);
     }
     if (!singleConfiguration) {

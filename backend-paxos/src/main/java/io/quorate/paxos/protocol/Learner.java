@@ -70,8 +70,8 @@ final class Learner {
   void onHeartbeat(NodeId leader, Heartbeat message, Now now, Effects out) {
     learn(message.ballot(), message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // The network delay is unknown, but the message was sent after this replica acknowledged the
-      // echoed heartbeat round.
+      // Bounded-staleness reads need a lower bound on when this message was sent. Use the time at
+      // which this replica acknowledged the heartbeat round that the message echoes.
       long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }

@@ -189,8 +189,8 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   /**
-   * Handles a repair reply. If no replica has an intact copy of an entry and no quorum accepted it,
-   * the next leader replaces it with a no-op.
+   * Repairs damaged entries with the copies in a peer's reply. If the peer has already compacted a
+   * damaged entry, falls back to a snapshot that covers the entry.
    */
   private void onRepairReply(
       NodeId from, RepairResponse reply, long unneeded, Now now, Effects out) {
@@ -223,13 +223,19 @@ public final class PaxosReplica implements ReplicaCore {
     }
   }
 
-  /** Returns the last slot that neither the state machine nor a live acceptor still needs. */
+  /**
+   * Returns the slot up to which log entries are no longer needed, because they have been applied
+   * and, if this replica is the leader, replicated to every live acceptor.
+   */
   private long unneeded(Now now) {
     Leader leading = leader;
     return leading == null ? applied : Math.min(applied, leading.peers().commonSlot(now));
   }
 
-  /** Reports the members to connect to, including those of undecided configurations. */
+  /**
+   * Tells the runtime which members to connect to. This includes members that an undecided
+   * configuration entry adds or removes.
+   */
   private void announceMembers(Effects out) {
     router.announceMembers(log.activeConfigurations().widest(), out);
   }
@@ -255,7 +261,8 @@ public final class PaxosReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, received.message().name(), "not a Paxos message"));
       return;
     }
-    // A leader or proposer may belong to a configuration that this replica does not know yet.
+    // Allow these messages from unknown senders, because a leader or proposer may belong to a
+    // configuration that this replica has not received yet.
     boolean allowedFromUnknownPeer =
         message instanceof FromLeader
             || message instanceof Prepare
@@ -355,8 +362,8 @@ public final class PaxosReplica implements ReplicaCore {
         sender.propose(peer, request, now, out);
       }
     } else if (from.equals(log.promisedTo()) && state.isIntact()) {
-      // If the disk has lost writes, the log may no longer contain the entries that this acceptor
-      // reported in its promise.
+      // Serve the request only if no writes were lost. Otherwise the log may no longer contain the
+      // entries that this acceptor reported in its promise.
       sender.sendAccepted(from, request, out);
     }
   }

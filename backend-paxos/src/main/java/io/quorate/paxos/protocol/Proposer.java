@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Proposer {
   /**
-   * The ID of this class's disk reads. It cannot collide with the IDs of {@link EntrySender}, which
-   * are positive.
+   * The ID of the disk reads that {@code loadPredecessor} starts. It cannot collide with the IDs of
+   * {@link EntrySender}, which are positive.
    */
   static final long PREDECESSOR_LOAD = -1;
 
@@ -115,14 +115,14 @@ final class Proposer {
     this.quorums = quorums;
     this.timeout = timeout;
     this.random = random;
-    this.lastAttempt = nonce >>> 2; // counting up from here never reaches NO_ATTEMPT
+    this.lastAttempt = nonce >>> 2; // Non-negative, so incrementing it never yields NO_ATTEMPT.
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
   /**
-   * Starts the election timer, which expires immediately if this replica is the only voter. A lease
-   * may depend on a heartbeat acknowledged before the restart. Rule: Wait for lease expiry before
-   * promising.
+   * Starts the election timer, which expires immediately if this replica is the only voter. With
+   * lease reads, startup counts as contact with the leader, because this replica may have granted a
+   * lease just before it restarted. Rule: Wait for lease expiry before promising.
    */
   void start(Now now) {
     if (config.leases().reads()) {
@@ -153,8 +153,9 @@ final class Proposer {
   }
 
   /**
-   * Returns the highest ballot that this replica has promised or requested. Abandoned attempts
-   * count, because a promise from an older release does not identify the attempt it answers.
+   * Returns the highest ballot that this replica has promised or requested. The ballots of
+   * abandoned attempts are included, because a promise from an older release does not identify the
+   * attempt it answers.
    *
    * <p>Rule: Count a promise only for the attempt that asked for it.
    */
@@ -163,8 +164,9 @@ final class Proposer {
   }
 
   /**
-   * Resets the timer after a promise, to give the other proposer time to win. This happens only
-   * once per timeout, because that proposer may be unable to reach a quorum.
+   * Resets the election timer after promising a ballot, to give that ballot's proposer time to
+   * finish phase 1. The timer is reset only once per timeout, so that a proposer that cannot reach
+   * a quorum does not block this replica indefinitely.
    */
   void deferToOtherProposer(Now now) {
     if (!deferred) {
@@ -243,7 +245,7 @@ final class Proposer {
         && state.leader() != null
         && timeout.isTimerLate(deadlineNanos, now)
         && state.heardLeaderWithin(timeout.limitNanos(), now.monotonicNanos())) {
-      deadlineNanos = now.monotonicNanos() + heartbeatNanos; // a heartbeat may be queued
+      deadlineNanos = now.monotonicNanos() + heartbeatNanos; // Wait for any queued heartbeat.
       return;
     }
     Campaign current = campaign;
@@ -251,7 +253,8 @@ final class Proposer {
     deferred = false;
     restartTimer(now);
     if (current != null && current.valuesWritten) {
-      // This attempt is waiting for the local disk, and a new attempt would have to wait too.
+      // Do not start a new attempt. The current one is only waiting for a local disk write, which
+      // would also delay a new attempt.
       return;
     }
     if (canCampaign(diskStalled, out)) {
@@ -279,8 +282,8 @@ final class Proposer {
   }
 
   /**
-   * Starts phase 1 at the leader's request. With leases, the request is valid only for the very
-   * next ballot: it may be stale, and the leader of a later ballot has not given up its lease.
+   * Starts phase 1 in response to a leadership transfer. If lease reads are enabled, the request is
+   * ignored when a higher ballot is known, because the leader of that ballot may hold a lease.
    * Rule: Drop the lease on a leadership transfer.
    */
   void onTakeOver(NodeId from, boolean diskStalled, Now now, Effects out) {
@@ -328,9 +331,10 @@ final class Proposer {
   }
 
   /**
-   * Returns true if this replica's attempt takes priority over a concurrent one. The longer log
-   * wins, and ties go to the lowest node ID. The priority expires soon, because this replica may be
-   * unable to reach a quorum.
+   * Returns true if this replica's phase 1 attempt takes priority over another proposer's
+   * concurrent attempt. The proposer with the longer log wins, and ties go to the lower node ID.
+   * Only a recently started attempt has priority, so that a replica that cannot reach a quorum does
+   * not block other proposers.
    */
   boolean hasPriorityOver(NodeId from, Prepare request, Now now) {
     Campaign own = campaign;
@@ -419,7 +423,7 @@ final class Proposer {
     mergeVotes(log.votes(), latest);
     current.promises.values().forEach(promise -> mergeVotes(promise.votes(), latest));
     TreeMap<Long, Entry> values = new TreeMap<>();
-    boolean own = true; // the local log matches the values selected so far
+    boolean own = true; // True while the local log matches all values selected so far.
     long kept = log.commit();
     // No existing value can follow a new no-op in the hash chain, so all slots after the first
     // no-op are also filled with no-ops.
@@ -444,7 +448,7 @@ final class Proposer {
         out.trace(new Trace.Noted("paxos damage", "no intact copy of slot " + slot + " found yet"));
         return;
       } else {
-        break; // a no-op takes its place
+        break; // The value was never decided, so the slot is filled with a no-op.
       }
     }
     if (!membersAfter(kept, values).isVoter(state.self())) {
@@ -517,10 +521,10 @@ final class Proposer {
   }
 
   /**
-   * Fences earlier leaders by promising the ballot just below this attempt's ballot. The slots that
-   * a promise reports as decided were decided in that ballot at the latest, and an earlier leader
-   * may have proposed other values. A quorum has promised this attempt's ballot, so this deposes no
-   * working leader.
+   * Promises the ballot just below the one being requested, so that leaders of earlier ballots are
+   * rejected. Call this before committing slots that were learned in phase 1, because such a leader
+   * may have proposed different values for them. No working leader is deposed, since a quorum has
+   * already promised the requested ballot.
    *
    * <p>Rule: Refuse leaders older than what was learned.
    */
@@ -560,11 +564,13 @@ final class Proposer {
   }
 
   /**
-   * Returns true if the acceptors that have or may have accepted the entry form a phase 2 quorum.
-   * Rule: Discard only entries that never reached a quorum.
+   * Returns true if the entry may have been decided. That is the case if the acceptors that voted
+   * for it, together with those that have not replied, form a phase 2 quorum. Rule: Discard only
+   * entries that never reached a quorum.
    */
   private boolean mayBeDecided(Campaign current, Vote vote) {
-    // After a joint configuration, its new voters alone may have been a quorum.
+    // For a joint configuration, check only the new voters, because they may have decided later
+    // slots without the old voters.
     return current.configurations.stream()
         .map(MembershipChangeRules::leaveJoint)
         .anyMatch(voters -> mayBeDecided(current, vote, voters));

@@ -39,7 +39,10 @@ record Quorums(int accept) {
         .allMatch(voters -> voters.stream().filter(by).count() >= phase1Size(voters.size()));
   }
 
-  /** Returns the highest value that a phase 2 quorum of acceptors has reached. */
+  /**
+   * Returns the highest value, such as a slot or a heartbeat round, that a phase 2 quorum of
+   * acceptors has reached according to {@code valueOf}.
+   */
   long reached(Configuration members, ToLongFunction<NodeId> valueOf) {
     long reached = Long.MAX_VALUE;
     for (List<NodeId> voters : voterSets(members)) {
@@ -53,7 +56,10 @@ record Quorums(int accept) {
     return reached;
   }
 
-  /** Returns the voter sets that each need a quorum: both new and old in a joint configuration. */
+  /**
+   * Returns the sets of voters in which a quorum is required. A joint configuration has two sets,
+   * the new and the old voters. Any other configuration has one.
+   */
   private static List<List<NodeId>> voterSets(Configuration members) {
     if (!members.isJoint()) {
       return List.of(members.voters());

@@ -9,7 +9,7 @@ import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.quorum.VolatileState;
 import org.jspecify.annotations.Nullable;
 
-/** The role of a replica in the current ballot. */
+/** The volatile state of a Paxos replica, including its role in the current ballot. */
 final class SoftState extends VolatileState {
 
   private Role role = Role.FOLLOWER;

@@ -164,9 +164,9 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Returns true if the vote is for the decided value or from a later ballot. An acceptor that has
-   * since accepted another value was not part of the deciding quorum: other acceptors decided the
-   * slot in a later ballot.
+   * Returns true if a reported vote is consistent with the decided entry: it is either for that
+   * entry, or was cast in a ballot later than {@code ballot}. In the second case, the acceptor's
+   * earlier vote was not part of the quorum that decided the slot.
    */
   private static boolean covers(Vote vote, Entry decided, long ballot) {
     return vote.epoch() == decided.epoch() || vote.in() > ballot;

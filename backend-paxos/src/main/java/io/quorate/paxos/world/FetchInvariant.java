@@ -59,7 +59,8 @@ final class FetchInvariant implements ProtocolInvariant {
     commits.put(node, Math.max(before, entry.slot()));
     if (fetch != null && fetch.proposer().equals(node)) {
       firstInStep = firstInStep == 0 ? entry.slot() : firstInStep;
-      // A restarting replica commits its slots again, outside of any protocol step.
+      // Ignore slots that were committed before, because a replica reports them again after a
+      // restart.
       if (entry.slot() > before) {
         committedInStep = entry.slot();
       }

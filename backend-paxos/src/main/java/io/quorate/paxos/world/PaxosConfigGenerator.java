@@ -41,7 +41,10 @@ public final class PaxosConfigGenerator {
         new PaxosConfig.Snapshots((int) logarithmic(random, 300, 100_000)));
   }
 
-  /** Returns a log-uniform random value, so every order of magnitude is equally likely. */
+  /**
+   * Returns a random value between {@code min} and {@code max} from a log-uniform distribution, in
+   * which every order of magnitude is equally likely.
+   */
   private static long logarithmic(SimRandom random, long min, long max) {
     double power = random.nextDouble() * Math.log((double) max / min);
     return Math.clamp((long) (min * Math.exp(power)), min, max);

@@ -5,7 +5,7 @@ package io.quorate.paxos.world;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 
-/** Lets the simulator find Paxos on the class path. */
+/** Registers the Paxos backend with the simulator. */
 public final class PaxosSimPlugin implements SimPlugin {
   @Override
   public SimBackend backend() {

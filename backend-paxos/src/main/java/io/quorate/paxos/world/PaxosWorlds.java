@@ -14,12 +14,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Sets up Paxos for the simulator, with a configuration per seed and invariant checks. */
+/**
+ * Creates Paxos backends for the simulator, with random or fixed settings and the Paxos invariant
+ * checks.
+ */
 public final class PaxosWorlds {
   /**
    * The properties that the simulator may assume. A decided entry need not be in a quorum of logs,
-   * because an acceptor may hold it after a gap in its hard state. {@link BallotInvariant} checks
-   * the votes instead.
+   * because an acceptor keeps out-of-order entries in its hard state instead of its log. {@link
+   * BallotInvariant} checks the votes instead.
    */
   private static final Traits TRAITS = new Traits(false, true, false, true, true);
 

@@ -77,7 +77,8 @@ final class PromiseInvariant implements ProtocolInvariant {
 
   /**
    * Checks whether the acceptor has forgotten a promise. The check uses the persisted ballot,
-   * because one write can release a promise followed by a reply for an older ballot.
+   * because messages that wait for the same disk write can be reordered, so a reply for an older
+   * ballot may legitimately follow a promise.
    */
   @Override
   public void onPromise(

@@ -2,7 +2,7 @@
 
 /**
  * Internal: Simulator support for Paxos, used by its tests and by {@code ./quorate sim}. It
- * provides a configuration per seed and the protocol-specific invariant checks.
+ * provides random settings for each seed and the protocol-specific invariant checks.
  *
  * <p>This package needs {@code quorate-testkit}, which is not a transitive dependency of the
  * backend, so the rest of the backend must not refer to it.

@@ -179,8 +179,9 @@ public sealed interface RaftMessage extends ProtocolMessage {
     }
 
     /**
-     * Returns true only for a heartbeat at slot 0, where all logs match. Other requests check that
-     * earlier entries have arrived, so they should stay in order.
+     * Returns true if this message may be sent ahead of queued entries, which holds only for a
+     * heartbeat with {@code prevSlot} 0. Any other request could fail the follower's log
+     * consistency check if it arrived early.
      */
     @Override
     public boolean mayOvertake() {
@@ -221,12 +222,12 @@ public sealed interface RaftMessage extends ProtocolMessage {
    */
   record AppendOk(long term, long match, long round, boolean diskFull, boolean votesLost)
       implements ToLeader {
-    /** Creates a reply from a replica that has not lost its votes. */
+    /** Creates a reply with {@code votesLost} set to false. */
     public AppendOk(long term, long match, long round, boolean diskFull) {
       this(term, match, round, diskFull, false);
     }
 
-    /** Creates a reply from a replica that has free disk space and has not lost its votes. */
+    /** Creates a reply with {@code diskFull} and {@code votesLost} set to false. */
     public AppendOk(long term, long match, long round) {
       this(term, match, round, false);
     }

@@ -21,9 +21,9 @@ import java.util.TreeSet;
 
 /**
  * Recovers a replica that has lost acknowledged entries or votes. The replica asks the leader for
- * its last slot, and votes again once its own log is durable up to that slot. This covers every
- * entry committed with a lost acknowledgement: the leader has all committed entries, and any entry
- * it may still commit with an old acknowledgement was in its log when it replied.
+ * its last slot, and votes again once its own log is durable up to that slot. It then has every
+ * entry that it may have helped to commit before the loss: the leader has all committed entries,
+ * and any entry it may still commit with an old acknowledgement was in its log when it replied.
  *
  * <p>A replica that has lost its hard state does not know how it voted. Any other candidate it
  * voted for had already entered the term of that vote. Its own campaign ended with the data loss,
@@ -36,7 +36,8 @@ import java.util.TreeSet;
  *
  * <p>Only voters are queried. A joining or removed member may be a candidate according to its own
  * log, but cannot win once the others have committed an entry of the leader's term and the latest
- * configuration. The replica waits for that commit, in which it is not counted.
+ * configuration. The recovering replica waits for that commit, and does not count toward its
+ * quorum.
  *
  * <p>The hard state records the loss until recovery completes, so a restart cannot skip recovery.
  *
@@ -58,7 +59,10 @@ final class DataLossRecovery {
   /** Voters that have reported their term at least once. */
   private final TreeSet<NodeId> answered = new TreeSet<>();
 
-  /** Voters that have answered a query sent after the last addition to {@code answered}. */
+  /**
+   * The voters that have replied in the current round of term queries. A new round starts whenever
+   * a voter replies for the first time.
+   */
   private final TreeSet<NodeId> confirmed = new TreeSet<>();
 
   private long nextTermQueryNanos = Long.MIN_VALUE;
@@ -80,10 +84,11 @@ final class DataLossRecovery {
   }
 
   /**
-   * Handles a message from the leader. The logs match up to {@code through}, which is −1 if the
-   * message was rejected. A mismatch is normally resolved within a few messages. It persists if an
-   * acknowledgement from before the loss reached the leader after the query, so the query is then
-   * repeated.
+   * Updates the recovery progress after a message from the leader. If this replica keeps rejecting
+   * appends, it resends its {@code RepairQuery}, because a delayed acknowledgement from before the
+   * data loss may have raised the leader's match index again.
+   *
+   * @param through the slot up to which the logs match, or −1 if the message was rejected
    */
   void onLeader(NodeId leader, long through, Now now, Effects out) {
     if (state.headCertain()) {
@@ -126,10 +131,11 @@ final class DataLossRecovery {
   }
 
   /**
-   * Returns true if recovery must wait for a commit. Until then, a member that is not queried for
+   * Returns true if recovery must wait until the other voters have committed the latest
+   * configuration and an entry of the current term. Until then, a member that is not queried for
    * its term could still be elected with a vote that this replica has forgotten. If nothing can be
-   * committed without this replica, as when a group shrinks to two voters, waiting would never end.
-   * Every election then needs the other voter, which has the leader's log.
+   * committed without this replica, as when a group shrinks to two voters, recovery does not wait.
+   * This is safe because every election then needs the other voter, which has the leader's log.
    *
    * <p>A joint configuration need not be committed, because it includes all voters of the committed
    * one before it. Waiting for it could deadlock, because the commit may need another recovering
@@ -163,14 +169,16 @@ final class DataLossRecovery {
    * adopted it.
    */
   void onTerm(NodeId from, TermReply response, Effects out) {
-    // The round is the number of peers that had replied when the request was sent.
+    // The nonce encodes the request round, which is the number of peers that had replied when the
+    // request was sent.
     long round = response.nonce() - nonce;
     if (state.headCertain() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
       return;
     }
     if (answered.add(from)) {
-      // This peer may have won an election after the others answered, and then lost its own disk.
+      // Query all voters again. This peer may have won an election after the others replied, and
+      // then lost its own disk, in which case only the others can report that term.
       confirmed.clear();
     } else if (round == answered.size()) {
       confirmed.add(from);
@@ -218,7 +226,8 @@ final class DataLossRecovery {
       return lost + "; cannot vote until the other voters have committed the leader's log";
     }
     if (!answered.containsAll(pendingPeers)) {
-      // The second round of queries cannot complete until these voters have replied once.
+      // Report only the voters that have never replied, because they are the ones that block
+      // recovery.
       pendingPeers = pendingPeers.stream().filter(voter -> !answered.contains(voter)).toList();
     }
     return lost

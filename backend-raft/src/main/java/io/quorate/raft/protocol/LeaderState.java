@@ -53,8 +53,8 @@ final class LeaderState implements LeaderProtocol {
   private final long firstSlotOfTerm;
 
   /**
-   * The last slot for which a trace event reported that it is stored on a majority but cannot be
-   * committed yet.
+   * The last slot that was traced as replicated on a majority but not yet committable. Used to
+   * avoid duplicate trace events.
    */
   private long uncounted;
 
@@ -153,8 +153,9 @@ final class LeaderState implements LeaderProtocol {
     }
     duties.commitTo(reached, out);
     if (reached >= firstSlotOfTerm) {
-      // The commit slot now covers all earlier terms. Rule: Commit an entry of your term before
-      // reading.
+      // Reads can now be served, because the commit slot covers everything that earlier leaders
+      // committed.
+      // Rule: Commit an entry of your term before reading.
       heartbeats.startServing(now, out);
     }
     duties.answerMemberChange(out);

@@ -208,14 +208,17 @@ public final class RaftReplica implements ReplicaCore {
         endLeadership(out);
         elections.follow(null, "discarding a corrupt entry that was never committed", now, out);
       }
-      log.flush(now, out); // a truncation needs a separate write
+      log.flush(now, out); // Flush first, because a truncation needs a write of its own.
       entryRepair.discard(out);
     } else if (leading != null && successor != null) {
       leading.duties().yieldTo(successor, now, out);
     }
   }
 
-  /** Returns the last slot that neither the state machine nor a live follower still needs. */
+  /**
+   * Returns the slot up to which log entries are no longer needed, because they have been applied
+   * and, if this replica is the leader, replicated to every live follower.
+   */
   private long unneeded(Now now) {
     LeaderState leading = leadership;
     return leading == null
@@ -294,9 +297,9 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /**
-   * Returns true if the message is valid in any term, because it replies to a request that does not
-   * change the receiver's term. The sender may never learn the current term, because a candidate
-   * requests votes only from members that it knows.
+   * Returns true if the message must be handled even if its term is stale. Pre-vote requests and
+   * term queries do not update the receiver's term, so their replies may carry an older term
+   * indefinitely.
    */
   private static boolean countsInAnyTerm(RaftMessage message) {
     return message instanceof TermReply || message instanceof PreVoteReply;
@@ -376,8 +379,8 @@ public final class RaftReplica implements ReplicaCore {
     elections.onLeaderContact(from, append.pauseNanos(), now, out);
     long through = appends.onAppend(from, append, now, out);
     if (append.quorumAgeNanos() != Long.MAX_VALUE && append.commit() <= log.commit()) {
-      // The network delay is unknown, but the message was sent after this replica acknowledged the
-      // echoed heartbeat round.
+      // Bounded-staleness reads need a lower bound on when this message was sent. Use the time at
+      // which this replica acknowledged the heartbeat round that the message echoes.
       long left = echoes.notBeforeNanos(log.term(), append.echoedRound());
       state.freshAt(left - append.quorumAgeNanos());
     }

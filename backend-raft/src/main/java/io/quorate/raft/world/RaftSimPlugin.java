@@ -5,7 +5,7 @@ package io.quorate.raft.world;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 
-/** Lets the simulator find Raft on the class path. */
+/** Registers the Raft backend with the simulator. */
 public final class RaftSimPlugin implements SimPlugin {
   @Override
   public SimBackend backend() {

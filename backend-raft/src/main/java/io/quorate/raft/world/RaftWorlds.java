@@ -12,7 +12,10 @@ import io.quorate.sim.oracle.Traits;
 import java.util.List;
 import java.util.function.ToLongFunction;
 
-/** Sets up Raft for the simulator, with a configuration per seed and invariant checks. */
+/**
+ * Creates Raft backends for the simulator, with random or fixed settings and the Raft invariant
+ * checks.
+ */
 public final class RaftWorlds {
   private RaftWorlds() {}
 

@@ -45,8 +45,9 @@ public final class VoteInvariant implements ProtocolInvariant {
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
     HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
     if (durable.memory() == Memory.PROMISES_LOST) {
-      // The replica's own campaigns ended when it lost its disk. If another replica voted in one of
-      // them, recovery reports that term.
+      // Forget the votes that this replica cast for itself. After losing its disk, it may safely
+      // vote again in those terms, unless a peer took part in the election, in which case recovery
+      // reports the term.
       votes.entrySet().removeIf(vote -> isOwn(from, vote.getKey(), vote.getValue()));
     }
     switch (message) {

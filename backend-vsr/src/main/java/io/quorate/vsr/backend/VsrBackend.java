@@ -66,8 +66,8 @@ public final class VsrBackend implements Backend {
 
   /**
    * Returns the hard state for a restored replica. It starts as if it had crashed during a view
-   * change, with the view of its last op as the last normal view. The view determines the
-   * configuration term of the initial voters; see {@link ReplicaGroup#inTermOf}.
+   * change, with the view of its last op as the last normal view. The initial voters are assigned
+   * the range of view-numbers that contains this view; see {@link ReplicaGroup#inTermOf}.
    */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {

@@ -108,7 +108,7 @@ public record LogSummary(
     return -1;
   }
 
-  /** Returns this summary truncated after {@code last}. */
+  /** Returns a copy of this summary without the ops after {@code last}. */
   public LogSummary truncateAfter(long last) {
     Check.that(has(last), "op %s is outside of %s..%s", last, base, op);
     if (last == op) {
@@ -140,8 +140,8 @@ public record LogSummary(
   }
 
   /**
-   * Returns the suffix after {@code entry}, which must belong to this log, or null if it is the
-   * last op.
+   * Returns a summary of the ops after {@code entry}, or null if {@code entry} is the last op. The
+   * entry must belong to the summarized log.
    */
   public @Nullable LogSummary after(Entry entry) {
     long at = entry.slot();

@@ -23,8 +23,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
   long CONFIGURATION = 0;
 
   /**
-   * Returns the sender's view-number, which a quorum has voted for. The sender persists it before
-   * sending any message in that view.
+   * Returns the sender's current view-number. The sender persists it before sending any message in
+   * that view.
    */
   long view();
 
@@ -86,7 +86,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       List<Long> faulty,
       List<Incarnation> incarnations)
       implements VsrMessage {
-    /** Creates a message from a replica that knows of no disk loss. */
+    /** Creates a message with an empty list of incarnations. */
     public DoViewChange(
         long view,
         long lastNormalView,
@@ -97,7 +97,10 @@ public sealed interface VsrMessage extends ProtocolMessage {
       this(view, lastNormalView, commit, log, bodies, faulty, List.of());
     }
 
-    /** Returns true if the sender has an intact copy of the op with this view of origin. */
+    /**
+     * Returns true if the sender stores an intact copy of the given op, first prepared in {@code
+     * viewOfOrigin}.
+     */
     public boolean holds(long op, long viewOfOrigin) {
       return op <= bodies
           && op > log.base()
@@ -107,8 +110,9 @@ public sealed interface VsrMessage extends ProtocolMessage {
     }
 
     /**
-     * Returns true if the sender definitely never acknowledged the op with this view of origin (a
-     * nack). Rule: Never nack a damaged op.
+     * Returns true if this message proves that the sender never acknowledged the given op as
+     * prepared in {@code viewOfOrigin}. This counts as a negative acknowledgement (nack). Rule:
+     * Never nack a damaged op.
      */
     public boolean nacks(long op, long viewOfOrigin) {
       if (op <= log.base() || faulty.contains(op)) {
@@ -187,7 +191,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    *
    * @param op the primary's op-number, or 0 in a heartbeat that only signals liveness
    * @param commit the primary's commit-number
-   * @param checkpoint the last op that a quorum can restore from its own snapshots
+   * @param checkpoint the last op that is covered by a snapshot on a quorum of replicas
    * @param round the heartbeat round, which backups echo to confirm the primary for reads
    * @param quorumAgeNanos an upper bound on the time since a quorum last confirmed the primary, or
    *     {@link Long#MAX_VALUE} if unknown
@@ -222,8 +226,9 @@ public sealed interface VsrMessage extends ProtocolMessage {
     }
 
     /**
-     * Returns true only if this heartbeat has no op-number. Backups use the op-number to detect
-     * missing Prepare messages, so other heartbeats should stay in order.
+     * Returns true if this heartbeat may be sent ahead of queued ops, which holds only if it
+     * carries no op-number. If an op-number arrived early, the backup would request ops that are
+     * still in flight.
      */
     @Override
     public boolean mayOvertake() {
@@ -249,7 +254,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
       long wallNanos,
       boolean diskFull)
       implements ToPrimary {
-    /** Creates a reply from a replica that has free disk space. */
+    /** Creates a reply with {@code diskFull} set to false. */
     public CommitOk(
         long view,
         long op,
@@ -308,7 +313,10 @@ public sealed interface VsrMessage extends ProtocolMessage {
    */
   record Members(long view, GroupView members) implements VsrMessage {}
 
-  /** Requests the configuration of the receiver's view. */
+  /**
+   * Requests the receiver's latest committed configuration. The receiver replies with {@code
+   * Members}.
+   */
   record GetMembers(long view) implements VsrMessage {}
 
   /**

@@ -36,7 +36,7 @@ final class BackupProgress extends Follower {
     return acknowledged == lastSlot ? "current" : "behind";
   }
 
-  /** Returns the last op that the backup can restore from its own snapshot. */
+  /** Returns the last op covered by the backup's latest snapshot. */
   long checkpoint() {
     return checkpoint;
   }

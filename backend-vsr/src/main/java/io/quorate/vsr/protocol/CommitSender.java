@@ -55,7 +55,7 @@ record CommitSender(
                 pauseNanos)));
   }
 
-  /** Returns the last op that a quorum can restore from its own snapshots. */
+  /** Returns the highest op that is known to be covered by a snapshot on a quorum of replicas. */
   long quorumCheckpoint() {
     return Math.max(checkpoints.ofQuorum(), group.replicated(this::checkpointOf));
   }

@@ -121,9 +121,10 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Starts accepting proposals once consensus time is known. The first op has no commands. VSR does
-   * not need this op to commit ops from earlier views, but it renews all sessions so that they do
-   * not expire because of an outage.
+   * Starts accepting proposals once a majority of the clocks agree, or the wait for clock samples
+   * has timed out. The primary first prepares an empty op that renews all client sessions, so that
+   * they do not expire because of an outage. VSR does not need this op to commit ops from earlier
+   * views.
    */
   private void openIfReady(Now now, Effects out) {
     if (log.nextVoters() != null) {
@@ -240,8 +241,9 @@ final class Primary implements LeaderProtocol {
   void advanceCommit(Now now, Effects out) {
     commitTo(replicated(), out);
     if (log.commit() >= inherited) {
-      // The commit-number now covers every op that earlier primaries acknowledged. Rule: Commit
-      // what was inherited before reading.
+      // Reads can now be served, because the commit-number covers every op that earlier primaries
+      // committed.
+      // Rule: Commit what was inherited before reading.
       heartbeats.startServing(now, out);
     }
   }
@@ -359,11 +361,11 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Returns true if a replica that has lost its disk may recover in this view. While a change of
-   * the voters is uncommitted on this primary, an earlier primary may have committed it, and the
-   * replica may have taken part in views of the new voters. That is ruled out once half of the new
-   * voters have acknowledged a heartbeat round that began after the replica's first request. Rule:
-   * Do not recover in a configuration that may have ended.
+   * Returns true if a replica that has lost its disk may recover in this view. If the log ends with
+   * a change of voters that is not known to be committed, an earlier primary may nevertheless have
+   * committed it, and the replica may have taken part in views of the new voters. That is ruled out
+   * once half of the new voters have acknowledged a heartbeat round that began after the replica's
+   * first request. Rule: Do not recover in a configuration that may have ended.
    *
    * @param nonce the random value that the recovering replica generated at startup
    */
@@ -431,8 +433,8 @@ final class Primary implements LeaderProtocol {
    * Yield if you cannot lead.
    */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
-    // Only a full disk starts a leadership transfer. If the transfer fails, this replica remains
-    // primary so that it can serve reads.
+    // Transfer leadership if the disk is full. If the transfer fails, this replica remains primary
+    // so that it can serve reads. A stalled disk is handled below by stepping down.
     duties.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
     openIfReady(now, out);
     if (diskStalled && !peers.all().isEmpty()) {
@@ -447,7 +449,8 @@ final class Primary implements LeaderProtocol {
     peers.abandonSnapshots(now);
     long pinned = peers.pinnedSlot(log.checkpoint(), diskFull, peer -> true);
     checkpoints.compact(commits.quorumCheckpoint(), pinned, out);
-    // During a transfer, a heartbeat would make the backups withdraw their votes for the next view.
+    // Send no heartbeats during a leadership transfer, because they would make the backups withdraw
+    // their votes for the next view.
     if (wantedView() == 0) {
       heartbeats.startRound(pauseNanos, now, out);
       peers.retrySnapshots(now, out);

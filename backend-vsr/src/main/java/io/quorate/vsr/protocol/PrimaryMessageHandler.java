@@ -126,7 +126,7 @@ final class PrimaryMessageHandler {
     return knows;
   }
 
-  /** Installs the log of the view (VRR §4.2 step 5). */
+  /** Handles StartView by replacing the local log with the new primary's log (VRR §4.2 step 5). */
   private void onStartView(NodeId from, StartView start, Now now, Effects out) {
     boolean installed = log.lastNormalView() == log.view();
     if (log.muted()
@@ -222,7 +222,7 @@ final class PrimaryMessageHandler {
       return;
     }
     if (complete.slot() > log.commit() && log.continues(complete)) {
-      log.commitTo(complete.slot()); // later ops stay until the log of the view is installed
+      log.commitTo(complete.slot()); // Keep later ops until the new view's log is installed.
     }
     if (complete.slot() > log.commit()) {
       log.beginBehind(complete, known);

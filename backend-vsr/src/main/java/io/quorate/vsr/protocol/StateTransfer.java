@@ -55,7 +55,7 @@ record StateTransfer(VsrLog log, OpSender sender, int chunkBytes) {
               new Outgoing(
                   peer.node(),
                   new StateChunk(log.view(), chunk.snapshot(), chunk.offset(), chunk.bytes())));
-      case GONE -> peer.endSnapshot(); // The backup will ask again.
+      case GONE -> peer.endSnapshot(); // The snapshot was deleted; the backup will retry.
       case NOT_AWAITED -> {}
     }
   }

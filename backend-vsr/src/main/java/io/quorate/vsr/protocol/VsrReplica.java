@@ -420,8 +420,8 @@ public final class VsrReplica implements ReplicaCore {
     if (leading != null) {
       leading.onGetState(from, request, now, out);
     } else if (log.muted() && group.leads(log.view())) {
-      // Backups do not verify ops from their primary, and lost writes may have brought back ops
-      // that this replica had truncated.
+      // Do not serve ops while recovering as this view's former primary. Lost writes may have
+      // restored ops that were truncated, and backups do not verify ops from their primary.
       // Rule: Distrust the metadata of a log that lost its tail.
       out.trace(
           new Trace.Ignored(from, request.name(), "the local log may differ from the view's log"));

@@ -37,7 +37,10 @@ import org.jspecify.annotations.Nullable;
 public final class ViewInvariant implements ProtocolInvariant {
   private record Viewstamp(long view, long op) {}
 
-  /** A directed link. Messages that waited for the same fsync are ordered only within each link. */
+  /**
+   * A sender and a receiver. View-numbers are tracked per pair, because messages to different
+   * receivers may be reordered while they wait for the same fsync.
+   */
   private record DirectedLink(NodeId from, NodeId to) {}
 
   private final Map<Viewstamp, ChainHash> prepared = new HashMap<>();
@@ -81,7 +84,10 @@ public final class ViewInvariant implements ProtocolInvariant {
     }
   }
 
-  /** Checks that the views in a message are durable. Rule: Persist before responding. */
+  /**
+   * Checks that the sender persisted its view and last normal view before sending the message.
+   * Rule: Persist before responding.
+   */
   @Override
   public void onPromise(
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
@@ -147,7 +153,10 @@ public final class ViewInvariant implements ProtocolInvariant {
     views.put(new DirectedLink(from, to), view);
   }
 
-  /** Checks that the reported log is not older than one in which the sender acknowledged ops. */
+  /**
+   * Checks that the last normal view in a DoViewChange is at least the latest view in which the
+   * sender acknowledged ops.
+   */
   private void checkDoViewChange(NodeId from, NodeId to, DoViewChange change) {
     checkViewMonotonic(from, to, change.view());
     Long normal = normalViews.computeIfAbsent(from, node -> new TreeSet<>()).lower(change.view());

@@ -5,7 +5,7 @@ package io.quorate.vsr.world;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 
-/** Lets the simulator find VSR on the class path. */
+/** Registers the VSR backend with the simulator. */
 public final class VsrSimPlugin implements SimPlugin {
   @Override
   public SimBackend backend() {

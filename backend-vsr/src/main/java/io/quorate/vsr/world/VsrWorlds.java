@@ -9,7 +9,10 @@ import io.quorate.vsr.VsrConfig;
 import io.quorate.vsr.backend.VsrBackend;
 import java.util.List;
 
-/** Sets up VSR for the simulator, with a configuration per seed and invariant checks. */
+/**
+ * Creates VSR backends for the simulator, with random or fixed settings and the VSR invariant
+ * checks.
+ */
 public final class VsrWorlds {
   private VsrWorlds() {}
 

@@ -10,7 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Determines which configurations decide the undecided slots, including during a membership change.
+ * Determines which configurations supply the quorums for slots that are not yet decided. Several
+ * configurations can be active during a membership change.
  */
 public final class ActiveConfigurations {
   private final EntryLog entries;
@@ -39,8 +40,8 @@ public final class ActiveConfigurations {
   }
 
   /**
-   * Returns the configuration that decides {@code slot + 1}. Rule: End a change without the old
-   * voters.
+   * Returns the configuration whose voters form the quorum for {@code slot + 1}. Rule: End a change
+   * without the old voters.
    */
   public Configuration after(long slot) {
     GroupView view = entries.configurations().at(slot);
@@ -67,7 +68,10 @@ public final class ActiveConfigurations {
     return 0;
   }
 
-  /** Returns the largest configuration in force, which includes every member that may be needed. */
+  /**
+   * Returns the active configuration with the most members. During a membership change, it includes
+   * both the joining and the leaving members.
+   */
   public Configuration widest() {
     Configuration widest = entries.configurations().current();
     if (entries.configurations().slot() > entries.commit()) {

@@ -52,7 +52,10 @@ public record HardState(
    */
   public record AcceptedPrefix(long through, long ballot) {}
 
-  /** An entry beyond a gap, and the ballot in which it was accepted. */
+  /**
+   * An entry that was accepted before its predecessor arrived, and the ballot in which it was
+   * accepted.
+   */
   public record OutOfOrderEntry(long ballot, Entry entry) {}
 
   /** Serializes this record. */

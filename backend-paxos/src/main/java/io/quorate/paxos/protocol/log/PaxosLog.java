@@ -44,8 +44,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private final int aheadBytesMax;
 
   /**
-   * Maps the last slot of each re-accepted prefix to its ballot. Longer prefixes have lower
-   * ballots.
+   * The log prefixes that were accepted again in a later ballot, as a map from the last slot of the
+   * prefix to that ballot. Longer prefixes have lower ballots.
    */
   private final TreeMap<Long, Long> renewals = new TreeMap<>();
 
@@ -67,7 +67,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    */
   private @Nullable LogHead readBack;
 
-  /** The snapshot that most recently became the base of the log. */
+  /** The snapshot up to which the log was last compacted, or null if there is none. */
   private @Nullable SnapshotRef baseSnapshot;
 
   /**
@@ -97,8 +97,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (found.compareTo(memory) > 0) {
       remember(found);
     }
-    // An accepted prefix refers to slots rather than to specific entries, and lost writes may have
-    // replaced the entries there.
+    // Ignore the stored accepted prefixes if writes were lost. They identify entries only by slot,
+    // and those slots may now hold different entries.
     // Rule: Distrust the log after lost writes.
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
@@ -138,12 +138,18 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     hardStateChanged = true;
   }
 
-  /** Returns whether this replica has lost accepted entries or promises. */
+  /**
+   * Returns what kind of data loss, if any, this replica is recovering from: lost entries or lost
+   * promises.
+   */
   public Memory memory() {
     return memory;
   }
 
-  /** Records which state this replica has lost, if any. The next write persists it. */
+  /**
+   * Sets what kind of data loss, if any, this replica is recovering from. The next flush persists
+   * it in the hard state.
+   */
   public void remember(Memory now) {
     memory = now;
     hardStateChanged = true;
@@ -174,7 +180,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return matches(slot, epoch) && faulty().at(slot) == null;
   }
 
-  /** Returns the configurations that decide this log's slots. */
+  /** Returns the configurations whose voters form the quorums for this log's undecided slots. */
   public ActiveConfigurations activeConfigurations() {
     return activeConfigurations;
   }
@@ -192,17 +198,19 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Returns the last slot whose entry in this log is known to be committed. After lost writes, the
-   * stored commit marker may describe other entries. Rule: Distrust the log after lost writes.
+   * Returns the last slot whose entry in this log is known to be committed. The commit slot stored
+   * on disk is ignored after lost writes, because the log may then contain entries that were never
+   * committed. Rule: Distrust the log after lost writes.
    */
   private long knownCommitted() {
     return memory.isWhole() ? entries.everCommitted() : commit();
   }
 
   /**
-   * Returns the latest ballot in which the entry at {@code slot} was accepted. The leader that
-   * created the last entry also proposed all earlier entries, and {@link #through} acknowledges
-   * them in that leader's ballot. Rule: Report every vote in the ballot that counted it.
+   * Returns the latest ballot in which the entry at {@code slot} was accepted. This is at least the
+   * ballot of the last entry, because the leader that created that entry also proposed all earlier
+   * entries, and {@link #through} acknowledges them in that leader's ballot. Rule: Report every
+   * vote in the ballot that counted it.
    */
   private long acceptedIn(long slot) {
     Map.Entry<Long, Long> renewal = renewals.ceilingEntry(slot);
@@ -319,8 +327,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Prepares to replace the entry at {@code slot}. That entry was not decided, and later entries
-   * can never be committed because they link to it.
+   * Prepares to truncate the log from {@code slot} on, by flushing pending changes and shortening
+   * the accepted prefixes. The truncated entries must not be committed.
    */
   private void startTruncation(long slot, Now now, Effects out) {
     Check.that(
@@ -329,7 +337,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
         slot,
         knownCommitted());
     if (entries.changed()) {
-      flush(now, out); // a truncation needs a separate write
+      flush(now, out); // Flush first, because a truncation needs a write of its own.
     }
     Map.Entry<Long, Long> over = renewals.ceilingEntry(slot);
     if (over != null) {
@@ -339,7 +347,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
   }
 
-  /** Extends the prefix accepted in this ballot from {@code had} to {@code slot}. */
+  /**
+   * Records that all entries up to {@code slot} are accepted in the given ballot. Entries up to
+   * {@code had} were already accepted in it.
+   */
   private void renew(long had, long slot, long ballot) {
     boolean known = had >= slot || (had == slot - 1 && epochAt(slot) == ballot);
     if (!known) {
@@ -425,7 +436,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Returns the head of the log prefix that ends at {@code slot}, or null if it is not in memory.
+   * Returns the log position (slot, epoch and hash) at {@code slot}, or null if it is not available
+   * in memory.
    */
   private @Nullable LogHead headAt(long slot) {
     Entry entry = window().get(slot);
@@ -455,21 +467,24 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Marks the entire log as accepted in this replica's own ballot, because it proposes the log
-   * again in that ballot.
+   * Marks every entry in the log as accepted in the promised ballot. A new leader calls this
+   * because it proposes all existing entries again in its own ballot.
    */
   public void renewAll() {
     renew(through(promised), last(), promised);
   }
 
-  /** Appends an entry without commands in this replica's own ballot. */
+  /**
+   * Appends a control entry, such as a no-op or a configuration, in the ballot that this replica
+   * leads.
+   */
   public Entry appendControl(EntryKind kind, byte[] body, Now now) {
     Entry entry = seal(kind, body, timeNanos(now));
     append(entry);
     return entry;
   }
 
-  /** Appends a batch in this replica's own ballot. */
+  /** Appends a batch of commands as one entry in the ballot that this replica leads. */
   public Entry append(Proposal proposal, Now now) {
     Entry entry = seal(proposal, timeNanos(now));
     append(entry);
@@ -494,8 +509,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     Entry last = window().get(slot);
     decided = last == null ? decided : LogHead.of(last);
     entries.commitTo(slot);
-    // Keep the accepted prefixes, because after a crash the commit marker may be older than the
-    // hard state.
+    // Drop the committed out-of-order entries, but keep the accepted prefixes. A crash may lose the
+    // new commit slot, and promises must then report the ballots of these slots again.
     ahead.headMap(slot, true).clear();
   }
 

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LeaderElection {
   /**
-   * Number of extra election timeouts that a replica waits if it has damaged entries or a full
-   * disk.
+   * Number of extra election timeouts that a replica waits before campaigning if it has damaged
+   * entries or a full disk.
    */
   private static final long UNHEALTHY_EXTRA_TIMEOUTS = 2;
 
@@ -81,7 +81,8 @@ public final class LeaderElection {
   /** Starts the election timer. It expires immediately if this replica is the only voter. */
   public void start(Now now) {
     if (config.safeguards().leaseReads()) {
-      // A lease may depend on a heartbeat acknowledged before the restart (dissertation §6.4.1).
+      // Treat startup as contact with the leader, because this replica may have granted a lease
+      // just before it restarted (dissertation §6.4.1).
       state.contact(now.monotonicNanos());
     }
     boolean alone = configuration().quorumHolds(state.self()::equals);
@@ -110,7 +111,7 @@ public final class LeaderElection {
     deadlineNanos = now.monotonicNanos() + waitNanos;
   }
 
-  /** Enters a later term as a follower that knows no leader yet (§5.1). */
+  /** Advances to a later term and becomes a follower with no known leader (§5.1). */
   public void enterTerm(long term, String why, Now now, Effects out) {
     log.enterTerm(term);
     follow(null, why, now, out);
@@ -177,7 +178,7 @@ public final class LeaderElection {
     restartTimer(now);
     if (!mayCampaign(diskStalled, out)) {
       if (state.leader() != null) {
-        // Forget the silent leader. Otherwise clients would be redirected to it indefinitely.
+        // Clear the unresponsive leader, so that clients are no longer redirected to it.
         follow(null, "election timeout expired", now, out);
       }
       return;
@@ -194,7 +195,10 @@ public final class LeaderElection {
     }
   }
 
-  /** Returns true if a heartbeat may have arrived while this process was paused. */
+  /**
+   * Returns true if the election timer fired late, which suggests that this process was paused and
+   * that a heartbeat may be waiting to be handled.
+   */
   private boolean mayHaveBeenPaused(Now now) {
     return state.phase() == RaftRole.FOLLOWER
         && state.leader() != null
@@ -297,7 +301,8 @@ public final class LeaderElection {
     if (from.equals(state.leader())
         && request.term() == log.term()
         && !config.safeguards().leaseReads()) {
-      // The leader has stepped down, so the heartbeat delay that it announced no longer applies.
+      // A pre-vote request from the current leader shows that it has stepped down, so stop treating
+      // it as active.
       state.clearLeaderContact();
     }
     boolean covered = log.isCoveredBy(request.lastSlot(), request.lastTerm());
@@ -321,8 +326,8 @@ public final class LeaderElection {
     }
     out.send(new Outgoing(from, new PreVoteReply(log.term(), request.term() + 1, granted)));
     if (hasPriority) {
-      // Ask again, because the peer may have rejected the first request while it still had a
-      // leader.
+      // Resend this replica's pre-vote request. The peer may have rejected the first one while it
+      // was still in contact with the leader.
       out.send(new Outgoing(from, preVoteRequest()));
     } else if (preCandidate && granted && yields) {
       follow(null, from + " is also a pre-candidate and has priority", now, out);
@@ -429,7 +434,8 @@ public final class LeaderElection {
       return false;
     }
     if (reply.nonce() != 0 && reply.nonce() != nonce) {
-      // The vote was requested in the same term, but before this replica lost its disk.
+      // Ignore a vote that was requested before the restart. A candidate that has lost its disk may
+      // campaign in the same term twice.
       // Rule: Count a vote only for the process that asked for it.
       out.trace(
           new Trace.Ignored(from, reply.name(), "reply to a request sent before the restart"));

@@ -29,7 +29,7 @@ public enum RaftRole {
   PRE_CANDIDATE("pre-candidate", Role.CANDIDATE),
   /** Requests votes in a term that it started. */
   CANDIDATE("candidate", Role.CANDIDATE),
-  /** Has won the election of its term. */
+  /** The replica has won the election for the current term. */
   LEADER("leader", Role.LEADER);
 
   private final String label;

@@ -103,7 +103,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
     }
   }
 
-  /** Returns whether this replica has lost acknowledged entries or votes. */
+  /**
+   * Returns what kind of data loss, if any, this replica is recovering from: lost entries or lost
+   * votes.
+   */
   public Memory memory() {
     return memory;
   }
@@ -116,7 +119,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return memory == Memory.PROMISES_LOST;
   }
 
-  /** Records which state this replica has lost, if any. The next write persists it. */
+  /**
+   * Sets what kind of data loss, if any, this replica is recovering from. The next flush persists
+   * it in the hard state.
+   */
   public void remember(Memory now) {
     memory = now;
     hardStateChanged = true;
@@ -147,7 +153,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return entries.soundThrough();
   }
 
-  /** Returns the highest slot known to be committed, including before a restart. */
+  /**
+   * Returns the highest slot known to be committed, taking into account the commit slot that was
+   * persisted before the last restart.
+   */
   public long everCommitted() {
     return entries.everCommitted();
   }
@@ -164,7 +173,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
         && termAt(slot) != termThere;
   }
 
-  /** Returns the term of a slot for which {@link #has} is true. */
+  /** Returns the term of the entry at {@code slot}, which must be in the log. */
   public long termAt(long slot) {
     return entries.epochAt(slot);
   }

@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * <p>If another replica has compacted the entry, a snapshot replaces it. If enough replicas report
  * the entry as absent to prove that it was never committed, it is discarded with all later entries.
  * Only a leader may conclude that, because otherwise the leader of the term might still replicate
- * the entry. The leader then steps down, because a leader only appends. Rule: Discard only entries
- * that never reached a majority.
+ * the entry. The leader then steps down, because a Raft leader must never truncate its own log.
+ * Rule: Discard only entries that never reached a majority.
  */
 public final class EntryRepair {
 
@@ -109,8 +109,9 @@ public final class EntryRepair {
   }
 
   /**
-   * Handles a slot that a peer has compacted. The entry is committed, but it is possible that no
-   * replica still has a copy.
+   * Handles a damaged entry that a peer cannot supply because it has compacted it. Compacts the
+   * local log if a local snapshot covers the entry, and otherwise requests a snapshot if the entry
+   * is still needed.
    */
   private void onCompacted(NodeId from, FaultySlot slot, long unneeded, Effects out) {
     SnapshotRef own = log.snapshot();
@@ -144,8 +145,8 @@ public final class EntryRepair {
   }
 
   /**
-   * Receives the entry that precedes the one to discard. Returns false if the disk read was not
-   * started by this object.
+   * Handles the disk read of the entry that will be the last in the log once the damaged entry is
+   * truncated. Returns false if the disk read was not started by this object.
    */
   public boolean onLoaded(long loadId, List<Entry> entries) {
     if (loadId != discardLoadId) {
@@ -175,7 +176,10 @@ public final class EntryRepair {
         && !log.configurations().current().quorumHolds(voter -> !certain.contains(voter));
   }
 
-  /** Discards the selected entries, after this replica has stepped down. */
+  /**
+   * Truncates the entries that are known never to have been committed. Call this after stepping
+   * down.
+   */
   public void discard(Effects out) {
     LogHead end = keep;
     keep = null;

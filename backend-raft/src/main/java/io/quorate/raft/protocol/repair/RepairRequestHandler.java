@@ -30,7 +30,8 @@ public final class RepairRequestHandler {
   private final RaftLog log;
   private final SoftState state;
   private final int bytesMax;
-  // At most one disk read per peer is in progress. Its result also answers repeated requests.
+  // The disk read in progress for each peer. A peer has at most one, so repeated requests do not
+  // start additional reads.
   private final TreeMap<NodeId, PendingLoad> pendingLoads = new TreeMap<>();
 
   /**
@@ -82,8 +83,8 @@ public final class RepairRequestHandler {
   }
 
   /**
-   * Returns true if the slot extends the contiguous range to load. The peer must request other
-   * slots again.
+   * Returns true if {@code next} is on disk and can be added to {@code run} without leaving a gap.
+   * A disk read covers only one contiguous range of slots.
    */
   private boolean follows(List<FaultySlot> run, FaultySlot next) {
     return next.slot() <= log.written()

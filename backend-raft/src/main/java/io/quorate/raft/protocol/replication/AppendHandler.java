@@ -56,7 +56,8 @@ public final class AppendHandler {
       log.release(new Outgoing(from, ok(sound, message)));
       log.flush(now, out);
     } else {
-      // Acknowledge entries that are already durable now, so that a slow disk does not delay reads.
+      // Nothing was appended. Reply with the current durable slot without waiting for pending
+      // writes, so that a slow disk does not delay reads.
       long match = Math.min(through, log.durable());
       send(from, ok(match, message), out);
     }
@@ -151,7 +152,8 @@ public final class AppendHandler {
 
   private void reject(NodeId from, AppendEntries message, Effects out) {
     long prev = message.prevSlot();
-    // The leader of this term has everything that is committed (§5.4.3).
+    // The leader has every committed entry (§5.4.3), so a mismatch can occur only after the commit
+    // slot.
     Check.that(
         prev > log.commit(),
         "the leader's log conflicts at slot %s, but the commit slot is %s",

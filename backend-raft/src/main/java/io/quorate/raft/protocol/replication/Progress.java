@@ -71,7 +71,10 @@ public final class Progress extends Follower {
     return mode.name().toLowerCase(Locale.ROOT);
   }
 
-  /** Returns the highest slot, at most {@link #match}, that counts toward a commit quorum. */
+  /**
+   * Returns the match index to use when advancing the commit slot. Unlike {@link #match}, it
+   * excludes acknowledgements that the follower sent while recovering from a lost disk.
+   */
   public long countedMatch() {
     return countedMatch;
   }
@@ -87,8 +90,8 @@ public final class Progress extends Follower {
   }
 
   /**
-   * Assumes that the logs match until the follower rejects an append. Call before sending any
-   * entries.
+   * Switches to replicate mode without probing, on the assumption that the follower's log matches
+   * the leader's. Call this before sending any entries.
    */
   void expectAgreement() {
     mode = Mode.REPLICATE;
@@ -144,9 +147,9 @@ public final class Progress extends Follower {
   }
 
   /**
-   * Counts an acknowledgement toward the commit quorum, unless its sender may have lost its votes.
-   * This is decided per message, because an acknowledgement from before the loss can arrive after
-   * later ones.
+   * Counts an acknowledgement toward the commit quorum, unless the follower sent it while
+   * recovering from a lost disk. The flag is checked for each message, because acknowledgements
+   * from before and after the loss can be reordered.
    */
   void count(long slot, boolean senderLostVotes) {
     votesLost = senderLostVotes;

@@ -60,8 +60,8 @@ public final class Replicator {
   /**
    * Skips probing for the followers that just voted for this leader, which are reachable and
    * probably have the same log. This saves a round trip and an fsync for the first commands. A
-   * follower with a different log rejects them, and is probed no later than it would have been
-   * otherwise.
+   * follower with a different log rejects the first append, and the leader then falls back to
+   * probing.
    */
   public void expectAgreement(List<NodeId> voted) {
     for (Progress follower : followers.all()) {
@@ -155,8 +155,8 @@ public final class Replicator {
 
   /**
    * Sends an empty AppendEntries to every follower. It carries the commit slot and the round, and
-   * checks that earlier entries have arrived, so it cannot overtake them. If many bytes are in
-   * flight, an additional heartbeat without that check is sent ahead of them.
+   * checks that earlier entries have arrived, so it must be sent after any queued entries. If many
+   * bytes are in flight, an additional heartbeat without that check is sent ahead of them.
    *
    * @param pauseNanos the extra delay before the next heartbeat
    */
@@ -219,7 +219,8 @@ public final class Replicator {
               follower.node(), reject.name(), "stale rejection of slot " + reject.prevSlot()));
       return;
     }
-    // Back up further if our own entries at the hint have a later term than the follower's.
+    // Move nextIndex back further if the leader's entry at the hinted slot has a later term than
+    // the follower's.
     long agreed =
         reject.hintSlot() < log.base().slot()
             ? reject.hintSlot()
@@ -287,8 +288,8 @@ public final class Replicator {
   }
 
   /**
-   * Sends a snapshot to a follower whose damaged entry has been compacted by another replica. Its
-   * earlier acknowledgements count again once the snapshot has arrived.
+   * Sends the latest snapshot to a follower that cannot repair a damaged entry because a peer has
+   * compacted it. The follower's match index is reset.
    */
   public void onSnapshotWanted(Progress follower, long slot, Now now, Effects out) {
     SnapshotRef snapshot = log.snapshot();

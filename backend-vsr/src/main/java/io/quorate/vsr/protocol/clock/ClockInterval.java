@@ -5,7 +5,7 @@ package io.quorate.vsr.protocol.clock;
 import io.quorate.core.check.Check;
 import java.util.List;
 
-/** A closed interval. */
+/** A range of clock offsets in nanoseconds. Both bounds are inclusive. */
 record ClockInterval(long low, long high) {
   ClockInterval {
     Check.that(low <= high, "invalid interval %s..%s", low, high);

@@ -13,11 +13,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Estimates, on the primary, the time on which a majority of wall clocks agree. Each heartbeat
  * reply samples a backup's clock at some point during the round trip. The primary timestamps ops
- * with its own clock, clamped to the majority's interval. Once the view has started, no clock can
- * make consensus time jump. Rule: Timestamp ops with a majority of clocks.
+ * with its own clock, clamped to the interval on which the majority agrees. Within a view,
+ * timestamps are adjusted gradually even if a wall clock jumps. Rule: Timestamp ops with a majority
+ * of clocks.
  */
 public final class GroupClock {
-  /** How long a sample stays valid. Clock drift over this period is less than the tolerance. */
+  /**
+   * How long a clock sample stays valid. The period is short enough that clock drift stays within
+   * the configured clock tolerance.
+   */
   private static final long SAMPLE_LIFE_NANOS = 10_000_000_000L;
 
   /**
@@ -59,7 +63,7 @@ public final class GroupClock {
     if (known != null
         && nowNanos - known.atNanos < SAMPLE_LIFE_NANOS / 10
         && known.roundTripNanos < roundTrip) {
-      return; // a shorter round trip gives a more accurate sample
+      return; // Keep the existing sample, whose shorter round trip makes it more accurate.
     }
     long offset = wallNanos - nowNanos;
     samples.put(
@@ -83,8 +87,9 @@ public final class GroupClock {
 
   /**
    * Returns the consensus time for the next op, which is at least {@code floorNanos}. It starts at
-   * the majority's time, advances with the monotonic clock, and slews gradually if the wall clocks
-   * are adjusted. While no majority agrees, it follows the median of the known clocks.
+   * the time on which a majority of clocks agree, advances with the monotonic clock, and slews
+   * gradually if the wall clocks are adjusted. While no majority agrees, it follows the median of
+   * the known clocks.
    */
   public long stamp(long floorNanos, Now now) {
     long shownNanos = estimate(now);

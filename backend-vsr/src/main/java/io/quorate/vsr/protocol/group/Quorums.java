@@ -53,7 +53,10 @@ public record Quorums(int members, int replication, int viewChange) {
     return new Quorums(members, replicate, change);
   }
 
-  /** Returns the number of nacks that proves that an op never reached a replication quorum. */
+  /**
+   * Returns how many replicas must report that they never acknowledged an op to prove that the op
+   * was never committed.
+   */
   public int nack() {
     return members - replication + 1;
   }

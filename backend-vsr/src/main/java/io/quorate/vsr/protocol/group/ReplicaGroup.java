@@ -20,7 +20,8 @@ import java.util.function.ToLongFunction;
  */
 public final class ReplicaGroup {
   /**
-   * Number of views reserved for each configuration term. A term is assumed never to exhaust them.
+   * The number of view-numbers reserved for each set of voters. This range is assumed never to be
+   * exhausted.
    */
   private static final long VIEWS = 1_000_000;
 
@@ -102,20 +103,21 @@ public final class ReplicaGroup {
   }
 
   /**
-   * Returns −1, 0 or 1 if the view belongs to an earlier, the current or a later configuration
-   * term.
+   * Returns −1, 0 or 1 if the view belongs to an earlier, the current or a later set of voters,
+   * respectively.
    */
   public int compareTerm(long view) {
     return Long.compare(view / VIEWS, configuration.firstEpoch() / VIEWS);
   }
 
   /**
-   * Assigns the initial voters to the configuration term of a replica's own view. They normally
-   * belong to the first term, but a group restored from a backup starts in a later one that its log
-   * does not record. The view identifies that term, because a replica enters only views of its own
-   * configuration. The result has a slot above 0, so that it is sent to replicas without a view.
+   * Returns the initial configuration, adjusted to use the range of view-numbers that contains
+   * {@code view}. The initial voters normally use the first range, but a group restored from a
+   * backup starts in a later range that its log does not record. The replica's own view identifies
+   * that range, because a replica enters only views of its own configuration. The result has a slot
+   * above 0, so that it is sent to replicas that have not entered a view yet.
    *
-   * @return {@code members} itself if the voters have changed, or the view is in the first term
+   * @return {@code members} itself if the voters have changed, or the view is in the first range
    */
   public static GroupView inTermOf(long view, GroupView members) {
     Configuration known = members.configuration();
@@ -126,7 +128,8 @@ public final class ReplicaGroup {
   }
 
   /**
-   * Returns the first view of the next configuration term in which {@code primary} is the primary.
+   * Returns the view in which the voters of {@code next} start. This is the first view in the next
+   * range of view-numbers whose primary is {@code primary}.
    */
   public static long firstViewOf(Configuration next, NodeId primary, long view) {
     long first = (view / VIEWS + 1) * VIEWS;
@@ -157,7 +160,10 @@ public final class ReplicaGroup {
     return next;
   }
 
-  /** Returns the highest value that a replication quorum has reached. */
+  /**
+   * Returns the highest value, such as an op-number or a heartbeat round, that a replication quorum
+   * of the voters has reached according to the given function.
+   */
   public long replicated(ToLongFunction<NodeId> value) {
     long[] values = new long[members.size()];
     for (int i = 0; i < values.length; i++) {
@@ -167,7 +173,10 @@ public final class ReplicaGroup {
     return values[values.length - quorums.replication()];
   }
 
-  /** Returns true if a replication quorum of {@code next} has reached this value. */
+  /**
+   * Returns true if {@code valueOf} is at least {@code value} for a replication quorum of the
+   * voters in {@code next}.
+   */
   public boolean isReplicated(Configuration next, long value, ToLongFunction<NodeId> valueOf) {
     long reached =
         next.voters().stream().filter(node -> valueOf.applyAsLong(node) >= value).count();

@@ -119,7 +119,10 @@ public final class VsrLog implements ReplicaLog {
     superblockChanged = true;
   }
 
-  /** Returns true if this replica is excluded from all quorums. */
+  /**
+   * Returns true if this replica is excluded from all quorums because it may have lost acknowledged
+   * ops.
+   */
   public boolean muted() {
     return muted;
   }
@@ -152,8 +155,8 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /**
-   * Returns the pending change of voters at the end of the log, or null if there is none. It is not
-   * known to be committed, and no op may follow it in a view of the current voters.
+   * Returns the uncommitted configuration at the end of the log if it changes the voters, or null
+   * otherwise. The current voters must not prepare any op after such a configuration.
    */
   public @Nullable Configuration nextVoters() {
     Configuration latest = configurations().current();
@@ -205,7 +208,10 @@ public final class VsrLog implements ReplicaLog {
     return faulty().all().stream().map(FaultySlot::slot).toList();
   }
 
-  /** Returns the highest op known to be committed, including before a restart. */
+  /**
+   * Returns the highest op known to be committed, taking into account the commit-number that was
+   * persisted before the last restart.
+   */
   public long everCommitted() {
     return entries.everCommitted();
   }
@@ -235,7 +241,9 @@ public final class VsrLog implements ReplicaLog {
     return describe(last(), lastHash(), List.of());
   }
 
-  /** Returns the summary of the last normal view's log, including missing ops. */
+  /**
+   * Returns a summary of the whole log, including the ops that this replica has not fetched yet.
+   */
   public LogSummary summary() {
     LogSummary targetLog = target;
     return targetLog == null

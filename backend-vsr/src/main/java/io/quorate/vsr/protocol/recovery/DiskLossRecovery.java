@@ -100,7 +100,8 @@ public final class DiskLossRecovery {
     boolean later = asking.number() > incarnations.numberOf(from);
     incarnations.learn(asking);
     boolean granted = asking.equals(incarnations.of(from));
-    // Persist the incarnation before replying, because it invalidates earlier promises.
+    // Persist the sender's new incarnation before replying, so that messages from before its disk
+    // loss are still rejected after this replica restarts.
     log.release(
         new Outgoing(
             from,
@@ -127,7 +128,8 @@ public final class DiskLossRecovery {
     }
     if (!response.granted()) {
       if (response.incarnation() >= number) {
-        // The incarnation number was already claimed before a restart.
+        // An earlier recovery attempt has already used this incarnation number. Retry with a higher
+        // one.
         number = response.incarnation() + 1;
         responses.clear();
         nextRequestNanos = Long.MIN_VALUE;

@@ -13,10 +13,10 @@ import io.quorate.vsr.protocol.log.VsrLog;
 
 /**
  * Recovers a replica whose disk may have lost acknowledged ops. The replica asks the primary for
- * the log of its view, and counts in quorums again once that entire log is durable locally. This
- * covers every op committed with a lost acknowledgement: the log of a view has all ops committed in
- * earlier views, and any op that the primary may still commit with an old acknowledgement was in
- * its log when it replied.
+ * the log of its view, and counts in quorums again once that entire log is durable locally. It then
+ * has every op that it may have helped to commit before the loss: the log of a view has all ops
+ * committed in earlier views, and any op that the primary may still commit with an old
+ * acknowledgement was in its log when it replied.
  *
  * <p>Rule: Do not vote with an uncertain log.
  */
@@ -42,8 +42,9 @@ public final class LogTailRecovery {
   }
 
   /**
-   * Sends the current view-number to a stale primary. The replicas that entered this view may now
-   * be recovering, and a recovering replica cannot start a view change itself.
+   * Notifies the primary of an earlier view of the current view-number while this replica is
+   * recovering. Otherwise recovery could wait forever, because a recovering replica can neither
+   * return to that view nor start a view change.
    */
   public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
     if (log.muted() && now.monotonicNanos() >= nextRequestNanos) {

@@ -82,8 +82,8 @@ public final class Backup {
     fetcher.expectThrough(message.op(), now);
     learnCommit(message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // The network delay is unknown, but the message was sent after this replica acknowledged the
-      // echoed heartbeat round.
+      // Bounded-staleness reads need a lower bound on when this message was sent. Use the time at
+      // which this replica acknowledged the heartbeat round that the message echoes.
       long left = echoes.notBeforeNanos(log.view(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }
@@ -91,7 +91,8 @@ public final class Backup {
       return;
     }
     echoes.echo(log.view(), message.round(), now.monotonicNanos());
-    // Acknowledge ops that are already durable now, so that a slow disk does not delay reads.
+    // Reply with the last durable op without waiting for pending writes, so that a slow disk does
+    // not delay reads.
     long op = Math.min(log.durable(), log.last());
     VsrMessage response =
         new CommitOk(

@@ -24,7 +24,7 @@ public final class CheckpointCompactor {
   private boolean diskFull;
 
   /**
-   * Creates an instance with no known quorum checkpoint.
+   * Creates a compactor for the given log.
    *
    * @param retainSlots the number of ops to keep before the quorum's checkpoint
    */
@@ -40,7 +40,7 @@ public final class CheckpointCompactor {
     diskFull = full;
   }
 
-  /** Returns the last op that a quorum is known to have in its snapshots. */
+  /** Returns the highest op that is known to be covered by a snapshot on a quorum of replicas. */
   public long ofQuorum() {
     return ofQuorum;
   }
@@ -65,8 +65,8 @@ public final class CheckpointCompactor {
   }
 
   /**
-   * Finishes a compaction that needed a hash from disk. Returns false if the disk read was not
-   * started by this object.
+   * Completes a compaction once the entry at the compaction point has been read from disk. Returns
+   * false if the disk read was not started by this object.
    */
   public boolean onLoaded(long id, List<Entry> entries) {
     return compactor.onLoaded(id, entries);

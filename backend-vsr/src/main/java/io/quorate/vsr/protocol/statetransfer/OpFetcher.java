@@ -35,7 +35,10 @@ public final class OpFetcher {
    */
   private long timeoutNanos;
 
-  /** When the next op was first requested, or {@link Long#MIN_VALUE} if it has not been. */
+  /**
+   * The time at which the outstanding request for ops was first sent, or {@link Long#MIN_VALUE} if
+   * there is none.
+   */
   private long requestedNanos = Long.MIN_VALUE;
 
   private final TreeMap<Long, Entry> ahead = new TreeMap<>();
@@ -44,7 +47,7 @@ public final class OpFetcher {
   private long nextRequestNanos = Long.MAX_VALUE;
 
   /**
-   * Creates an instance with no missing ops.
+   * Creates a fetcher that appends to the given log.
    *
    * @param heartbeatNanos the minimum request timeout. The first request for a gap is delayed by a
    *     tenth of this, in case the ops are still in flight

@@ -68,7 +68,10 @@ final class BackupLease {
     return now.monotonicNanos() >= untilNanos ? laterView : 0;
   }
 
-  /** Returns the time from which {@link #viewToEnter} returns a view. */
+  /**
+   * Returns the time at which the lease expires and a postponed view can be entered, or {@link
+   * Long#MAX_VALUE} if no view is postponed.
+   */
   long deadlineNanos() {
     return laterView == 0 ? Long.MAX_VALUE : untilNanos;
   }

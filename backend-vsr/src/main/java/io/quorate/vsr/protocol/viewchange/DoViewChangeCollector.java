@@ -154,7 +154,8 @@ final class DoViewChangeCollector {
       }
       case PENDING -> {}
       case NEEDS_SNAPSHOT -> {
-        // The missing ops have been compacted, and only a backup can receive a snapshot.
+        // Let another replica become primary. The missing ops have been compacted, and only a
+        // backup can receive a snapshot.
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 forfeit",
@@ -166,7 +167,10 @@ final class DoViewChangeCollector {
     return true;
   }
 
-  /** Returns true if this replica has selected the log but has not yet started the view. */
+  /**
+   * Returns true if this replica, as the new primary, has selected the log for its view but is
+   * still fetching or persisting it.
+   */
   boolean completing() {
     return chosen && state.status() == ViewStatus.VIEW_CHANGE;
   }
@@ -187,7 +191,8 @@ final class DoViewChangeCollector {
   }
 
   /**
-   * Returns a replica that holds the op, preferably not {@code before}, or null if there is none.
+   * Returns a peer from which the op can be fetched, or null if there is none. Peers are chosen in
+   * round-robin order, starting after {@code before}.
    */
   @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
     LogSummary targetLog = log.target();

@@ -21,7 +21,10 @@ final class LogInstaller {
   enum Outcome {
     INSTALLED,
 
-    /** An entry must first be read from disk, or this replica is halting. */
+    /**
+     * The log was not installed, because an entry must first be read from disk or because this
+     * replica is halting.
+     */
     PENDING,
 
     /** The log of the view starts after the local commit-number, so a snapshot is needed first. */
@@ -61,7 +64,10 @@ final class LogInstaller {
     return Outcome.INSTALLED;
   }
 
-  /** Halts if the selected log lacks committed ops, to preserve the local copy of them. */
+  /**
+   * Halts the replica and returns true if the selected log lacks ops that are committed locally.
+   * Installing that log could destroy the only copy of those ops.
+   */
   private boolean haltIfCommittedOpsLost(
       LogSummary chosen, long agreed, NodeId primary, Effects out) {
     if (!log.losesCommittedOps(chosen, agreed)) {

@@ -116,8 +116,8 @@ public final class LogSelector {
   }
 
   /**
-   * Returns the first op that is neither known to be committed nor part of an undamaged log prefix
-   * on any sender.
+   * Returns the first op for which nacks must be counted. Every earlier op is either known to be
+   * committed or stored intact on at least one replica.
    */
   private static long firstInDoubt(List<DoViewChange> changes, LogSummary log, long commit) {
     long sure = Math.max(commit, log.base());

@@ -7,7 +7,7 @@ import io.quorate.api.Role;
 import io.quorate.core.quorum.VolatileState;
 import org.jspecify.annotations.Nullable;
 
-/** The status of a replica in its view. */
+/** The volatile state of a VSR replica, including its status in the current view. */
 public final class SoftState extends VolatileState {
 
   private ViewStatus status = ViewStatus.VIEW_CHANGE;

@@ -174,7 +174,8 @@ public final class ViewChange {
         log.view());
     campaign = view;
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
-    // A primary gives up its lease before it gives up leadership.
+    // The flag lets backups join the view change without waiting for their timeout. This is safe
+    // because the primary has already given up its lease.
     boolean yields =
         group.leads(log.view()) && (collector.gaveUp() || state.status() == ViewStatus.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);
@@ -238,7 +239,7 @@ public final class ViewChange {
     }
   }
 
-  /** Steps down as primary and proposes the next view, because a view has only one primary. */
+  /** Steps down as primary and proposes the next view, so that another replica can take over. */
   public void stepDown(String why, Now now, Effects out) {
     state.become(ViewStatus.VIEW_CHANGE, null, why);
     announce(out);
@@ -328,7 +329,10 @@ public final class ViewChange {
     }
   }
 
-  /** Returns true if this replica has selected the log but has not yet started the view. */
+  /**
+   * Returns true if this replica, as the new primary, has selected the log for its view but is
+   * still fetching or persisting it.
+   */
   public boolean completing() {
     return collector.completing();
   }
@@ -344,7 +348,8 @@ public final class ViewChange {
   }
 
   /**
-   * Returns a replica that holds the op, preferably not {@code before}, or null if there is none.
+   * Returns a peer from which the op can be fetched, or null if there is none. Peers are chosen in
+   * round-robin order, starting after {@code before}.
    */
   public @Nullable NodeId holderOf(long op, @Nullable NodeId before) {
     return collector.holderOf(op, before);

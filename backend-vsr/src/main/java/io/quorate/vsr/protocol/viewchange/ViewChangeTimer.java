@@ -72,7 +72,7 @@ final class ViewChangeTimer {
     }
   }
 
-  /** Counts the previous view as failed and resets the timer. */
+  /** Increases the backoff and resets the timer when this replica enters a new view. */
   void onView(Now now) {
     failures++;
     quietSinceNanos = now.monotonicNanos();
