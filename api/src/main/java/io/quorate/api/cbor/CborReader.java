@@ -53,7 +53,10 @@ final class CborReader {
     this.lenient = lenient;
   }
 
-  /** Returns an initial capacity, capped because the declared count is untrusted. */
+  /**
+   * Returns the initial capacity for a decoded collection. It is capped because the element count
+   * comes from untrusted input.
+   */
   static int capacity(int count) {
     return Math.min(count, 1024);
   }
@@ -74,7 +77,7 @@ final class CborReader {
     }
   }
 
-  /** Consumes the next item and returns true if it is null. */
+  /** Consumes the next item if it is null, and returns whether it did. */
   boolean tryReadNull() {
     boolean isNull = position < bytes.length && bytes[position] == (byte) (SIMPLE << 5 | NULL);
     position += isNull ? 1 : 0;
@@ -181,7 +184,7 @@ final class CborReader {
           skip();
         }
       }
-      default -> {} // The item has no content after its head.
+      default -> {} // Numbers and simple values have no payload to skip.
     }
     leave();
   }

@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Encodes a record as a list of its components, omitting trailing ones that are zero, null or
- * empty. Appending a component therefore does not change the encoding until it is used.
+ * empty. Adding a component at the end of a record therefore does not change the encoding of values
+ * that leave it unset.
  */
 final class RecordFormat extends CborFormat {
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();

@@ -15,7 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Formats of scalar types. */
+/** The CBOR encodings of primitives, strings and other scalar types. */
 final class ScalarFormats {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
   private static final Map<Class<?>, CborFormat> FORMATS = new HashMap<>();

@@ -66,9 +66,10 @@ public record EffectOptions(
   }
 
   /**
-   * Returns a copy with a maximum age, for receivers whose idempotency keys expire. An older effect
-   * becomes a dead letter instead of being attempted, because the receiver might execute it a
-   * second time. Retrying that dead letter approves one more attempt.
+   * Returns a copy with a maximum effect age. Use this if the external system retains idempotency
+   * keys only for a limited time. An effect that exceeds the age becomes a dead letter instead of
+   * being attempted, because it might otherwise be executed twice. An operator can allow one more
+   * attempt by retrying the dead letter.
    *
    * @param age the consensus time since the effect was emitted. It should be less than the time for
    *     which the receiver retains keys, minus {@link #timeout}

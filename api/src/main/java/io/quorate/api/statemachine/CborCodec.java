@@ -5,7 +5,7 @@ package io.quorate.api.statemachine;
 import io.quorate.api.cbor.CborMapper;
 import io.quorate.api.cbor.ResolvedType;
 
-/** The default codec of a type. */
+/** The default codec, which encodes values as CBOR. */
 final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
   private static final ClassValue<Codec<?>> STRICT = cache(false);
   private static final ClassValue<Codec<?>> LENIENT = cache(true);

@@ -10,17 +10,25 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
   static final TypeArgumentCodecs RESULTS = new TypeArgumentCodecs(1, "results", true);
   static final TypeArgumentCodecs QUERIES = new TypeArgumentCodecs(2, "queries", false);
 
-  /** Whether a class overrides {@code query(byte[])}, in which case the override must be called. */
+  /**
+   * Caches whether a state machine class overrides {@code query(byte[])}. If it does, queries must
+   * be routed through that override.
+   */
   private static final ClassValue<Boolean> OVERRIDES_UNTYPED_QUERY =
       new ClassValue<>() {
         @Override
         protected Boolean computeValue(Class<?> machine) {
-          // A generated subclass overrides every method that has an interceptor.
+          // Inspect the user's class, because a framework-generated subclass also overrides every
+          // intercepted method.
           return overrides(StateMachineNames.userClass(machine), "query", byte[].class);
         }
       };
 
-  /** Whether a class overrides {@code apply}, and so may accept commands in other formats. */
+  /**
+   * Caches whether a state machine class overrides {@code apply} but not {@code
+   * requiredVersionTyped}. Such a class may accept commands that its codec cannot decode, so they
+   * are not validated.
+   */
   static final ClassValue<Boolean> ACCEPTS_ANY_BYTES =
       new ClassValue<>() {
         @Override

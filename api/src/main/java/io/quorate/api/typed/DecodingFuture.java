@@ -39,7 +39,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
             decoded.completeExceptionally(e);
           }
         });
-    // After cancel or orTimeout, the source is no longer needed.
+    // Cancel the source if the returned future is cancelled or times out.
     CompletableFuture<T> unusedToo = decoded.whenComplete((value, failure) -> source.cancel(false));
     return decoded;
   }

@@ -104,7 +104,7 @@ public final class TypedLog<C, R, Q> implements AutoCloseable {
     return typed(log.submitAs(epoch, commands.encode(command)), results);
   }
 
-  /** Retries the command in a ticket. See {@link ReplicatedLog#repeat(byte[])}. */
+  /** Resubmits the command stored in a retry ticket. See {@link ReplicatedLog#repeat(byte[])}. */
   public CompletableFuture<TypedReceipt<R>> repeat(byte[] ticket) {
     return typed(log.repeat(ticket), results);
   }

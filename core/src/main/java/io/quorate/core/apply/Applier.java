@@ -82,8 +82,9 @@ public final class Applier {
   private boolean broken;
 
   /**
-   * The state machine's name in the last restored snapshot. Later snapshots keep it: it may be the
-   * name of a generated subclass, and replicas of an earlier release accept only that exact name.
+   * The state machine name found in the last restored snapshot. New snapshots reuse this name for
+   * compatibility: it may be the name of a generated subclass, and replicas that run an earlier
+   * release require an exact match.
    */
   private @Nullable String restoredName;
 
@@ -115,7 +116,7 @@ public final class Applier {
      */
     void done(int ordinal, long index, long epoch, byte[] result);
 
-    /** Reports that a command has no result. */
+    /** Reports that the command at the given position in the entry failed or was rejected. */
     void refused(int ordinal, Refusal why);
   }
 
@@ -160,7 +161,10 @@ public final class Applier {
     return configuration;
   }
 
-  /** Returns the timers and side effects, which may be read only between entries. */
+  /**
+   * Returns the pending timers and side effects. They must not be read while an entry is being
+   * applied.
+   */
   public Outbox outbox() {
     return commands.outbox;
   }
@@ -170,7 +174,7 @@ public final class Applier {
     return events;
   }
 
-  /** Returns the session table, to be read between entries. */
+  /** Returns the session table. It must not be read while an entry is being applied. */
   public SessionTable sessions() {
     return commands.sessions;
   }
@@ -180,7 +184,10 @@ public final class Applier {
     return commands.deduplicated;
   }
 
-  /** Returns how many commands have failed in this instance. */
+  /**
+   * Returns the number of commands that have failed in the state machine since this applier was
+   * created.
+   */
   public long failed() {
     return calls.failed();
   }
@@ -217,8 +224,8 @@ public final class Applier {
   }
 
   /**
-   * Identifies the current call into the state machine: the index of a command, a negative number
-   * for a query, or 0 if there is none. Thread-safe.
+   * Returns an id for the state machine call in progress: the command's index while a command runs,
+   * a negative number while a query runs, or 0 if the state machine is idle. Thread-safe.
    */
   public long running() {
     return calls.running();
@@ -232,7 +239,7 @@ public final class Applier {
     calls.runWatched(call);
   }
 
-  /** Returns the message for a command that was submitted under an earlier epoch. */
+  /** Returns the error message for a command that requires an epoch other than the current one. */
   public static String epochMismatchMessage(long wanted, long epoch) {
     return "the command requires epoch " + wanted + ", but the current epoch is " + epoch;
   }

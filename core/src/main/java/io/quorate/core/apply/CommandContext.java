@@ -12,7 +12,10 @@ import java.time.Instant;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The context of the current command. An applier reuses one instance for all commands. */
+/**
+ * The {@code ApplyContext} passed to the state machine. One instance is reused for all commands to
+ * avoid allocation.
+ */
 final class CommandContext implements ApplyContext {
   private static final long NANOS_PER_SECOND = 1_000_000_000;
 

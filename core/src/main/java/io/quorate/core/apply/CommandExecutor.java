@@ -37,7 +37,7 @@ final class CommandExecutor {
   private final @Nullable ResultHasher hasher;
   private final Slab.Cursor cursor = new Slab.Cursor();
 
-  // The Applier reads the package-private fields directly.
+  // These fields are package-private because the Applier reads them directly.
   SessionTable sessions;
   Outbox outbox;
   long deduplicated;

@@ -226,7 +226,8 @@ public final class DeterminismAudit implements StateMachine {
       if (thrown == null) {
         return result;
       }
-      // The JIT compiler drops the message of an implicit exception that is thrown often.
+      // Compare only the class names if the other exception has no message. The JIT compiler omits
+      // the message of frequently thrown exceptions such as NullPointerException.
       boolean dropped = other.thrown != null && other.thrown.getMessage() == null;
       String text = dropped ? thrown.getClass().getName() : thrown.toString();
       return ("! " + text).getBytes(StandardCharsets.UTF_8);

@@ -21,7 +21,7 @@ import java.util.Locale;
 public record LoggedCommand(
     long index, CommandKind kind, long session, long sequence, byte[] payload) {
 
-  /** Returns the command at a cursor. */
+  /** Decodes the command at the cursor's current position. */
   public static LoggedCommand at(Slab.Cursor cursor, long index) {
     return new LoggedCommand(
         index, cursor.kind(), cursor.session(), cursor.sequence(), cursor.payload());
@@ -71,7 +71,10 @@ public record LoggedCommand(
     }
   }
 
-  /** Returns a text such as "command 4711 (session 12, 38 bytes, type Pay)". */
+  /**
+   * Describes the command for error messages, such as "command 4711 (session 12, 38 bytes, type
+   * Pay)".
+   */
   public String describe(String type) {
     return "command "
         + index
@@ -81,7 +84,7 @@ public record LoggedCommand(
         + (type.equals("command") ? ")" : ", type " + type + ")");
   }
 
-  /** Returns the sentence that explains how to skip this command. */
+  /** Returns operator instructions for skipping this command, for use in error messages. */
   public String howToSkip() {
     return "To skip it, run quorate admin skip "
         + id()

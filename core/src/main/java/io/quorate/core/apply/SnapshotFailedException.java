@@ -26,7 +26,10 @@ public final class SnapshotFailedException extends RuntimeException {
     return exception;
   }
 
-  /** Returns true if the snapshot is postponed until a manual upgrade, which is not a fault. */
+  /**
+   * Returns true if the snapshot did not fail but was postponed until an operator activates the new
+   * state machine version.
+   */
   public boolean isPostponed() {
     return postponed;
   }

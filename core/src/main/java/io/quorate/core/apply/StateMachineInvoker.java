@@ -155,8 +155,8 @@ final class StateMachineInvoker {
   }
 
   /**
-   * Returns the exception's class name and truncated message. The text is kept short because it
-   * becomes replicated state.
+   * Returns the exception's class name and truncated message. The text is kept short because it is
+   * cached in the replicated session table.
    */
   static String textOf(Throwable e) {
     String text = e.getClass().getName();

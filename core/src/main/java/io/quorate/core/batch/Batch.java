@@ -15,8 +15,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch of admitted commands with their reply sinks and tags. Parallel arrays avoid an allocation
- * per command. Not thread-safe.
+ * A batch of commands for one log entry, along with the reply callback and request tag of each
+ * command. Parallel arrays avoid an allocation per command. Not thread-safe.
  */
 public final class Batch implements Proposal {
   private final Slab.Writer slab;
@@ -86,12 +86,15 @@ public final class Batch implements Proposal {
         slab.frame(), EntryKind.COMMANDS, slot, epoch, firstIndex, count(), timeNanos, parent);
   }
 
-  /** Returns the sink of the command at {@code ordinal}, or null if no caller is waiting. */
+  /**
+   * Returns the reply callback of the command at position {@code ordinal}, or null if no caller is
+   * waiting.
+   */
   public @Nullable ReplySink sink(int ordinal) {
     return sinks[ordinal];
   }
 
-  /** Returns the tag of the command at {@code ordinal}. */
+  /** Returns the tag that identifies the command at position {@code ordinal} in its response. */
   public long tag(int ordinal) {
     return tags[ordinal];
   }

@@ -76,7 +76,10 @@ public final class Batcher {
     admission.release(batch.sizeBytes());
   }
 
-  /** Adds one admitted command. */
+  /**
+   * Adds a command to the open batch. The caller must already have reserved the command's size with
+   * the admission limiter.
+   */
   public synchronized void append(
       CommandKind kind,
       long session,
@@ -125,8 +128,8 @@ public final class Batcher {
   /**
    * Adds an admitted session command, unless it is a known duplicate.
    *
-   * @return 0 if it was added, otherwise the current {@link #admittedGeneration}; while that is
-   *     unchanged, the original is in flight or has been applied
+   * @return 0 if it was added, otherwise the current {@link #admittedGeneration}; as long as the
+   *     generation does not change, the original command is in flight or has been applied
    */
   public synchronized long appendUnlessRepeated(
       long session,
@@ -154,8 +157,8 @@ public final class Batcher {
   }
 
   /**
-   * Resets duplicate detection, so that retries are logged again. Call this if an added command may
-   * not take effect.
+   * Resets duplicate detection, so that retries are appended to the log again. Call this whenever a
+   * batched command may have been dropped, such as after a leader change.
    */
   public synchronized void forgetAdmitted() {
     admitted.forget();

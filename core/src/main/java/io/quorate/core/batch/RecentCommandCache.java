@@ -25,7 +25,7 @@ final class RecentCommandCache {
   private long[] rows = new long[INITIAL_ROWS * STRIDE];
   private long generation = 1;
 
-  /** Records an admission. Returns false if the command is a known duplicate. */
+  /** Adds a command to the cache. Returns false if the command is a known duplicate. */
   boolean admit(long session, long sequence) {
     int row = rowOf(session);
     while (rows[row + SESSION] != session
@@ -53,7 +53,10 @@ final class RecentCommandCache {
     return true;
   }
 
-  /** Invalidates all rows, because admitted commands may no longer be in flight. */
+  /**
+   * Clears the cache. Called when previously admitted commands may have been dropped, so that their
+   * retries are not treated as duplicates.
+   */
   void forget() {
     generation++;
   }
@@ -69,7 +72,8 @@ final class RecentCommandCache {
   }
 
   /**
-   * Doubles the table. Each old row maps to its own pair of new rows, so there are no collisions.
+   * Doubles the size of the table. Rehashing cannot cause collisions, because row i moves to row 2i
+   * or 2i + 1.
    */
   private void grow() {
     long[] old = rows;

@@ -47,7 +47,10 @@ public record SettingChecks(String section) {
         "must be between 0 and " + max.toSeconds() + " s, was " + value);
   }
 
-  /** Checks that the clock drift allowance shortens a lease by at most half. */
+  /**
+   * Checks that the maximum clock drift is between 0 and 50%. Leader leases are shortened by this
+   * fraction.
+   */
   public void clockDrift(double fraction) {
     require(
         fraction >= 0 && fraction <= 0.5,

@@ -25,7 +25,10 @@ final class ClientErrors {
 
   private ClientErrors() {}
 
-  /** Returns the error for a read. Reads change nothing, so an unanswered one is safe to retry. */
+  /**
+   * Returns the exception for a failed read. A read has no side effects, so its outcome is never
+   * reported as indeterminate.
+   */
   static ConsensusException ofRead(Refusal refusal) {
     return switch (refusal.code()) {
       case INDETERMINATE, NOT_READY -> new ReadRefused(refusal.text());
@@ -34,8 +37,8 @@ final class ClientErrors {
   }
 
   /**
-   * Returns the error for a resubmitted ticket, whose command may have been applied regardless of
-   * this attempt.
+   * Returns the exception for a command that was resubmitted from a retry ticket and rejected. The
+   * outcome is usually unknown, because the original submission may have been applied.
    */
   static ConsensusException ofTicketRetry(Refusal refusal) {
     return switch (refusal.code()) {

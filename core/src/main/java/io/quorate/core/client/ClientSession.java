@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ClientSession implements Session {
   /**
-   * An attempt to send the pending commands to one replica. Only the current attempt can trigger a
-   * resend.
+   * An attempt to send the pending commands to one replica. Errors from superseded attempts do not
+   * trigger a resend.
    */
   private final class Attempt implements ReplySink {
     private final NodeId node;
@@ -280,7 +280,8 @@ final class ClientSession implements Session {
   private @Nullable Attempt sendWaiting(long nowNanos) {
     Attempt sentTo = null;
     SessionCall call;
-    // Stop if a synchronous refusal schedules a resend, because later calls would be refused too.
+    // Stop if a send is rejected synchronously and a resend is scheduled, because the remaining
+    // commands would also be rejected.
     while (!timer.isScheduled() && (call = window.nextToSend()) != null) {
       lastActivityNanos = nowNanos;
       sentTo = currentAttempt();
@@ -477,7 +478,7 @@ final class ClientSession implements Session {
         if (client.route().current().equals(current.node)) {
           silentNode = current.node;
         } else {
-          timer.schedule(nanos); // Another leader was found.
+          timer.schedule(nanos); // Resend now, because the client has found a new leader.
         }
       }
       if (timer.checkTimeout(nanos) && current != null) {

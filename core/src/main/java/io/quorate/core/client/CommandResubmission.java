@@ -16,8 +16,8 @@ import io.quorate.core.protocol.RefusalCode;
  */
 final class CommandResubmission implements RetryingCall.Request {
   /**
-   * The number of out-of-order refusals before earlier commands are skipped. With backoff, this
-   * takes a few seconds.
+   * The number of {@code OUT_OF_ORDER} errors after which the client stops waiting for the
+   * session's earlier commands and skips them. With backoff, this takes a few seconds.
    */
   static final int REFUSALS_MAX = 32;
 

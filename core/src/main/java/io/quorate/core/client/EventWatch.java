@@ -148,7 +148,10 @@ final class EventWatch implements Watch {
     }
   }
 
-  /** Handles a response or sends a request. Returns when to run again if nothing arrives. */
+  /**
+   * Handles the pending response, or sends the next poll request. Returns the time at which to call
+   * this method again if no response arrives.
+   */
   private long proceed(long now) {
     PollRequest request = pending;
     if (request == null) {

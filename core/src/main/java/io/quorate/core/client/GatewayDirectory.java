@@ -26,11 +26,15 @@ public interface GatewayDirectory extends AutoCloseable {
   Gateway gateway(NodeId node);
 
   /**
-   * Reports that a replica was unreachable or not ready. May refresh its address in the background.
+   * Reports that a replica was unreachable or not ready. The implementation may refresh the
+   * replica's address in the background.
    */
   default void unreachable(NodeId node) {}
 
-  /** Reports that the client is active. May refresh the list of replicas in the background. */
+  /**
+   * Called periodically while the client has open sessions. The implementation may refresh its list
+   * of replicas in the background.
+   */
   default void lookAround() {}
 
   /**

@@ -20,7 +20,7 @@ final class LeaderProbe {
   private final Consumer<NodeId> onLeaderChanged;
 
   /**
-   * Creates an idle instance.
+   * Creates a probe that updates the given leader tracker.
    *
    * @param onLeaderChanged called with the unresponsive replica when another leader is found, on
    *     the thread that delivers the response
@@ -45,7 +45,8 @@ final class LeaderProbe {
       Gateway gateway = route.gateway(node);
       gateway.submit(CommandKind.KEEP_ALIVE, 0, 0, 0, payload, 0, payload.length, answer, 0);
       gateway.flush();
-    } catch (RuntimeException e) { // The next replica may still be reachable.
+    } catch (RuntimeException e) {
+      // Ignore the failure, so that the remaining replicas are still probed.
       answer.refused(0, Refusal.notLeader(null));
     }
   }

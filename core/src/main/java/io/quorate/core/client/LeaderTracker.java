@@ -57,9 +57,9 @@ final class LeaderTracker {
   }
 
   /**
-   * Switches from {@code contacted} to the hinted leader, or else to the next replica. A hint is
-   * ignored if it points to the last replica that failed without giving one, because a partitioned
-   * replica keeps reporting a dead leader.
+   * Switches from the {@code contacted} replica to the leader that it suggested, or to the next
+   * replica if there is no usable hint. A hint that points to the most recently failed replica is
+   * ignored, because a partitioned follower may keep reporting a dead leader.
    *
    * @return true if the caller can retry without a backoff
    */

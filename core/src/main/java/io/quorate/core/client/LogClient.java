@@ -295,7 +295,9 @@ public final class LogClient implements ReplicatedLog, Actor {
         timeoutNanos);
   }
 
-  /** Sends a request that the runtime answers instead of the state machine. */
+  /**
+   * Sends a request that the replica handles without the state machine, such as a membership query.
+   */
   public CompletableFuture<byte[]> ask(Gateway.Subject subject, byte[] question) {
     return call(
         (gateway, sink, tag) -> gateway.ask(subject, question, sink, tag),
@@ -306,8 +308,8 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /**
-   * Submits an operator's action on a side effect. The result is false if there was no such effect
-   * to change.
+   * Submits an operator's request to retry or drop a side effect. The result is false if the effect
+   * does not exist or did not change.
    */
   public CompletableFuture<Boolean> settle(Settlement settlement) {
     return call(
@@ -618,8 +620,8 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /**
-   * Fails all current and future calls. The actor has stopped, so they would never be retried or
-   * time out.
+   * Fails all current and future calls after the client's timer task has crashed. Without that
+   * task, calls would never be retried or time out.
    */
   private void fail(String why) {
     synchronized (lock) {

@@ -42,8 +42,9 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   private final @Nullable Consumer<T> unclaimed;
 
   /**
-   * Holds the result until it is delivered. It is cancelled if the caller completes this future,
-   * and is null if callbacks run on the producer's thread.
+   * Holds the result until the callback executor completes this future. It is cancelled if the
+   * caller completes this future first. Null if callbacks run directly on the thread that receives
+   * the response.
    */
   private final @Nullable CompletableFuture<T> outcome;
 
@@ -94,8 +95,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /**
-   * Registers an internal listener that runs on the producer's thread, bypassing the callback
-   * executor.
+   * Registers an internal listener that runs on the thread that receives the response, bypassing
+   * the callback executor.
    */
   void onOutcome(BiConsumer<? super T, ? super Throwable> listener) {
     CompletableFuture<T> unused = (outcome == null ? this : outcome).whenComplete(listener);
@@ -112,7 +113,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     }
     try {
       callbacks.execute(this::deliver);
-    } catch (RuntimeException | OutOfMemoryError refused) { // The caller's executor is shut down.
+    } catch (RuntimeException | OutOfMemoryError refused) {
+      // The configured executor rejected the task, so fall back to the default executor.
       CallbackExecutor.INSTANCE.execute(this::deliver);
     }
   }

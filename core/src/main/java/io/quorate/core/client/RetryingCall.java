@@ -135,7 +135,7 @@ final class RetryingCall<T> implements ReplySink {
     long pause;
     synchronized (this) {
       if (number != attempt || isDone() || kind == Kind.COMMAND_ONCE) {
-        return; // COMMAND_ONCE keeps waiting for its only attempt.
+        return; // A COMMAND_ONCE call is never resent, so it keeps waiting until its deadline.
       }
       // Back off exponentially. Each attempt may add a log entry, which would make an overloaded
       // group even slower.
@@ -170,7 +170,8 @@ final class RetryingCall<T> implements ReplySink {
   public void refused(long tag, Refusal refusal) {
     synchronized (this) {
       if (!isDone()) {
-        last = refusal; // Even an earlier attempt's refusal may explain the failure.
+        // Keep the error for the failure message, even if it is from an earlier attempt.
+        last = refusal;
       }
     }
     retry(tag, refusal, 0);
@@ -274,7 +275,7 @@ final class RetryingCall<T> implements ReplySink {
   private static boolean retryable(RefusalCode code) {
     return requiresFailover(code)
         || code == RefusalCode.OVERLOADED
-        || code == RefusalCode.OUT_OF_ORDER // Earlier commands may also be resubmitted.
+        || code == RefusalCode.OUT_OF_ORDER // The missing earlier commands may still arrive.
         || code == RefusalCode.WINDOW_FULL;
   }
 }

@@ -30,7 +30,8 @@ final class SendWindow {
   private final @Nullable SessionCall[] ring = new @Nullable SessionCall[1024];
 
   /**
-   * Calls that have no sequence number yet because the window is full. All have the same timeout.
+   * Calls that have no sequence number yet because the window is full. They all use the default
+   * timeout, so the queue is also ordered by deadline.
    */
   private final ArrayDeque<SessionCall> overflow = new ArrayDeque<>();
 
@@ -128,7 +129,7 @@ final class SendWindow {
    * Collects the calls that have timed out, and returns the next deadline.
    *
    * @param numbered receives calls that stay in the window
-   * @param removed receives calls that never got a number
+   * @param removed receives calls that timed out before they were assigned a sequence number
    */
   long collectOverdue(long nowNanos, List<SessionCall> numbered, List<SessionCall> removed) {
     while (!overflow.isEmpty() && overflow.element().deadlineNanos <= nowNanos) {

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * Tracks a single session command and what the client knows about its outcome. Guarded by the
  * session's lock.
  *
- * <p>A refusal describes one attempt, not the command. A command ends as {@code NOT_APPLIED} only
- * if every attempt was refused and no ticket exists. That check and the decision never to send it
- * again must be made in one critical section.
+ * <p>An error response applies only to the attempt that caused it. A command is reported as {@code
+ * NOT_APPLIED} only if every attempt was refused and no retry ticket was issued. That check and the
+ * decision never to send it again must be made in one critical section.
  */
 final class SessionCall {
   byte[] command;
@@ -26,8 +26,8 @@ final class SessionCall {
   final @Nullable Object caller;
 
   /**
-   * The number of attempts that were not definitely refused. While it is positive, the outcome is
-   * unknown.
+   * The number of times the command was sent without being definitely rejected. While this is
+   * positive, the command may still be applied.
    */
   int openSends;
 

@@ -49,7 +49,7 @@ public final class EntryLog {
   private long committedBefore;
   private long durable;
 
-  // Changes buffered in the current step.
+  // Changes made while handling the current event, which the next flush writes to disk.
   private long truncateFrom;
   private @Nullable LogBase newBase;
   private List<Entry> appended = new ArrayList<>();
@@ -94,9 +94,10 @@ public final class EntryLog {
   }
 
   /**
-   * Ignores the commit marker that {@link #restore} found. The protocol calls this at every start
-   * until it has recovered from a lost tail: the loss may have undone a truncation, so the marker
-   * may describe entries other than those in this log. See {@link DurableState#headCertain}.
+   * Ignores the persisted commit position that {@link #restore} found. After losing synced writes,
+   * the protocol must call this at every startup until it has recovered. The lost writes may
+   * include a truncation, so the log may contain stale entries below the commit position. See
+   * {@link DurableState#headCertain}.
    */
   public void ignoreCommitMarker() {
     committedBefore = 0;
@@ -107,7 +108,7 @@ public final class EntryLog {
     return tail;
   }
 
-  /** Returns the position before the first entry. */
+  /** Returns the log's base, which is the position just before the first retained entry. */
   public LogBase base() {
     return base;
   }
@@ -152,7 +153,7 @@ public final class EntryLog {
     return epochs.epochAt(slot);
   }
 
-  /** Returns the first slot of the run of same-epoch entries that contains this slot. */
+  /** Returns the first slot in the log that has the same epoch as the given slot. */
   public long firstSlotOfRun(long slot) {
     return epochs.firstSlotOfRun(slot);
   }
@@ -190,7 +191,7 @@ public final class EntryLog {
     return Math.min(durable, soundThrough());
   }
 
-  /** Returns the slot before the first damaged entry that is not known to be committed. */
+  /** Returns the last slot up to which every entry is either intact or known to be committed. */
   public long soundThrough() {
     return faulty().firstFrom(everCommitted() + 1) - 1;
   }
@@ -218,8 +219,8 @@ public final class EntryLog {
   }
 
   /**
-   * Records a damaged entry, and repairs it immediately if it is still in memory. Ignores outdated
-   * reports.
+   * Marks an entry as damaged on disk, and repairs it immediately if a copy is still in memory.
+   * Does nothing if the entry has since been truncated or compacted.
    */
   public void markFaulty(FaultySlot slot) {
     long at = slot.slot();
@@ -239,7 +240,10 @@ public final class EntryLog {
     }
   }
 
-  /** Replaces a damaged entry. Returns false if this is not the entry that was damaged. */
+  /**
+   * Replaces a damaged entry with an intact copy. Returns false if the copy is corrupt or matches
+   * no entry that is waiting for repair.
+   */
   public boolean repair(Entry entry) {
     boolean wasDamaged = repairs.enqueue(entry);
     if (wasDamaged && entry.kind() == EntryKind.CONFIGURATION) {
@@ -311,7 +315,7 @@ public final class EntryLog {
     truncateFrom = slot;
   }
 
-  /** Removes all entries after the given head. */
+  /** Truncates the log so that it ends at the given position. */
   public void endAt(LogHead end) {
     truncateFrom(end.slot() + 1, end.hash());
     lastIndex = end.nextIndex() - 1;
@@ -330,7 +334,10 @@ public final class EntryLog {
     compactThrough(snapshot.base());
   }
 
-  /** Drops entries that a snapshot of this replica covers. */
+  /**
+   * Compacts the log up to and including the given position, which must be covered by a local
+   * snapshot.
+   */
   public void compactThrough(LogBase cut) {
     Check.that(
         !membersUnreadThrough(cut.slot()),
@@ -354,8 +361,8 @@ public final class EntryLog {
   }
 
   /**
-   * Continues the log from a complete snapshot. Keeps all entries if the log contains the
-   * snapshot's last entry, and otherwise discards them.
+   * Reconciles the log with a complete snapshot. If the log contains the snapshot's last entry, all
+   * entries are kept. Otherwise the log is cleared and restarts after the snapshot.
    *
    * @return true if the entries were kept
    */
@@ -390,22 +397,21 @@ public final class EntryLog {
   }
 
   /**
-   * Queues a message that will be sent once all changes of the current step have been synced to
-   * disk.
+   * Queues a message to be sent once the currently buffered log changes have been synced to disk.
    */
   public void release(Outgoing message) {
     releases.add(message);
   }
 
-  /** Returns true if this step has changed any entry. */
+  /** Returns true if there are buffered log changes that have not been flushed yet. */
   public boolean changed() {
     return truncateFrom != 0 || newBase != null || !appended.isEmpty() || repairs.pending();
   }
 
   /**
    * Writes the buffered changes to disk. Messages passed to {@code release()} are sent once that
-   * write is synced. If nothing is buffered and the disk is idle, writes only the commit marker, if
-   * it is due.
+   * write is synced. If nothing is buffered and the disk is idle, this may write just the latest
+   * commit position.
    *
    * @param hardState the protocol's hard state, or null if it is unchanged
    */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class EventRingBuffer {
   /**
-   * The maximum event size. It is twice the largest command size, so that any command can be
-   * published. It must be the same in all releases, because a command's failure is replicated
-   * state.
+   * The maximum event size, which is twice the maximum command size so that any command can be
+   * published as an event. The limit must never change, because replicas with different limits
+   * would disagree on whether a command fails.
    */
   static final int EVENT_BYTES_MAX = 32 << 20;
 
@@ -41,7 +41,10 @@ public final class EventRingBuffer {
   private long changes;
   private Origin gone = NONE;
 
-  /** Adds an event of the command that is being applied. */
+  /**
+   * Adds an event published by the command at the given index, evicting the oldest events if the
+   * buffer is full.
+   */
   public void publish(long index, byte[] payload) {
     if (payload.length > EVENT_BYTES_MAX) {
       throw new IllegalArgumentException(

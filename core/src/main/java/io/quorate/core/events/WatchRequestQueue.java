@@ -19,7 +19,10 @@ import java.util.function.LongSupplier;
  * which calls it between entries so that all events of a command become visible together.
  */
 public final class WatchRequestQueue {
-  /** The limit on waiting requests. Further watchers must use another replica. */
+  /**
+   * The maximum number of pending watch requests. Further requests are rejected, and their clients
+   * fail over to another replica.
+   */
   static final int WAITING_MAX = 4096;
 
   /** A pending watch request. */
@@ -51,7 +54,7 @@ public final class WatchRequestQueue {
     this.touch = touch;
   }
 
-  /** Answers or queues a new request. */
+  /** Responds to a watch request immediately if events are available, and queues it otherwise. */
   public void add(WatchRequest request) {
     if (ring.isGone(request.from)) {
       answer(request, new EventPage(true, new Origin(ring.firstIndex(), 0), List.of()));
@@ -90,8 +93,8 @@ public final class WatchRequestQueue {
   }
 
   /**
-   * Answers a request that timed out, advancing its position past the commands that published no
-   * events.
+   * Responds to a watch request that timed out without events. The response advances the watcher's
+   * position to just after the last applied command.
    */
   private void onTimeout(WatchRequest request) {
     Origin next = new Origin(appliedIndex.getAsLong() + 1, 0);

@@ -20,7 +20,10 @@ public record Admission(long slot, Word word, long line) {
   public enum Word {
     /** The sender does not report a status. */
     UNTOLD,
-    /** The sender cannot decide, because it is not a confirmed member itself. */
+    /**
+     * The sender cannot tell whether the receiver is a member, because its own membership is not
+     * confirmed yet.
+     */
     UNDECIDED,
     /** The receiver is not a member. */
     STRANGER,

@@ -10,7 +10,7 @@ import java.util.List;
  * the directory was replaced by an older copy.
  *
  * @param generation 0 for the original directory; it increases when a lost disk is replaced
- * @param first the start number that belongs to the first id
+ * @param first the sequence number of the oldest startup in {@code ids}
  * @param ids the ids of the most recent starts, oldest first; empty if none is known
  */
 public record Starts(long generation, long first, List<Long> ids) {
@@ -46,7 +46,7 @@ public record Starts(long generation, long first, List<Long> ids) {
     return new Starts(generation, first + dropped, longer.subList(dropped, longer.size()));
   }
 
-  /** Returns a copy with a later generation. */
+  /** Returns a copy of this history with the given data directory generation. */
   public Starts inGeneration(long later) {
     return new Starts(later, first, ids);
   }

@@ -186,7 +186,7 @@ public final class Configuration {
     return new Configuration(changed, firstEpoch);
   }
 
-  /** Returns a copy that takes effect in the given epoch. */
+  /** Returns a copy of this configuration that takes effect in the given epoch. */
   public Configuration from(long epoch) {
     return new Configuration(members, epoch);
   }

@@ -8,7 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The configurations in a log with their slots, so that truncation can roll them back.
+ * Tracks the configurations in a log by slot, so that a membership change can be rolled back if its
+ * entry is truncated.
  *
  * <p>Rule: Obey the latest configuration in the log.
  *

@@ -178,7 +178,8 @@ public final class MembershipChangeRules {
   }
 
   /**
-   * Returns the next joint configuration, or null if no step is due.
+   * Returns the joint configuration for the next step of a membership change, or null if no member
+   * is ready to be promoted or removed.
    *
    * @param caughtUp tests whether a learner has nearly the whole log
    */

@@ -19,7 +19,7 @@ public final class ByteReader<E extends Exception> {
    * The exception type and messages with which a reader reports malformed input.
    *
    * @param truncated the message if the input ends inside a field
-   * @param trailing the message for a number of bytes after the last field
+   * @param trailing builds the message for unexpected trailing bytes, given their count
    */
   public record Errors<X extends Exception>(
       Function<String, X> exception, String truncated, IntFunction<String> trailing) {
@@ -96,7 +96,7 @@ public final class ByteReader<E extends Exception> {
     return new String(bytes, skip(length), length, StandardCharsets.UTF_8);
   }
 
-  /** Reads a four-byte number that must be 0 or 1. */
+  /** Reads a boolean that is encoded as a four-byte 0 or 1. */
   public boolean getFlag() throws E {
     int flag = getInt();
     if (flag != 0 && flag != 1) {
@@ -105,7 +105,9 @@ public final class ByteReader<E extends Exception> {
     return flag == 1;
   }
 
-  /** Reads the number of items that follow, and checks that the input can hold them. */
+  /**
+   * Reads an item count, and checks that the remaining input is long enough for that many items.
+   */
   public int getCount(int bytesEach) throws E {
     int count = getInt();
     if (count < 0 || (long) count * bytesEach > remaining()) {
@@ -114,7 +116,7 @@ public final class ByteReader<E extends Exception> {
     return count;
   }
 
-  /** Skips bytes, and returns the offset of the first one. */
+  /** Skips {@code length} bytes, and returns the offset of the first skipped byte. */
   public int skip(int length) throws E {
     if (length < 0 || length > remaining()) {
       throw errors.exception.apply(errors.truncated);

@@ -25,7 +25,7 @@ public final class ByteWriter {
     bytes = new byte[capacity];
   }
 
-  /** Appends the lowest eight bits. */
+  /** Appends the low eight bits of the value as one byte. */
   public ByteWriter putByte(int value) {
     int at = reserve(1);
     bytes[at] = (byte) value;

@@ -24,9 +24,9 @@ public enum CommandKind {
    */
   EXPIRE_SESSIONS(6),
   /**
-   * Records result hashes of earlier commands that a majority has confirmed; see {@code
-   * core.verify.ResultRecord}. Earlier releases used this kind for the leader's digest. Old and new
-   * releases ignore each other's payloads.
+   * Records the result hashes of earlier commands once a majority has confirmed them; see {@code
+   * core.verify.ResultRecord}. Earlier releases stored the leader's state digest under this command
+   * type. Each release ignores payloads in the other format.
    */
   DIGEST(7),
   /** Makes every replica take a snapshot after this entry. Proposed by the leader. */
@@ -35,7 +35,7 @@ public enum CommandKind {
    * Fires a timer that is due. Proposed by the leader; the payload is encoded by {@code outbox}.
    */
   TIMER(9),
-  /** The outcome of a side effect, or an operator's action on one. */
+  /** Records the outcome of a side effect, or an operator's request to retry or drop it. */
   EFFECT(10),
   /**
    * A user's command that is applied only if it was logged in a specific epoch. The sequence number

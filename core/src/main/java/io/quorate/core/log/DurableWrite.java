@@ -54,7 +54,10 @@ public record DurableWrite(
     return new DurableWrite(token, null, repair, 0, null, List.of());
   }
 
-  /** Returns true if this write changes at most the commit marker, which needs no sync. */
+  /**
+   * Returns true if this write changes nothing except the persisted commit position. Such a write
+   * does not need an fsync.
+   */
   public boolean isNote() {
     return hardState == null
         && repair.isEmpty()

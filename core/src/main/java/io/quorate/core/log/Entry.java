@@ -100,7 +100,7 @@ public final class Entry {
     return new Entry(frame, kind, slot, epoch);
   }
 
-  /** Encodes an entry without commands. */
+  /** Creates a control entry, such as a configuration change, which contains no commands. */
   public static Entry control(
       EntryKind kind,
       long slot,
@@ -177,7 +177,7 @@ public final class Entry {
     return frame;
   }
 
-  /** Returns the type of the body. */
+  /** Returns the type of this entry. */
   public EntryKind kind() {
     return kind;
   }

@@ -39,7 +39,7 @@ public final class EntryHeader {
     return new EntryHeader(bytes, kind);
   }
 
-  /** Returns the type of the body. */
+  /** Returns the type of the entry. */
   public EntryKind kind() {
     return kind;
   }
@@ -79,7 +79,7 @@ public final class EntryHeader {
     return Entry.HEADER_BYTES + Bytes.getInt(bytes, Entry.BODY_LENGTH_AT);
   }
 
-  /** Returns the record that marks this entry as damaged. */
+  /** Returns a {@code FaultySlot} that identifies this entry, for use when its body is damaged. */
   public FaultySlot asFaulty() {
     return new FaultySlot(slot(), epoch(), hash(), kind == EntryKind.CONFIGURATION);
   }

@@ -10,7 +10,10 @@ package io.quorate.core.log;
  * @param changesMembers whether it is a configuration entry; this flag is not sent to peers
  */
 public record FaultySlot(long slot, long epoch, ChainHash hash, boolean changesMembers) {
-  /** Creates a faulty slot from the fields that peers exchange. */
+  /**
+   * Creates a faulty slot as reported by a peer, which does not indicate whether it is a
+   * configuration entry.
+   */
   public FaultySlot(long slot, long epoch, ChainHash hash) {
     this(slot, epoch, hash, false);
   }

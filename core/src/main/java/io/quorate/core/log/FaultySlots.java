@@ -90,14 +90,16 @@ public final class FaultySlots {
   }
 
   /**
-   * Marks a slot as being repaired. The token of the write that repairs it is assigned later, by
-   * {@code written()}.
+   * Marks a slot as being repaired. The caller must call {@code written()} when it submits the disk
+   * write that contains the repair.
    */
   public void mend(long slot) {
     repairing.put(slot, Long.MAX_VALUE);
   }
 
-  /** Associates all newly queued repairs with the write that has this token. */
+  /**
+   * Records that the newly queued repairs are part of the disk write identified by {@code token}.
+   */
   public void written(long token) {
     if (repairing.isEmpty()) {
       return;

@@ -22,7 +22,7 @@ public record LogHead(long slot, long epoch, ChainHash hash, long nextIndex, lon
         last.slot(), last.epoch(), last.hash(), last.lastIndex() + 1, last.timeFloorNanos());
   }
 
-  /** Creates a configuration entry that follows this head. */
+  /** Creates a configuration entry for the slot after the end of the log. */
   public Entry configure(long inEpoch, byte[] configuration) {
     return Entry.control(
         EntryKind.CONFIGURATION, slot + 1, inEpoch, nextIndex, timeFloorNanos, hash, configuration);

@@ -42,7 +42,7 @@ public final class LogTail implements LogView {
     lastHash = base.hash();
   }
 
-  /** Restores the tail recovered at startup. */
+  /** Fills the buffer with the most recent entries recovered from disk at startup. */
   public void restore(DurableState state) {
     LogHead head = state.head();
     long end = state.epochs().lastSlot();

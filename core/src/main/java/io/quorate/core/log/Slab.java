@@ -38,7 +38,7 @@ public final class Slab {
     private int length = Entry.HEADER_BYTES;
     private int count;
 
-    /** Creates an empty slab with an initial capacity of {@code expectedBytes}. */
+    /** Creates a writer with an initial capacity of {@code expectedBytes}. */
     public Writer(int expectedBytes) {
       bytes = new byte[Entry.HEADER_BYTES + expectedBytes];
     }
@@ -92,7 +92,10 @@ public final class Slab {
     private int next;
     private int at;
 
-    /** Moves before the first record of an entry whose body was verified. */
+    /**
+     * Positions the cursor before the first command of an entry. The entry's checksum must already
+     * have been verified.
+     */
     public Cursor reset(Entry entry) {
       Check.that(
           entry.kind() == EntryKind.COMMANDS,

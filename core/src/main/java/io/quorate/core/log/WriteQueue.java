@@ -12,7 +12,9 @@ import org.jspecify.annotations.Nullable;
  * makes durable.
  */
 public final class WriteQueue {
-  /** The idle time after which the commit marker is persisted in a separate write. */
+  /**
+   * How long the disk must be idle before the commit position is persisted in a write of its own.
+   */
   private static final long COMMIT_MARKER_DELAY_NANOS = 50_000_000;
 
   private static final class PendingWrite {
@@ -37,7 +39,9 @@ public final class WriteQueue {
   /** Creates an empty queue. */
   public WriteQueue() {}
 
-  /** Creates the next write and assigns its token. */
+  /**
+   * Creates the next disk write, and assigns it an increasing token that identifies its completion.
+   */
   public DurableWrite next(
       byte @Nullable [] hardState,
       List<Entry> repair,
@@ -53,7 +57,7 @@ public final class WriteQueue {
     }
     DurableWrite next =
         new DurableWrite(lastToken, hardState, repair, truncateFrom, base, append, committed);
-    // A write of only the commit marker is not tracked, because no caller waits for it.
+    // Do not track a write that only updates the commit position, because nothing waits for it.
     if (!next.isNote()) {
       pending.addLast(new PendingWrite(lastToken, lastSlot, nowNanos));
     }
@@ -62,14 +66,14 @@ public final class WriteQueue {
     return next;
   }
 
-  /** Restores the commit marker found on disk. */
+  /** Sets the commit position that was read from disk at startup. */
   public void restoreCommitMarker(long committed) {
     commitMarker = committed;
   }
 
   /**
-   * Returns true if the commit marker needs a separate write. Normally it is piggybacked on other
-   * writes.
+   * Returns true if the commit position has advanced and should be persisted in a separate write.
+   * Normally it is piggybacked on other writes.
    */
   public boolean isCommitMarkerDue(long committed, long nowNanos) {
     return committed > commitMarker

@@ -25,7 +25,7 @@ public final class BackupHealth {
     }
   }
 
-  /** Records a failed attempt. */
+  /** Records a failed backup attempt. */
   public synchronized void failed(String why) {
     Status before = status;
     status =
@@ -39,7 +39,10 @@ public final class BackupHealth {
     status = null;
   }
 
-  /** Returns why the last attempt failed, or an empty string if it did not. */
+  /**
+   * Returns the error message of the last backup attempt, or an empty string if there is no failure
+   * to report.
+   */
   public synchronized String trouble() {
     return status == null ? "" : status.trouble;
   }

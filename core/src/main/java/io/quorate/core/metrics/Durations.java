@@ -35,7 +35,10 @@ public final class Durations {
 
   private static final long[] BOUND_NANOS = BOUNDS.stream().mapToLong(Duration::toNanos).toArray();
 
-  /** The array index of the sum. It follows one count per bucket, including the overflow bucket. */
+  /**
+   * The array index that holds the sum of all durations. The elements before it hold the bucket
+   * counts.
+   */
   private static final int TOTAL = BOUND_NANOS.length + 1;
 
   private final AtomicLongArray counts = new AtomicLongArray(TOTAL + 1);

@@ -6,8 +6,8 @@ import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.Bytes;
 
 /**
- * The payload of a leader's command to fire a timer. Whether the timer fires is decided when the
- * command is applied.
+ * The payload of the command with which the leader fires a timer. The command has no effect if the
+ * timer has been cancelled or is not yet due when the command is applied.
  *
  * <pre>
  * offset  bytes

@@ -99,7 +99,7 @@ public final class FrozenOutbox {
     private int effectsLeft;
 
     /**
-     * Creates a loader from the first record.
+     * Creates a loader from the header record, which holds the number of timers and side effects.
      *
      * @throws IllegalArgumentException if the record is malformed
      */

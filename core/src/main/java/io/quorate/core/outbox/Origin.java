@@ -10,7 +10,7 @@ import java.util.Comparator;
  * The permanent id of a timer, side effect or event.
  *
  * @param index the index of the command that created it
- * @param ordinal its position among that command's requests, starting at 0
+ * @param ordinal distinguishes the items that one command creates, starting at 0
  */
 public record Origin(long index, int ordinal) implements Comparable<Origin> {
   private static final Comparator<Origin> ORDER =
@@ -21,7 +21,7 @@ public record Origin(long index, int ordinal) implements Comparable<Origin> {
     return ORDER.compare(this, other);
   }
 
-  /** Returns the form that operators use, such as {@code 4711.0}. */
+  /** Returns the id as it is shown to operators, such as {@code 4711.0}. */
   @Override
   public String toString() {
     return index + "." + ordinal;

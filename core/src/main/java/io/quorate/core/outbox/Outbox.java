@@ -19,7 +19,10 @@ public final class Outbox {
   private final WaitingEffects effects = new WaitingEffects();
   private long effectChanges;
 
-  /** Runs a state machine command as part of the record being applied. */
+  /**
+   * Executes the state machine command that is attached to a timer or to the result of a side
+   * effect.
+   */
   public interface Commands {
     /**
      * Executes the command and discards its result. A failure is counted like any other command
@@ -120,12 +123,18 @@ public final class Outbox {
     return new byte[] {1};
   }
 
-  /** Returns the result of a {@link Settlement} that changes nothing. */
+  /**
+   * Returns the encoded result of a {@link Settlement} command whose side effect does not exist or
+   * was not changed.
+   */
   public static byte[] noSuchEffect() {
     return new byte[] {0};
   }
 
-  /** Returns the next state of an effect, or null if it is removed. */
+  /**
+   * Returns the state of a side effect after the given outcome or operator action, or null if the
+   * effect is completed or dropped.
+   */
   private static @Nullable WaitingEffect next(
       WaitingEffect effect, Settlement settlement, long timeNanos) {
     return switch (settlement) {

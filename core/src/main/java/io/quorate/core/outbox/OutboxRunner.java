@@ -62,7 +62,9 @@ public final class OutboxRunner implements Actor {
     record QueryCompleted(long epoch, @Nullable DueEffectsQuery answer) implements Completion {}
   }
 
-  /** An effect that is being attempted, or whose outcome is not applied yet. */
+  /**
+   * A side effect whose handler is running, or whose outcome has not yet been applied from the log.
+   */
   private static final class InFlightEffect {
     final String type;
     EffectHost.@Nullable Running attempt;
@@ -218,7 +220,7 @@ public final class OutboxRunner implements Actor {
     moreAtNanos = Long.MAX_VALUE;
     changesSeen = changes.getAsLong();
     if (wanted.isEmpty()) {
-      return; // A completed attempt triggers the next query.
+      return; // All handlers are at their concurrency limit. Query again when an attempt completes.
     }
     querying = true;
     DueEffectsQuery question = new DueEffectsQuery(wanted);
@@ -233,8 +235,8 @@ public final class OutboxRunner implements Actor {
   }
 
   /**
-   * Returns true if this replica is the leader in the given epoch. A read confirms the epoch only
-   * if this is true both before and after the read.
+   * Returns true if this replica is the leader in the given epoch. This must be checked both before
+   * and after a linearizable read for the read to prove leadership in that epoch.
    */
   private boolean leads(long leaderEpoch) {
     RoleChange current = role.get();
@@ -271,7 +273,10 @@ public final class OutboxRunner implements Actor {
     }
   }
 
-  /** Turns an effect into a dead letter without calling its handler. */
+  /**
+   * Marks a side effect that has exceeded its maximum age as a dead letter, without calling its
+   * handler.
+   */
   private void expire(WaitingEffect effect) {
     String reason = RetryPolicy.expiryReason(effect);
     InFlightEffect expired = new InFlightEffect(effect.effect().type());

@@ -6,13 +6,14 @@ import io.quorate.api.effect.EffectOptions;
 import java.time.Duration;
 
 /**
- * Decides whether and when an effect is attempted again. Only the leader evaluates these rules, and
- * it logs the result as an ordinary {@link Settlement}. Replicas with different options or releases
- * therefore keep the same state.
+ * Decides whether and when a side effect is retried. Only the leader makes this decision, and it
+ * replicates the result as a {@link Settlement} command. Replicas therefore stay consistent even if
+ * their retry options or releases differ.
  */
 final class RetryPolicy {
   /**
-   * The start of an expired effect's failure reason. It is stored in the log, so do not change it.
+   * The prefix of the failure message of an expired side effect. It is stored in the log, so it
+   * must not change.
    */
   private static final String EXPIRED = "maximum age exceeded: ";
 
@@ -24,7 +25,8 @@ final class RetryPolicy {
     if (maxAge == null) {
       return false;
     }
-    // An approval expires too, because the approved attempt may have run just before an outage.
+    // If an operator retried the expired effect, measure its age from that retry. The limit still
+    // applies, because the effect may have been executed just before a long outage.
     long sinceNanos = isApproved(effect) ? effect.notBeforeNanos() : effect.emittedNanos();
     return Duration.ofNanos(timeNanos - sinceNanos).compareTo(maxAge) > 0;
   }
@@ -49,7 +51,10 @@ final class RetryPolicy {
         + (previous.isEmpty() ? "" : ". Last failure: " + previous);
   }
 
-  /** Returns the backoff after an attempt, extended to the requested delay up to the maximum. */
+  /**
+   * Returns the delay before the next attempt: the normal backoff or the delay requested by the
+   * handler, whichever is longer, capped at the maximum backoff.
+   */
   static Duration backoff(EffectOptions options, int attempt, Duration requested) {
     if (requested.compareTo(options.longestPause()) > 0) {
       return options.longestPause();

@@ -7,8 +7,9 @@ import io.quorate.core.log.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The payload of a command that records the outcome of a side effect, or an operator's action on
- * it. An outdated settlement changes nothing.
+ * The payload of a command that records the outcome of a side effect, or an operator's request to
+ * retry or drop it. The command is ignored if the effect no longer exists or the attempt was
+ * already recorded.
  */
 public sealed interface Settlement {
   /** The encoded size of {@link Done}, excluding the state machine command that it may carry. */
@@ -42,13 +43,15 @@ public sealed interface Settlement {
   /** An operator discards the effect. */
   record Dropped(Origin origin) implements Settlement {}
 
-  /** Returns true if the payload is an operator's action. */
+  /** Returns true if the payload is an operator's request to retry or drop a side effect. */
   static boolean isOperators(byte[] payload, int offset, int length) {
     return length > 0
         && (payload[offset] == TypeCodes.AGAIN || payload[offset] == TypeCodes.DROPPED);
   }
 
-  /** Encodes the type byte, the origin and the type's own fields. */
+  /**
+   * Encodes this command as a type byte, followed by the effect id and the type-specific fields.
+   */
   default byte[] encode() {
     ByteWriter out = origin().writeTo(new ByteWriter().putByte(TypeCodes.of(this)));
     return switch (this) {

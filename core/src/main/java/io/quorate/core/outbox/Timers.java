@@ -8,7 +8,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The timers of a group, with unique names. Invariant: both collections hold the same timers. */
+/**
+ * The pending timers of a group, indexed by unique name and by due time. Both indexes always
+ * contain the same timers.
+ */
 public final class Timers {
   /** The maximum number of pending timers. */
   static final int MAX = 1_000_000;

@@ -11,9 +11,9 @@ import io.quorate.core.protocol.Now;
 public interface Actor {
 
   /**
-   * Collects the inputs of the next turn. Called just before the clock is read for that turn. The
-   * process can be paused at any instruction, so an input collected after the clock reading could
-   * appear older than it is. Later inputs must trigger another turn.
+   * Collects the inputs for the next run of this actor. This is called before the clock is read, so
+   * that no input is given a timestamp from before its arrival, even if the process is paused.
+   * Inputs that arrive later must wake the actor again.
    */
   default void gather() {}
 

@@ -24,14 +24,14 @@ public interface ActorHost {
       wake();
     }
 
-    /** Stops the actor and waits for its current turn to finish. */
+    /** Stops the actor. If the actor is running, waits for it to return. */
     @Override
     void close();
 
     /**
-     * Stops the actor and waits up to the timeout for its current turn to finish.
+     * Stops the actor. If the actor is running, waits up to the timeout for it to return.
      *
-     * @return false if the turn is still running
+     * @return false if the actor is still running
      */
     default boolean close(Duration timeout) {
       close();
@@ -39,9 +39,9 @@ public interface ActorHost {
     }
   }
 
-  /** Handles an exception thrown by a turn. The actor does not run again. */
+  /** Handles an uncaught exception from an actor. The actor does not run again. */
   interface FailureHandler {
-    /** Called on the thread that ran the turn. */
+    /** Called on the thread that was running the actor when it failed. */
     void onFailure(Throwable failure);
   }
 

@@ -10,7 +10,10 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import java.util.List;
 
-/** A consensus protocol. It creates replica cores and provides the codec for their messages. */
+/**
+ * A consensus protocol implementation. It creates the protocol state machine of each replica and
+ * provides the codec for their messages.
+ */
 public interface Backend {
 
   /** Returns the name used in the configuration, such as {@code raft}. */
@@ -125,9 +128,10 @@ public interface Backend {
   }
 
   /**
-   * Creates a single-member group like {@link #alone(NodeId, DurableState)}, but the group
-   * continues in epochs above {@code epoch}, which the lost members may have reached. The default
-   * ignores {@code epoch}: override it if epochs are to be fencing tokens across a forced recovery.
+   * Creates a single-member group like {@link #alone(NodeId, DurableState)}, but uses only epochs
+   * above {@code epoch}, because the lost members may have used lower ones. The default
+   * implementation ignores {@code epoch}. Override it so that epochs remain valid fencing tokens
+   * after a forced recovery.
    */
   default Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {
     return alone(self, found);

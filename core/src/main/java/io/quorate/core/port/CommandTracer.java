@@ -59,7 +59,7 @@ public interface CommandTracer {
   record Led(long takenNanos, long proposedNanos) {
     /**
      * Ensures that the proposal time is not before the arrival time. The replica loop reads the
-     * clock once per turn, and may propose a batch that was opened after that reading.
+     * clock once per iteration, and may propose a batch that was opened after that reading.
      */
     public Led {
       proposedNanos = Math.max(takenNanos, proposedNanos);

@@ -24,7 +24,9 @@ public interface EffectHost {
         }
       };
 
-  /** Receives the outcome of an attempt once, on any thread. */
+  /**
+   * Receives the outcome of an attempt to execute a side effect. It is called once, on any thread.
+   */
   interface Listener {
     /**
      * Reports that the effect succeeded. {@code answer} is a command to apply to the state machine,
@@ -35,13 +37,16 @@ public interface EffectHost {
     /** Reports a failure. If {@code permanent} is true, the effect must not be retried. */
     void failed(String trouble, boolean permanent);
 
-    /** Reports a failure after which the receiver has asked for a delay before the next attempt. */
+    /**
+     * Reports that the attempt failed and that the external system asked for a delay before the
+     * next attempt.
+     */
     default void retryAfter(String trouble, Duration delay) {
       failed(trouble, false);
     }
   }
 
-  /** An attempt in progress. */
+  /** A handle to a side effect attempt that is in progress. */
   interface Running {
     /** Cancels the attempt because its result is no longer needed. */
     void stop();

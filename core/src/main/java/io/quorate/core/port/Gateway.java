@@ -28,7 +28,7 @@ public interface Gateway {
      */
     void done(long tag, long index, long epoch, byte[] result);
 
-    /** Reports that the call ended without a result. */
+    /** Reports that the request failed or was rejected. */
     void refused(long tag, Refusal refusal);
 
     /** Marks the end of a batch of responses. */

@@ -32,8 +32,9 @@ public interface SnapshotStore extends AutoCloseable {
   }
 
   /**
-   * Allows {@link #list} to include existing snapshots without reading their content. The caller
-   * becomes responsible for reading those in {@link #unverified}. A store may ignore this call.
+   * Allows {@link #list} to return existing snapshots without first verifying their checksums,
+   * which speeds up startup. The caller must later verify the snapshots returned by {@link
+   * #unverified}. Implementations may ignore this call.
    */
   default void deferVerification() {}
 

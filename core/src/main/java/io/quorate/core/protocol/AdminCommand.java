@@ -24,6 +24,9 @@ public sealed interface AdminCommand {
    */
   record Leave() implements AdminCommand {}
 
-  /** Takes a snapshot now. The runtime handles this request without passing it to the core. */
+  /**
+   * Takes a snapshot immediately. The runtime handles this request without involving the consensus
+   * protocol.
+   */
   record TakeSnapshot() implements AdminCommand {}
 }

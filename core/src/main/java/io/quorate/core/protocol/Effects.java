@@ -73,9 +73,9 @@ public interface Effects {
   void answer(long readId, long slot);
 
   /**
-   * Allows bounded-staleness reads to be served until the monotonic time {@code freshUntilNanos}.
-   * After that, the confirmation that they rely on is too old, and the runtime must ask the core
-   * again.
+   * Allows a batch of bounded-staleness reads to be served until the monotonic time {@code
+   * freshUntilNanos}. Reads that are still waiting then would exceed their staleness bound, so the
+   * runtime must submit them to the protocol again.
    */
   default void answer(long readId, long slot, long freshUntilNanos) {
     answer(readId, slot);

@@ -32,8 +32,8 @@ public sealed interface Event {
   record Disconnected(NodeId peer) implements Event {}
 
   /**
-   * A batch of commands was admitted. The core responds with {@link Effects#proposed} or {@link
-   * Effects#reject}.
+   * A batch of commands is ready to be proposed. The protocol must respond with {@link
+   * Effects#proposed} or {@link Effects#reject}.
    */
   record Submitted(Proposal proposal) implements Event {}
 
@@ -57,7 +57,8 @@ public sealed interface Event {
   /**
    * Damaged entries were found after startup, while reading for a peer, applying or scrubbing. The
    * list may repeat earlier reports, and may include slots that have since been truncated, repaired
-   * or compacted. It is delivered before the {@link Loaded} that the damage cut short.
+   * or compacted. If a log read found the damage, this event is delivered before the read's {@link
+   * Loaded} result.
    *
    * <p>Only protocols that support repair receive it (see {@code Backend}). With other protocols,
    * the replica halts.

@@ -5,8 +5,8 @@ package io.quorate.core.protocol;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request from a core to an object store, answered by {@link Event.ObjectDone}. The adapter must
- * make exactly one attempt, because retrying a conditional write would hide whether the first
+ * A request from the protocol to an object store, answered by {@link Event.ObjectDone}. The adapter
+ * must make exactly one attempt, because retrying a conditional write would hide whether the first
  * attempt succeeded.
  *
  * <p>Byte arrays must not be modified after the request is created.

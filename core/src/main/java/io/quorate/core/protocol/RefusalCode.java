@@ -4,7 +4,10 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.error.ConsensusException.Outcome;
 
-/** The reason why a command or read has no result. Each code implies an outcome for the command. */
+/**
+ * The error code of a failed command or read. Each code also determines whether the command may
+ * have been applied.
+ */
 public enum RefusalCode {
   /** The state machine threw an exception. */
   COMMAND_FAILED(1, Outcome.APPLIED),
@@ -39,11 +42,16 @@ public enum RefusalCode {
   HALTED(13, Outcome.NOT_APPLIED),
   /** The replica or the client is closing; the command was not logged. */
   CLOSED(14, Outcome.NOT_APPLIED),
-  /** The answer, the connection or the leader was lost after the command may have been logged. */
+  /**
+   * The outcome is unknown, because the response, the connection or the leader was lost after the
+   * command may have been appended to the log.
+   */
   INDETERMINATE(15, Outcome.INDETERMINATE),
   /** The command was proposed, but will never be committed. */
   NOT_COMMITTED(16, Outcome.NOT_APPLIED),
-  /** The command was restricted to one epoch, which is not the current one. */
+  /**
+   * The command may be applied only in a specific epoch, and the leader is in a different epoch.
+   */
   EPOCH_OVER(17, Outcome.NOT_APPLIED);
 
   private final int number;

@@ -4,7 +4,10 @@ package io.quorate.core.protocol;
 
 import io.quorate.api.NodeId;
 
-/** A diagnostic message from a core. The runtime logs it, and the simulator records it. */
+/**
+ * A diagnostic message from the consensus protocol. The runtime logs it, and the simulator records
+ * it.
+ */
 public sealed interface Trace {
 
   /**

@@ -23,8 +23,9 @@ public final class AdaptiveTimeout {
   private static final long DECAY_SECONDS = 900;
 
   /**
-   * The warm-up period after the first heartbeat. Delays in this period come from class loading, so
-   * they are discarded after a second period of the same length.
+   * The length of the warm-up period after the first heartbeat. Heartbeat delays during warm-up are
+   * mostly caused by class loading, so they stop affecting the timeout once twice this time has
+   * passed.
    */
   private static final long WARMUP_NANOS = 3 * SECOND;
 
@@ -54,8 +55,8 @@ public final class AdaptiveTimeout {
   }
 
   /**
-   * Records the time between two heartbeats. The first call always assumes a delay, because
-   * processes are slow just after startup.
+   * Records the time between two heartbeats. The first heartbeat is always treated as late, which
+   * lengthens the timeout while the JVM is warming up.
    */
   public void recordHeartbeat(long gapNanos, Now now) {
     long late = gapNanos - intervalNanos;
@@ -93,7 +94,7 @@ public final class AdaptiveTimeout {
     return (long) (minNanos(now) * spread);
   }
 
-  /** Returns the limit to which the upper bound may grow. */
+  /** Returns the maximum value to which the election timeout can grow. */
   public long limitNanos() {
     return limitNanos;
   }

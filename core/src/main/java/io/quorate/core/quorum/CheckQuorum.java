@@ -14,7 +14,10 @@ final class CheckQuorum {
   private long heardNanos;
   private long excusedNanos = Long.MIN_VALUE;
 
-  /** Starts the check. Voters get the maximum timeout for their first response. */
+  /**
+   * Creates the check for a new leader. The maximum election timeout applies until a quorum has
+   * responded for the first time.
+   */
   CheckQuorum(AdaptiveTimeout timeout, Now now) {
     this.timeout = timeout;
     this.sinceNanos = now.monotonicNanos();
@@ -35,8 +38,8 @@ final class CheckQuorum {
   /**
    * Returns true if no quorum has responded within the timeout.
    *
-   * @param quorumHeardNanos the latest time since which a quorum has responded, or the start of the
-   *     leadership if none has
+   * @param quorumHeardNanos the time of the last contact with a quorum, or the start of the
+   *     leadership if there has been no contact
    * @param dueNanos when this check was due; if it runs late, responses may still be unread
    */
   boolean hasTimedOut(long quorumHeardNanos, long dueNanos, Now now) {

@@ -46,7 +46,7 @@ public abstract class Follower {
     return round;
   }
 
-  /** Returns the time of the last contact in this epoch. */
+  /** Returns the time at which the leader last received a message from this follower. */
   public final long contactNanos() {
     return contactNanos;
   }

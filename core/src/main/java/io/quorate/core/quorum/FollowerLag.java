@@ -2,7 +2,10 @@
 
 package io.quorate.core.quorum;
 
-/** Decides whether the leader should wait for one follower. See {@link FollowerPacer}. */
+/**
+ * Tracks the replication lag of one follower, and decides whether the leader should delay proposals
+ * so that the follower can catch up. See {@link FollowerPacer}.
+ */
 final class FollowerLag {
   /**
    * The follower lag, in bytes, at which the leader starts to delay proposals. It is well below the
@@ -24,8 +27,9 @@ final class FollowerLag {
   private long retryAtBytes;
 
   /**
-   * Records the lag, and returns true if the leader should wait. Waiting continues until the lag is
-   * zero, because only then does every protocol push new entries to the follower again.
+   * Records the follower's lag, and returns true if the leader should delay proposals. Throttling
+   * continues until the lag is zero, because some protocols resume normal replication only when the
+   * follower has fully caught up.
    *
    * @param committedBytes the size of all entries that this leader has committed
    */

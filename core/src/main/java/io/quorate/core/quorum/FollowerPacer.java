@@ -10,9 +10,9 @@ import java.util.TreeMap;
  * Throttles a heavily loaded leader so that lagging voters can catch up. A commit needs only the
  * fastest quorum, so the other voters could otherwise fall behind the start of the retained log.
  *
- * <p>The leader accumulates a time budget while it replicates under heavy load, and uses up that
- * budget while it is idle waiting for a voter. It therefore keeps about half of its throughput, and
- * does not delay a light load.
+ * <p>The leader spends at most as much time waiting for lagging voters as it has spent replicating
+ * under heavy load. Throttling therefore reduces throughput by at most about half, and does not
+ * affect a lightly loaded leader.
  *
  * <p>Rule: Slow down for a voter that lags.
  */
@@ -42,7 +42,10 @@ final class FollowerPacer {
     this.creditNanosMax = creditNanosMax;
   }
 
-  /** Records that entries of this total size were committed, up to the slot. */
+  /**
+   * Records that the commit position advanced to {@code slot}. {@code bytes} is the total size of
+   * the newly committed entries.
+   */
   void onCommitted(long slot, long bytes) {
     committedBytes += bytes;
     if (committedBytes - sampledBytes >= SAMPLE_BYTES) {

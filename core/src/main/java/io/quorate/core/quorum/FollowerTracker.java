@@ -135,8 +135,8 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
   }
 
   /**
-   * Records whether a member's disk is full. A recovering member counts as not full, because it
-   * must receive the log before it reports on its disk.
+   * Records whether a member's disk is full. A recovering member is assumed to have free space,
+   * because it cannot report its disk status until it has received the log.
    */
   public void reportDisk(NodeId member, boolean full, Now now) {
     if (fullDisks.update(member, full)) {
@@ -144,7 +144,10 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
     }
   }
 
-  /** Records the state of the leader's own disk. Returns true if another replica should lead. */
+  /**
+   * Records whether the leader's own disk is full. Returns true if leadership should be transferred
+   * to a replica that has free space.
+   */
   boolean checkDisks(boolean ownDiskFull, Now now) {
     fullDisks.update(self, ownDiskFull);
     countDisks(now);
@@ -168,7 +171,10 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
     return fullDisks.shouldPause(follower.node());
   }
 
-  /** Returns true for a live voter that receives entries and has free space for them. */
+  /**
+   * Returns true if the node is a live voter that has free disk space and is not receiving a
+   * snapshot.
+   */
   boolean isReplicatingVoter(NodeId node, Now now) {
     F follower = find(node);
     return follower != null
@@ -182,7 +188,9 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
     return fullDisks.diskFullReason();
   }
 
-  /** Returns the followers that still vote after the membership change in progress, if any. */
+  /**
+   * Returns the followers that will still be voters once any pending membership change completes.
+   */
   public List<NodeId> remainingVoters() {
     return followers.stream()
         .map(Follower::node)
@@ -191,8 +199,8 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
   }
 
   /**
-   * Returns the live candidate for leadership transfer with the longest log. Followers with a full
-   * disk are chosen last.
+   * Returns the best target for a leadership transfer, or null if no candidate is alive. Followers
+   * with free disk space are preferred, and then those with the longest log.
    */
   @Nullable NodeId bestSuccessor(Now now) {
     NodeId best = null;

@@ -105,7 +105,8 @@ public final class ForwardedReads {
   }
 
   /**
-   * Answers the reads covered by the request in flight.
+   * Handles the leader's reply to a read index request, and completes the reads that were waiting
+   * for it.
    *
    * @return false if the reply belongs to a request that has since been retried or abandoned
    */
@@ -123,7 +124,10 @@ public final class ForwardedReads {
     return true;
   }
 
-  /** Rejects reads that have timed out, and retries the request if that is due. */
+  /**
+   * Rejects reads that have timed out, and resends the read index request if the retry interval has
+   * passed.
+   */
   public void tick(@Nullable NodeId leader, Now now, Effects out) {
     refuseLate(inFlight, now, out);
     refuseLate(queued, now, out);

@@ -20,8 +20,8 @@ public final class HeartbeatAckTimes {
   private long epoch;
 
   /**
-   * The first round seen in this epoch. Its time is not recorded, because the replica may have
-   * acknowledged it before a restart.
+   * The first heartbeat round seen in this epoch. Its acknowledgement time is not recorded, because
+   * the replica may already have acknowledged that round before a restart.
    */
   private long firstRound;
 
@@ -39,8 +39,8 @@ public final class HeartbeatAckTimes {
   }
 
   /**
-   * Returns the earliest local time at which the leader can have received the round's
-   * acknowledgement.
+   * Returns the local time at which this follower first acknowledged the heartbeat round, or a time
+   * in the distant past if that is unknown.
    */
   public long notBeforeNanos(long ofEpoch, long round) {
     int at = (int) (round % HISTORY_SIZE);

@@ -117,8 +117,8 @@ public final class HeartbeatScheduler {
   }
 
   /**
-   * Schedules the next heartbeat, and returns its extra delay if the group is idle. The heartbeat
-   * is delayed only if all live followers are up to date.
+   * Schedules the next heartbeat, and returns the delay added to the normal interval. The delay is
+   * 0 unless the group is idle and all live followers are up to date.
    */
   long schedule(boolean leaderIdle, Now now) {
     boolean idle =

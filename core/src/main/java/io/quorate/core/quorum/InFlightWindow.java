@@ -17,8 +17,8 @@ public final class InFlightWindow {
   private long bytes;
 
   /**
-   * The backlog size that delays later messages on a slow link. A quarter of the byte limit is used
-   * instead if that is smaller.
+   * The number of unacknowledged bytes above which the connection is considered congested. If a
+   * quarter of the window's byte limit is smaller, that value is used instead.
    */
   private static final long CONGESTION_BYTES = 64 << 10;
 
@@ -29,7 +29,10 @@ public final class InFlightWindow {
     this.bytesMax = bytesMax;
   }
 
-  /** Returns true if the next message must wait. An empty window accepts a message of any size. */
+  /**
+   * Returns true if no further message may be sent until one is acknowledged. An empty window
+   * accepts a message of any size.
+   */
   public boolean full() {
     return count == lastSlots.length || (count > 0 && bytes >= bytesMax);
   }
@@ -66,12 +69,18 @@ public final class InFlightWindow {
     return count;
   }
 
-  /** Returns true if the backlog is so large that heartbeats must overtake it to arrive in time. */
+  /**
+   * Returns true if so many bytes are in flight that heartbeats must be sent ahead of queued
+   * entries to arrive in time.
+   */
   public boolean isCongested() {
     return isCongested(bytes);
   }
 
-  /** Returns true if heartbeats must overtake a backlog of the given size. */
+  /**
+   * Returns true if a backlog of the given size is so large that heartbeats must be sent ahead of
+   * queued entries.
+   */
   public boolean isCongested(long ofBytes) {
     return ofBytes > Math.min(CONGESTION_BYTES, bytesMax / 4);
   }

@@ -78,9 +78,9 @@ public final class LeaderCoordinator<F extends Follower> {
     return heartbeats;
   }
 
-  /** Returns true if the runtime should hold proposals back. */
+  /** Returns true if the leader should apply back-pressure to new proposals. */
   boolean saturated(Now now) {
-    // Call the pacer first, so that it also accounts for the time during which the pipeline is
+    // Call the pacer first. It measures elapsed time, so it must run even when the pipeline is
     // full.
     return pacer.shouldWait(uncommittedBytes, now)
         || transfer.isRunning()
@@ -153,7 +153,10 @@ public final class LeaderCoordinator<F extends Follower> {
     members.answer(out);
   }
 
-  /** Takes the next step of a membership change, if one is due (Raft dissertation §4.3). */
+  /**
+   * Appends the next configuration of a pending membership change, if the group is ready for it
+   * (Raft dissertation §4.3).
+   */
   public void advanceMembers(Now now, Effects out) {
     Configuration next = isReady() ? members.next(now) : null;
     if (next == null) {
@@ -162,7 +165,8 @@ public final class LeaderCoordinator<F extends Follower> {
     if (MembershipChangeRules.leaveJoint(next).isVoter(self)) {
       protocol.configure(next, now, out);
     } else {
-      // A leader that is being removed lets its successor finish the change.
+      // This leader is being removed, so transfer leadership and let the next leader finish the
+      // change.
       transferToBest(LeadershipTransfer.LEAVING, now, out);
     }
   }
@@ -203,8 +207,8 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /**
-   * Asks the successor to take over once it has the whole log. Call this after each
-   * acknowledgement. Rule: Drop the lease on a leadership transfer.
+   * Asks the target of a leadership transfer to take over, if its log has caught up with the
+   * leader's. Call this after each acknowledgement. Rule: Drop the lease on a leadership transfer.
    */
   public void advanceTransfer(Effects out) {
     NodeId awaited = transfer.awaited();
@@ -216,16 +220,17 @@ public final class LeaderCoordinator<F extends Follower> {
     }
   }
 
-  /** Returns the replica that was asked to take over, or null. */
+  /** Returns the replica that was asked to take over leadership, or null if there is none. */
   public @Nullable NodeId successor() {
     return transfer.successor();
   }
 
   /**
-   * Abandons a transfer that has timed out, and starts one if the leader's disk is stalled or full.
-   * Call this first in each tick.
+   * Aborts a leadership transfer that has timed out, and starts a new one if the leader's disk is
+   * stalled or full. Call this at the start of each tick.
    *
-   * @return true if the abandoned transfer had been started because of the leader's disk
+   * @return true if the abandoned transfer had been started because the leader's disk is full,
+   *     stalled or damaged
    */
   public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     boolean failed = transfer.abortIfTimedOut(now, out);
@@ -241,13 +246,16 @@ public final class LeaderCoordinator<F extends Follower> {
     return resignation == null && now.monotonicNanos() >= heartbeats.deadlineNanos();
   }
 
-  /** Schedules the next heartbeat, and returns the extra delay to announce if the group is idle. */
+  /**
+   * Schedules the next heartbeat. Returns the delay added to the normal interval, which must be
+   * announced to the followers, or 0 if the group is not idle.
+   */
   public long scheduleHeartbeat(Now now) {
     boolean idle = log.commit() == log.last() && isReady() && members.next(now) == null;
     return heartbeats.schedule(idle, now);
   }
 
-  /** Asks the replica to step down at the end of this step. */
+  /** Requests that the leader step down after it has handled the current event. */
   public void resign(String reason) {
     resignation = reason;
   }
@@ -258,8 +266,8 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /**
-   * Answers all waiting requests when the leader steps down. Proposed entries may or may not be
-   * committed later.
+   * Completes or rejects all pending reads and admin requests when the leader steps down. Entries
+   * that were already proposed may still be committed by the next leader.
    */
   void end(Effects out) {
     rounds.refuseAll(Refusal.notLeader(null), out);

@@ -50,12 +50,15 @@ public interface LeaderProtocol {
   /** Asks a follower whose log is fully caught up to become the leader. */
   void transferTo(NodeId successor, Effects out);
 
-  /** Returns false while the protocol forbids new entries. */
+  /** Returns true if the protocol currently allows the leader to append new entries. */
   default boolean mayAppend() {
     return true;
   }
 
-  /** Returns why the protocol cannot make an otherwise valid change, or null if it can. */
+  /**
+   * Returns an error if this protocol cannot perform an otherwise valid membership change, or null
+   * if it can.
+   */
   default @Nullable Refusal checkChange(ChangeRequest wanted) {
     return null;
   }

@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeadershipTransfer {
   /**
-   * The request id of a transfer that the leader starts because its disk is full or stalled. No
-   * operator is waiting for a response.
+   * The placeholder request id for a leadership transfer that the leader starts itself, because its
+   * disk is full or stalled or its log cannot be repaired. No operator is waiting for a response.
    */
   static final long AUTOMATIC = -1;
 
-  /** The request id of a transfer by a leader that is being removed. It is retried if it fails. */
+  /**
+   * The placeholder request id for a leadership transfer that starts because the leader is being
+   * removed from the group. Such a transfer is retried if it fails.
+   */
   static final long LEAVING = -2;
 
   private final String rule;
@@ -44,7 +47,10 @@ final class LeadershipTransfer {
     this.timeoutNanos = timeoutNanos;
   }
 
-  /** Returns true during a transfer, when nothing may be proposed. */
+  /**
+   * Returns true if a leadership transfer is in progress. The leader must not propose entries
+   * during a transfer.
+   */
   boolean isRunning() {
     return target != null;
   }
@@ -109,7 +115,9 @@ final class LeadershipTransfer {
     out.trace(new Trace.Noted(rule, "transferring leadership to " + to));
   }
 
-  /** Returns the target if it has not yet been asked to take over, otherwise null. */
+  /**
+   * Returns the transfer target while the leader is waiting for it to catch up, or null otherwise.
+   */
   @Nullable NodeId awaited() {
     return notified ? null : target;
   }
@@ -122,7 +130,9 @@ final class LeadershipTransfer {
     notified = true;
   }
 
-  /** Returns the target if it has been asked to take over, otherwise null. */
+  /**
+   * Returns the transfer target once it has been asked to take over leadership, or null otherwise.
+   */
   @Nullable NodeId successor() {
     return notified ? target : null;
   }
@@ -130,14 +140,16 @@ final class LeadershipTransfer {
   /**
    * Abandons the transfer if it has timed out.
    *
-   * @return true if it was abandoned and had been started because of the leader's disk
+   * @return true if it was abandoned and had been started because the leader's disk is full,
+   *     stalled or damaged
    */
   boolean abortIfTimedOut(Now now, Effects out) {
     NodeId late = target;
     if (late == null || now.monotonicNanos() < untilNanos) {
       return false;
     }
-    // A target that was asked to take over may still do so.
+    // If the target was already notified, it may still become the leader, so the outcome is
+    // unknown.
     RefusalCode code = notified ? RefusalCode.INDETERMINATE : RefusalCode.NOT_READY;
     target = null;
     notified = false;

@@ -11,8 +11,8 @@ import io.quorate.core.protocol.Effects;
 import java.util.List;
 
 /**
- * Drops the start of a log up to any slot that its snapshot covers. The new base needs the hash of
- * that slot, which may have to be read from disk first. The protocol chooses the slot.
+ * Compacts the log up to a slot that the protocol chooses and that a snapshot covers. The log must
+ * retain the hash of the last removed entry, so that entry may have to be read from disk first.
  */
 public final class LogCompactor {
   private final ReplicaLog log;
@@ -45,7 +45,7 @@ public final class LogCompactor {
     out.load(id, cut, cut, 1);
   }
 
-  /** Returns true while an entry is being read. */
+  /** Returns true while compaction is waiting for an entry to be read from disk. */
   public boolean isLoading() {
     return loadId != 0;
   }

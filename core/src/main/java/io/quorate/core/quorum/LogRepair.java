@@ -23,7 +23,7 @@ public final class LogRepair {
 
   /** Builds the protocol's repair messages. */
   public interface Messages {
-    /** Returns a request for entries. */
+    /** Creates a message that requests intact copies of the damaged entries. */
     ProtocolMessage fetch(List<FaultySlot> slots);
 
     /** Returns a request for a snapshot that covers the slot. */
@@ -59,7 +59,10 @@ public final class LogRepair {
     return deadlineNanos;
   }
 
-  /** Starts to repair the slots. Halts the replica and returns false if it is the only voter. */
+  /**
+   * Starts repairing the damaged slots. If this replica is the only voter, there is no peer to
+   * repair from, so this halts the replica and returns false.
+   */
   public boolean start(List<FaultySlot> slots, Now now, Effects out) {
     boolean alone = log.configurations().current().quorumHolds(state.self()::equals);
     if (FatalLogChecks.haltIfUnrepairable(slots, alone, out)) {
@@ -114,9 +117,9 @@ public final class LogRepair {
   }
 
   /**
-   * Requests a snapshot for a needed slot that {@code holder} has compacted. Only leaders send
-   * snapshots, so a leader must first transfer leadership. Rule: Transfer leadership if an entry
-   * cannot be repaired.
+   * Requests a snapshot because the peer {@code holder} has already compacted an entry that this
+   * replica needs. Only followers can receive snapshots, so a leader first transfers leadership to
+   * that peer. Rule: Transfer leadership if an entry cannot be repaired.
    */
   public void requestSnapshot(NodeId holder, long slot, Effects out) {
     NodeId leader = state.leader();

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Drives membership changes on the leader: validates requests and decides when to append the next
- * configuration. The protocol defines the quorum that commits it.
+ * configuration. Each protocol decides which quorum is needed to commit a configuration.
  *
  * <p>Rule: Finish one change before the next. The log therefore has at most one uncommitted
  * configuration.
@@ -58,7 +58,8 @@ final class MembershipChange {
   /**
    * Returns the reason for rejecting a change, or null if it can start.
    *
-   * @param ready whether the leader's own state allows a change
+   * @param ready false if the leader was just elected, is transferring leadership or cannot append
+   *     entries
    */
   @Nullable Refusal refusal(ChangeRequest wanted, boolean ready, Now now) {
     if (!ready) {

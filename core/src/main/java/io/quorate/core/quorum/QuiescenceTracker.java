@@ -35,7 +35,7 @@ public final class QuiescenceTracker {
   private long pausedUntilNanos;
 
   /**
-   * Creates an instance for a newly elected leader. The election counts as activity.
+   * Creates an instance for a newly elected leader. The group is initially considered active.
    *
    * @param pauseNanos the pause to announce, or 0 to disable pauses
    * @param intervalNanos the heartbeat interval of an active group
@@ -55,10 +55,11 @@ public final class QuiescenceTracker {
   }
 
   /**
-   * Starts a pause if the group has been idle long enough. Call this when sending heartbeats.
+   * Delays the next heartbeat if the group has been idle long enough. Call this when sending
+   * heartbeats.
    *
    * @param settled whether all live followers have the whole log and know that it is committed
-   * @return the pause to announce, or 0 for none
+   * @return the extra delay to announce to the followers, or 0 if the group is not idle
    */
   public long begin(boolean settled, Now now) {
     if (!settled) {
@@ -74,17 +75,18 @@ public final class QuiescenceTracker {
   }
 
   /**
-   * Returns the end of the last pause. Silence before that time does not count towards a timeout.
+   * Returns the time at which the most recent heartbeat pause ends. Follower timeouts do not run
+   * before that time.
    */
   public long pausedUntilNanos() {
     return pausedUntilNanos;
   }
 
   /**
-   * Returns the time from which a follower's silence counts towards its timeout.
+   * Returns the time from which a follower's liveness timeout is measured.
    *
-   * @param contactNanos the last contact; the pause is excluded only if the follower has responded
-   *     since it was announced
+   * @param contactNanos the time of the follower's last message; a heartbeat pause extends the
+   *     timeout only if the follower responded after the pause was announced
    */
   public long silentSinceNanos(long contactNanos) {
     return contactNanos < pausedSinceNanos

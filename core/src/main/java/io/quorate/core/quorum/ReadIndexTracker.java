@@ -20,7 +20,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: confirmed ≤ round; reads in flight arrived before their round started.
  */
 final class ReadIndexTracker {
-  /** The number of rounds whose send time is kept. The age of older rounds is unknown. */
+  /**
+   * The number of recent heartbeat rounds whose send times are retained for lease and staleness
+   * checks.
+   */
   private static final int HISTORY_SIZE = 128;
 
   /** Sends the protocol's reply to a forwarded read. */
@@ -32,7 +35,10 @@ final class ReadIndexTracker {
     void answer(NodeId requester, long requestId, long slot, Effects out);
   }
 
-  /** A forwarded read, or a local one if {@code requester} is null. */
+  /**
+   * A read that is waiting for leadership to be confirmed. {@code requester} is the follower that
+   * forwarded it, or null for a local read.
+   */
   private record PendingRead(@Nullable NodeId requester, long id) {}
 
   private final long[] sentNanos = new long[HISTORY_SIZE];
@@ -47,10 +53,10 @@ final class ReadIndexTracker {
   private long leaseNanos;
 
   /**
-   * Creates an instance with no rounds.
+   * Creates a tracker for a newly elected leader.
    *
-   * @param leaseNanos how long no other replica can lead after the start of a confirmed round, or 0
-   *     to disable leases
+   * @param leaseNanos the duration of the leader lease, measured from the start of a heartbeat
+   *     round that a quorum acknowledged, or 0 to disable leases
    */
   ReadIndexTracker(ReplySender answers, long leaseNanos) {
     this.answers = answers;
@@ -62,7 +68,10 @@ final class ReadIndexTracker {
     return round;
   }
 
-  /** Answers or queues a local read. The caller must then check whether a round is needed. */
+  /**
+   * Answers a local read immediately if its consistency level allows, and queues it otherwise. The
+   * caller must then check whether to start a heartbeat round.
+   */
   void onRead(long readId, ReadConsistency consistency, long commit, long nowNanos, Effects out) {
     if (servable && canServeImmediately(consistency, nowNanos)) {
       answerNow(readId, consistency, commit, nowNanos, out);
@@ -82,8 +91,9 @@ final class ReadIndexTracker {
   }
 
   /**
-   * Disables the lease for the rest of this epoch. Call this when telling another replica to take
-   * over, because that message may arrive arbitrarily late.
+   * Disables lease reads for the rest of this epoch. Call this when asking another replica to take
+   * over leadership, because that replica may then be elected at any time without waiting for the
+   * lease to expire.
    */
   void forfeitLease() {
     leaseNanos = 0;
@@ -94,12 +104,15 @@ final class ReadIndexTracker {
     queued.add(new PendingRead(requester, requestId));
   }
 
-  /** Returns true if reads are enabled, some are queued, and none are in flight. */
+  /**
+   * Returns true if a heartbeat round should be started to confirm the queued reads. Only one batch
+   * of reads is confirmed at a time.
+   */
   boolean wantsRound() {
     return servable && inFlight.isEmpty() && !queued.isEmpty();
   }
 
-  /** Returns true if {@link #becomeServable} has been called. */
+  /** Returns true if the leader is ready to serve reads; see {@link #becomeServable}. */
   boolean isServable() {
     return servable;
   }

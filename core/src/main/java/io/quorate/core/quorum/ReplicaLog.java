@@ -33,8 +33,8 @@ public interface ReplicaLog {
   long epoch();
 
   /**
-   * Writes the changes of this step to disk. Messages passed to {@code release()} are sent once
-   * that write is synced.
+   * Writes the buffered changes to disk. Messages passed to {@code release()} are sent once that
+   * write is synced.
    */
   void flush(Now now, Effects out);
 
@@ -43,7 +43,7 @@ public interface ReplicaLog {
     return entries().window();
   }
 
-  /** Returns the position before the first entry. */
+  /** Returns the log's base, which is the position just before the first retained entry. */
   default LogBase base() {
     return entries().base();
   }
@@ -53,7 +53,10 @@ public interface ReplicaLog {
     return entries().last();
   }
 
-  /** Returns the last slot up to which this replica counts towards a commit quorum. */
+  /**
+   * Returns the last slot up to which every entry is durable on this replica, and is either intact
+   * or known to be committed.
+   */
   default long durable() {
     return entries().durable();
   }
@@ -118,7 +121,10 @@ public interface ReplicaLog {
     entries().markFaulty(slot);
   }
 
-  /** Replaces a damaged entry. Returns false if this is not the entry that was damaged. */
+  /**
+   * Replaces a damaged entry with an intact copy. Returns false if the copy is corrupt or matches
+   * no entry that is waiting for repair.
+   */
   default boolean repair(Entry entry) {
     return entries().repair(entry);
   }
@@ -134,8 +140,7 @@ public interface ReplicaLog {
   }
 
   /**
-   * Queues a message that will be sent once all changes of the current step have been synced to
-   * disk.
+   * Queues a message to be sent once the currently buffered log changes have been synced to disk.
    */
   default void release(Outgoing message) {
     entries().release(message);
@@ -189,7 +194,10 @@ public interface ReplicaLog {
     return entry;
   }
 
-  /** Creates the next entry of the current epoch without commands. Does not append it. */
+  /**
+   * Creates a control entry, which has no commands, for the next slot in the current epoch. Does
+   * not append it.
+   */
   default Entry seal(EntryKind kind, byte[] body, long timeNanos) {
     return Entry.control(
         kind, last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash(), body);

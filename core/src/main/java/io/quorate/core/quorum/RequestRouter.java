@@ -99,7 +99,10 @@ public final class RequestRouter {
     }
   }
 
-  /** Answers, queues, forwards or rejects a read. */
+  /**
+   * Handles a read request. The leader serves it after confirming its leadership. A follower asks
+   * the leader for a read index, unless the read allows bounded staleness.
+   */
   public void onRead(Event.ReadRequested read, Now now, Effects out) {
     ReadConsistency consistency = read.consistency();
     if (consistency instanceof ReadConsistency.Lease && !leaseReads) {
@@ -141,7 +144,8 @@ public final class RequestRouter {
           leader.onChangeMembers(id, change.request(), now, out);
         }
       }
-      case AdminCommand.Leave leave -> out.adminDone(id, null); // The replica stays a member.
+      // A clean shutdown does not change the membership, so there is nothing to do.
+      case AdminCommand.Leave leave -> out.adminDone(id, null);
       case AdminCommand.TakeSnapshot snapshot ->
           out.adminDone(
               id, Refusal.of(RefusalCode.UNSUPPORTED, "snapshots are taken by the runtime"));
@@ -182,7 +186,10 @@ public final class RequestRouter {
     return leader == null ? "" : leader.followers().diskFullReason();
   }
 
-  /** Builds the replica's status. The common details are added to the protocol's map. */
+  /**
+   * Builds the replica's status, adding the diagnostics that all protocols share to {@code
+   * details}.
+   */
   public ReplicaStatus status(
       String phase,
       String reason,

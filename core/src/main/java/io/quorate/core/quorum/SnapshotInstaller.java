@@ -14,8 +14,8 @@ import java.util.function.BiConsumer;
 /** Receives a snapshot from the leader and resets the log to start after it (Raft paper §7). */
 public final class SnapshotInstaller {
   /**
-   * A log that can be reset from a snapshot alone. VSR does not use this interface, because it also
-   * needs the log of the current view.
+   * A log that needs nothing but a snapshot to be reset. VSR does not implement this interface,
+   * because a VSR replica must also fetch the log of the current view.
    */
   public interface Log extends ReplicaLog {
     /** Returns true if an entry of another epoch is known to be committed at the slot. */
@@ -54,7 +54,8 @@ public final class SnapshotInstaller {
   }
 
   /**
-   * Writes a chunk, unless the snapshot is not needed.
+   * Handles a snapshot chunk from the leader. The chunk is written to disk unless the local log
+   * already has all entries that the snapshot covers.
    *
    * @param applied the last slot that the state machine has applied
    * @return true if the log already covers the snapshot, which the caller must acknowledge
@@ -75,7 +76,8 @@ public final class SnapshotInstaller {
 
   private boolean commitIfCovered(SnapshotRef snapshot, long applied, Effects out) {
     if (log.faulty().firstFrom(applied + 1) <= snapshot.slot()) {
-      return false; // The snapshot must replace a damaged entry.
+      // The snapshot is needed, because it covers a damaged entry that has not been applied.
+      return false;
     }
     if (snapshot.slot() > log.commit() && log.matches(snapshot.slot(), snapshot.epoch())) {
       log.commitTo(snapshot.slot());

@@ -41,8 +41,8 @@ public final class SnapshotReceiver {
   }
 
   /**
-   * Handles a chunk. The sender gets the next offset immediately, or when the pending write
-   * completes.
+   * Handles a snapshot chunk. The expected chunk is acknowledged once it has been written. An
+   * out-of-order chunk is answered with the expected offset, unless a write is in progress.
    */
   public void onChunk(NodeId from, SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
     long next = take(snapshot, offset, bytes, out);
@@ -51,7 +51,10 @@ public final class SnapshotReceiver {
     }
   }
 
-  /** Returns the offset to request, or -1 if the acknowledgement must wait for a write. */
+  /**
+   * Starts writing the chunk if it is the expected one. Returns -1 if a write is in progress, and
+   * otherwise the offset from which the sender should continue.
+   */
   private long take(SnapshotRef snapshot, long offset, byte[] bytes, Effects out) {
     SnapshotRef current = receiving;
     if (writing) {

@@ -27,7 +27,7 @@ public abstract class VolatileState {
     this.self = self;
   }
 
-  /** Returns the role that the runtime sees. */
+  /** Returns the protocol-independent role that corresponds to the current protocol state. */
   public abstract Role role();
 
   /** Returns the name of this replica. */
@@ -76,7 +76,10 @@ public abstract class VolatileState {
     leaderContactNanos = nowNanos;
   }
 
-  /** Forgets the last contact with a leader that may be gone, so that others can be elected. */
+  /**
+   * Clears the time of the last leader contact when the leader may have failed, so that this
+   * replica can vote for another candidate without waiting for a timeout.
+   */
   public final void clearLeaderContact() {
     leaderContactNanos = NEVER;
   }

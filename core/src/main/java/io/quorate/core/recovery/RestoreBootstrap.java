@@ -68,8 +68,9 @@ public record RestoreBootstrap(GroupId group, long restore, long floor) {
   }
 
   /**
-   * Writes the members file of one replica. Its content depends on the floor, so members that were
-   * prepared by releases with different numbering reject each other instead of diverging.
+   * Writes the members file of one replica. The file's content is derived from the new group's
+   * starting index. If two releases compute different starting indexes, their replicas therefore
+   * reject each other instead of diverging.
    *
    * @param backupSha256 checksum of the backup's content
    */

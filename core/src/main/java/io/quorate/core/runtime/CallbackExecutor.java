@@ -30,7 +30,7 @@ public final class CallbackExecutor implements Executor {
    */
   private static final int BATCH_TASKS_MAX = 256;
 
-  /** Not null while a thread is inside {@link #collect}. */
+  /** Marks the current thread as running {@link #collect}. The value is null at all other times. */
   private static final ThreadLocal<@Nullable Object> COLLECTING = new ThreadLocal<>();
 
   private final ThreadFactory threads = Thread.ofVirtual().name(THREAD_NAME).factory();

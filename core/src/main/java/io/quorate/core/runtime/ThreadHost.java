@@ -17,9 +17,9 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each actor on a dedicated thread that parks while idle. Other threads may run a turn inline
- * ({@link ActorHost.Handle#wakeHere}), because with few processors waking a thread costs more than
- * most turns.
+ * Runs each actor on a dedicated thread that parks while idle. Other threads may also run an actor
+ * inline ({@link ActorHost.Handle#wakeHere}), because on machines with few processors, waking a
+ * thread often costs more than the actor's work.
  *
  * <p>A thread exits after an idle period, and a new one starts when there is work again. A process
  * may host a thousand mostly idle replicas, and even a busy replica has mostly idle actors.
@@ -40,7 +40,7 @@ public final class ThreadHost implements ActorHost {
   private final Clock clock;
   private final long lingerNanos;
 
-  /** Creates a host that reads {@code clock} once per turn. */
+  /** Creates a host that reads {@code clock} each time it runs an actor. */
   public ThreadHost(Clock clock) {
     this(clock, LINGER);
   }
@@ -113,11 +113,11 @@ public final class ThreadHost implements ActorHost {
     private final Actor actor;
     private final FailureHandler onFailure;
 
-    /** Reaches zero when the actor has stopped. */
+    /** A latch that is released when the actor has stopped. */
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     @SuppressWarnings("UnusedVariable") // Accessed through STATE.
-    private volatile int state = OWNED; // The dedicated thread is the first owner.
+    private volatile int state = OWNED; // The dedicated thread runs the actor first.
 
     /**
      * The time at which the actor must run next. The thread that owns the actor writes this field
@@ -125,7 +125,10 @@ public final class ThreadHost implements ActorHost {
      */
     private volatile long dueNanos;
 
-    /** When the dedicated thread will wake up, regardless of later changes to {@code dueNanos}. */
+    /**
+     * The deadline with which the dedicated thread parked. A thread that sets an earlier {@code
+     * dueNanos} must unpark it.
+     */
     private volatile long asleepUntilNanos = Long.MIN_VALUE;
 
     /** Whether the exclusive right to run the actor has been passed to its dedicated thread. */
@@ -142,13 +145,17 @@ public final class ThreadHost implements ActorHost {
      */
     private long lastTurnNanos;
 
-    /** The thread that is running a turn. Only that thread can rely on the value. */
+    /**
+     * The thread that is currently running the actor, used to detect that the actor is closing
+     * itself. Other threads may see a stale value.
+     */
     private @Nullable Thread runningThread;
 
     private volatile Thread thread = Thread.currentThread();
 
     /**
-     * The timer that restarts the dedicated thread. Only successive dedicated threads access it.
+     * The scheduled task that starts a new dedicated thread at the actor's next deadline. Only the
+     * current dedicated thread accesses this field.
      */
     private @Nullable Future<?> alarm;
 
@@ -177,7 +184,7 @@ public final class ThreadHost implements ActorHost {
           if (closed || !runTurns(Integer.MAX_VALUE)) {
             setAlarm(Long.MAX_VALUE);
             stopped.countDown();
-            return; // Ownership is never released, so no further turn can run.
+            return; // Leave the OWNED flag set, so that no thread can run the actor again.
           }
         }
         if (!sleep(own ? dueNanos : Long.MAX_VALUE)) {
@@ -187,7 +194,8 @@ public final class ThreadHost implements ActorHost {
     }
 
     /**
-     * Runs turns until none is due or the limit is reached, then gives up ownership.
+     * Runs the actor until it has no more work or has run {@code limit} times, and then allows
+     * another thread to run it.
      *
      * @return false if the actor has stopped, in which case ownership is not released
      */
@@ -195,7 +203,8 @@ public final class ThreadHost implements ActorHost {
       try {
         for (int given = 0; ; given++) {
           if (closed || given == limit) {
-            handed = true; // Hand over to the dedicated thread, which runs the next turn or exits.
+            // Hand over to the dedicated thread, which continues running the actor or exits.
+            handed = true;
             wakeThread();
             return !closed;
           }
@@ -215,7 +224,7 @@ public final class ThreadHost implements ActorHost {
             return true;
           }
         }
-      } catch (Throwable failure) { // Any failure of a turn must halt the replica.
+      } catch (Throwable failure) { // Any uncaught failure in an actor must halt the replica.
         closed = true;
         try {
           onFailure.onFailure(failure);
@@ -267,8 +276,8 @@ public final class ThreadHost implements ActorHost {
     }
 
     /**
-     * Returns true if the actor was closed, ownership was handed over, or an owner set an earlier
-     * deadline before it could see that this thread is parking.
+     * Returns true if the dedicated thread must not park: the actor was closed or handed over to
+     * it, or another thread has concurrently set an earlier deadline.
      */
     private boolean hasWork(long untilNanos) {
       boolean missed = (int) STATE.getVolatile(this) == 0 && dueNanos < untilNanos;
@@ -276,7 +285,8 @@ public final class ThreadHost implements ActorHost {
     }
 
     /**
-     * Returns true if both the last turn and the next deadline are at least the linger time away.
+     * Returns true if the actor has been idle for the linger time and is not scheduled to run
+     * within another linger time.
      */
     private boolean isLongIdle(long untilNanos) {
       long now = clock.now().monotonicNanos();

@@ -8,13 +8,14 @@ import io.quorate.core.log.Bytes;
 import java.util.List;
 
 /**
- * The reserved rows of the session table, which hold the group's id and the ids of the groups that
- * it was restored from. Every release replicates sessions and keeps them in snapshots, so a group
- * can adopt an id while old replicas are members. See {@code docs/adr/0015-group-id.md}.
+ * The group id, stored in reserved rows of the session table. If the group was restored from a
+ * backup, further rows hold the ids that it had before each restore. Ids are stored as sessions
+ * because all releases replicate sessions and include them in snapshots, so an id can be assigned
+ * during a rolling upgrade. See {@code docs/adr/0015-group-id.md}.
  *
- * <p>A row stores the id in its session timeout field. Every id corresponds to at least 146 years,
- * so the row never expires. The current id has a fixed nonce, so the first proposal wins and later
- * ones change nothing.
+ * <p>A row stores the id in its session timeout field. Interpreted as a timeout, every id is at
+ * least 146 years, so the row never expires. The current id has a fixed nonce, so the first
+ * proposal wins and later ones change nothing.
  *
  * @param current the id of this group
  * @param ids the current id and the earlier ones
@@ -25,7 +26,9 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
   public static final GroupIdRecords NONE =
       new GroupIdRecords(GroupIdentity.UNKNOWN, List.of(), List.of());
 
-  /** The high half of all reserved nonces: "group-id" in ASCII. */
+  /**
+   * The upper 64 bits of the session nonces that are reserved for group ids: "group-id" in ASCII.
+   */
   private static final long RESERVED = 0x67726f75702d6964L;
 
   static final Nonce CURRENT = new Nonce(RESERVED, 0);
@@ -45,15 +48,19 @@ public record GroupIdRecords(GroupIdentity current, List<GroupIdentity> ids, Lis
     return new OpenSession(CURRENT, SessionOptions.Order.SUBMISSION, id.value()).encode();
   }
 
-  /** Returns true if a request to open a session uses a reserved nonce. */
+  /**
+   * Returns true if an open-session payload uses a nonce that is reserved for assigning the group
+   * id.
+   */
   public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == OpenSession.BYTES
         && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;
   }
 
   /**
-   * Converts an encoded session for a group that is restored from a backup: the current id becomes
-   * a former id. All other rows are returned unchanged.
+   * Converts an encoded session table row when a backup is restored. The row that holds the group
+   * id is marked as a former id, so that the restored group can get a new one. Other rows are
+   * returned unchanged.
    *
    * @throws IllegalArgumentException if the row is malformed
    */

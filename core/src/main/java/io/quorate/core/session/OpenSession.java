@@ -52,7 +52,7 @@ public record OpenSession(Nonce nonce, SessionOptions.Order order, long ttlNanos
    * @param group the id of the group that opened it
    */
   public record OpenResult(long session, long ttlNanos, GroupIdentity group) {
-    /** Creates the result of a replica that does not report the group id. */
+    /** Creates a result without a group id, as returned by replicas of earlier releases. */
     public OpenResult(long session, long ttlNanos) {
       this(session, ttlNanos, GroupIdentity.UNKNOWN);
     }

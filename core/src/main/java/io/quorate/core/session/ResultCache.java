@@ -15,7 +15,10 @@ import java.util.Arrays;
 final class ResultCache {
   /** The cached state of one sequence number. */
   enum EntryState {
-    /** No execution is recorded. */
+    /**
+     * No command with this sequence number has been executed, or its result was already
+     * acknowledged.
+     */
     NOTHING(0),
     /** The command was executed, and its result is cached. */
     RESULT(1),
@@ -36,8 +39,9 @@ final class ResultCache {
   }
 
   /**
-   * The fixed size that a failure counts towards the cache limit. Exception messages can differ
-   * between JVMs, so using their length could make replicas diverge.
+   * The fixed number of bytes that a failed command counts towards the cache limit. The actual
+   * message length is not used, because exception messages can differ between JVMs and replicas
+   * would diverge.
    */
   static final int FAILURE_CHARGE_BYTES = 512;
 
@@ -120,7 +124,10 @@ final class ResultCache {
     acknowledgedBelow = Math.max(acknowledgedBelow, below);
   }
 
-  /** Records an execution, omitting the result if it would exceed the limit. */
+  /**
+   * Records that a command was executed. Its result is cached only if it fits within {@code
+   * keptBytesMax}.
+   */
   void put(
       long sequence, EntryState what, long index, long epoch, byte[] result, long keptBytesMax) {
     Check.that(sequence >= acknowledgedBelow, "sequence %s is below the window", sequence);

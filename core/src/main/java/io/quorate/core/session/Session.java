@@ -41,7 +41,7 @@ final class Session {
     this.generation = generation;
   }
 
-  /** Returns an independent copy for a new generation. */
+  /** Returns a deep copy of this session for the given copy-on-write generation. */
   Session copy(int newGeneration) {
     return new Session(
         id, openedEpoch, nonce, order, ttlNanos, lastActiveNanos, window.copy(), newGeneration);

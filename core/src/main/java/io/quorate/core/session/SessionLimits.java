@@ -19,7 +19,8 @@ public record SessionLimits(
     int sessionsMax, int inFlightMax, int keptBytesMax, int resultBytesMax) {
 
   /**
-   * The limits of every group in this release. {@code sessionsMax} exceeds any reasonable setting.
+   * The limits that all groups use. {@code sessionsMax} is deliberately high, because the leader
+   * enforces the lower, configurable session limit.
    */
   public static final SessionLimits DEFAULT = new SessionLimits(1_000_000, 1_024, 1 << 20, 4 << 20);
 

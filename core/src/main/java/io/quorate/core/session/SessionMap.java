@@ -60,8 +60,8 @@ final class SessionMap {
     int mask = ids.length - 1;
     int at = (hole + 1) & mask;
     while (ids[at] != 0) {
-      // An entry can be moved into the vacated position unless its ideal position comes after that
-      // one.
+      // Move the entry into the freed position, unless that would place it before its hash
+      // position, where lookups could not find it.
       int fromHome = (at - hash(ids[at])) & mask;
       int fromHole = (at - hole) & mask;
       if (fromHome >= fromHole) {

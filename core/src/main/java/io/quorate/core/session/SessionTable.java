@@ -56,7 +56,7 @@ public final class SessionTable {
     STALE_SEQUENCE,
     /** The previous command in an ordered session is missing. */
     OUT_OF_ORDER,
-    /** The sequence number is too far ahead of the acknowledgement. */
+    /** The sequence number is too far ahead of the last one that the client has acknowledged. */
     WINDOW_FULL,
     /** The session is not in the table. */
     SESSION_EXPIRED
@@ -79,8 +79,8 @@ public final class SessionTable {
   private long earliestExpiryNanos = Long.MAX_VALUE;
 
   /**
-   * Rows of older generations belong to a {@link SessionTableSnapshot} and are copied before a
-   * write.
+   * The copy-on-write generation. Rows from older generations are shared with a {@link
+   * SessionTableSnapshot} and must be copied before they are modified.
    */
   private int generation;
 
@@ -251,8 +251,8 @@ public final class SessionTable {
    */
   public boolean close(long session) {
     int position = sessions.find(session);
-    // Keep version rows. A forced recovery closes all recently opened sessions, but must not lower
-    // the active version.
+    // Never remove a row that records a state machine version. A forced recovery closes all
+    // recently opened sessions, and that must not lower the active version.
     if (position < 0 || VersionRecords.versionOf(sessions.at(position).nonce) > 0) {
       return false;
     }
@@ -302,9 +302,9 @@ public final class SessionTable {
   }
 
   /**
-   * Returns a lower bound for the next expiry, or {@link Long#MAX_VALUE} if there is none. Renewals
-   * do not update it, so it may be too early until {@link #expire} or {@link #expiryDue} recomputes
-   * it.
+   * Returns a lower bound for the time at which the next session expires, or {@link Long#MAX_VALUE}
+   * if there are no sessions. Keep-alives do not update the bound; only {@link #expire} and {@link
+   * #expiryDue} recompute it.
    */
   public long earliestExpiryNanos() {
     return earliestExpiryNanos;

@@ -59,7 +59,7 @@ public final class SessionTableSnapshot {
 
   private Session row(int ordinal) {
     if (!sorted) {
-      // Sort lazily, so that the apply loop does not pay for it.
+      // Sort lazily, so that the work is done by the snapshot writer instead of the apply loop.
       Arrays.sort(rows, Comparator.comparingLong(row -> row.id));
       sorted = true;
     }

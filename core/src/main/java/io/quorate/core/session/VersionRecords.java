@@ -14,10 +14,16 @@ public final class VersionRecords {
   /** The active version of a group that has never been upgraded. */
   public static final int INITIAL = 1;
 
-  /** The high half of the nonces: "version:" in ASCII. */
+  /**
+   * The upper 64 bits of the session nonces that are reserved for state machine versions:
+   * "version:" in ASCII.
+   */
   private static final long RESERVED = 0x76657273696f6e3aL;
 
-  /** The timeout of a version row: about 146 years, so that the row never expires. */
+  /**
+   * The session timeout of the rows that record a state machine version. It is about 146 years, so
+   * that they never expire.
+   */
   private static final long TTL_NANOS = 1L << 62;
 
   private VersionRecords() {}
@@ -28,13 +34,16 @@ public final class VersionRecords {
     return new OpenSession(nonce, SessionOptions.Order.SUBMISSION, TTL_NANOS).encode();
   }
 
-  /** Returns true if a request to open a session uses a reserved nonce. */
+  /**
+   * Returns true if an open-session payload uses a nonce that is reserved for activating a state
+   * machine version.
+   */
   public static boolean isProposal(byte[] payload, int offset, int payloadBytes) {
     return payloadBytes == OpenSession.BYTES
         && Bytes.getLong(payload, offset + OpenSession.NONCE_AT) == RESERVED;
   }
 
-  /** Returns the version that a row activates, or 0 for the row of a client's session. */
+  /** Returns the state machine version encoded in a reserved nonce, or 0 for any other nonce. */
   public static int versionOf(Nonce nonce) {
     return nonce.high() == RESERVED ? (int) nonce.low() : 0;
   }

@@ -15,8 +15,8 @@ import java.nio.charset.StandardCharsets;
  */
 public record SnapshotDownload(String id, long sizeBytes, byte[] sha256) {
   /**
-   * The refusal text while another snapshot is being written. Clients of all releases compare it to
-   * decide whether to retry, so it must not change.
+   * The error message returned while another snapshot is being written. Clients match on this text
+   * to decide whether to retry, so it must not change.
    */
   public static final String IN_PROGRESS = "a snapshot is already being written";
 

@@ -47,7 +47,8 @@ public final class SnapshotInput {
   /**
    * Reads and checks the header.
    *
-   * @param tail if not null, closing the state section skips a long unread remainder
+   * @param tail used to seek past state that the state machine did not read, or null to read and
+   *     verify the whole snapshot
    */
   public SnapshotInput(InputStream in, @Nullable SnapshotTailLocator tail) throws IOException {
     this.in = in;
@@ -90,7 +91,10 @@ public final class SnapshotInput {
     return format == SnapshotOutput.FORMAT_OUTBOX;
   }
 
-  /** Begins the next section; the stream must be closed before the next call. */
+  /**
+   * Opens the next section for reading. The returned stream must be closed before another section
+   * is opened.
+   */
   public InputStream section(SnapshotSection section) throws IOException {
     Check.that(
         open == null, "cannot start section %s while another section is open", section.number());
@@ -164,8 +168,8 @@ public final class SnapshotInput {
     @Override
     public void close() throws IOException {
       if (tail != null && sections == SnapshotSection.STATE.number()) {
-        // Reading further also reports corruption again if the state machine swallowed the first
-        // exception.
+        // Read a few blocks before seeking. This also detects corruption again if the state machine
+        // swallowed the first exception.
         for (int i = 0; i < SKIP_BLOCKS_MIN && !ended; i++) {
           nextBlock();
         }

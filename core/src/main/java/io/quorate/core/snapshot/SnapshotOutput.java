@@ -84,7 +84,10 @@ public final class SnapshotOutput {
     out.write(encode(header, format));
   }
 
-  /** Begins the next section; the stream must be closed before the next call. */
+  /**
+   * Opens the next section for writing. The returned stream must be closed before another section
+   * is opened.
+   */
   public OutputStream section(SnapshotSection section) throws IOException {
     Check.that(
         open == null, "cannot start section %s while another section is open", section.number());

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Locates the data that follows the state machine's section of a stored snapshot, without reading
- * that section. A section ends with the length of its content and only its last block is partial,
- * so its start can be computed.
+ * that section. It works backwards from the end of the snapshot: each section ends with its content
+ * length, from which the section's start offset can be computed.
  */
 public final class SnapshotTailLocator {
   private static final int CHUNK_BYTES = 1 << 20;

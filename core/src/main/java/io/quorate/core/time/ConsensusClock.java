@@ -20,7 +20,8 @@ public final class ConsensusClock {
   }
 
   /**
-   * Returns the clock reading with its wall time replaced by the group's time.
+   * Returns the given clock reading with its wall-clock time replaced by the estimated consensus
+   * time.
    *
    * @param read the local clock reading
    * @param leastNanos the consensus time of the applied state

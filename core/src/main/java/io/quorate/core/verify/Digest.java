@@ -9,7 +9,10 @@ package io.quorate.core.verify;
  * @param index the index of the last command that the state includes
  */
 public record Digest(long slot, long index, int value) {
-  /** The number of slots between two digests. All replicas take them at the same slots. */
+  /**
+   * The number of slots between state digests. All replicas compute digests at the same slots, so
+   * that they can be compared.
+   */
   public static final long EVERY_SLOTS = 256;
 
   /** The placeholder for a missing digest. */

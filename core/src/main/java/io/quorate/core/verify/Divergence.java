@@ -20,8 +20,9 @@ public record Divergence(boolean inDigest, long after, long through, int theirs)
   }
 
   /**
-   * Returns true if two peers appear to have the same mismatch with this replica. If the peers
-   * retain different hash samples, this can check only that their ranges overlap.
+   * Returns true if two peers appear to differ from this replica in the same way. If they reported
+   * different index ranges, their hashes cannot be compared, so this only checks that the ranges
+   * overlap.
    */
   boolean matches(Divergence other) {
     if (after == other.after && through == other.through) {

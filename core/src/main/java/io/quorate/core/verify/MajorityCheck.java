@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class MajorityCheck {
   private static final int SAMPLES_PER_RESPONSE = 32;
 
-  /** The state of the current round. */
+  /** The outcome of the current verification round so far. */
   public sealed interface Verdict {}
 
   /**
@@ -34,10 +34,13 @@ public final class MajorityCheck {
    */
   public record Confirmed() implements Verdict {}
 
-  /** The round is waiting for responses that may complete a majority. */
+  /** The verification round needs more responses before a majority can be determined. */
   public record Waiting() implements Verdict {}
 
-  /** Too few reachable voters verify results to form a majority, and none of them disagrees. */
+  /**
+   * No mismatch was found, but the reachable voters that have verification enabled do not form a
+   * majority.
+   */
   public record NoMajority() implements Verdict {}
 
   /** A voter has different results, and neither side has a majority yet. */
@@ -84,7 +87,10 @@ public final class MajorityCheck {
     return confirmedIndex;
   }
 
-  /** Returns the end of the last round that a majority confirmed, or null if there was none. */
+  /**
+   * Returns the log position up to which the last successful verification round confirmed the
+   * results, or null if there is none.
+   */
   public @Nullable AppliedPosition confirmed() {
     return confirmed;
   }
@@ -96,14 +102,17 @@ public final class MajorityCheck {
     return witnessedIndex;
   }
 
-  /** Returns true if a mismatch was ever left unresolved because the disagreeing replicas left. */
+  /**
+   * Returns true if a peer ever reported different results and then left the group before a
+   * majority could decide which results were correct.
+   */
   public boolean hadUnresolvedDispute() {
     return unresolvedDispute;
   }
 
   /**
-   * Returns the record to persist after a majority has disagreed with this replica in the current
-   * round.
+   * Returns the majority's result hashes after this replica has diverged. They are persisted so
+   * that the replay after a restart is checked against them.
    */
   public ResultRecord recordOf(Diverged verdict) {
     return ResultRecord.ofMajority(
@@ -166,7 +175,7 @@ public final class MajorityCheck {
   }
 
   /**
-   * Answers the requests whose slots are applied.
+   * Responds to the pending verification requests for slots that this replica has applied.
    *
    * @return the lowest slot that a request still waits for
    */
@@ -189,8 +198,9 @@ public final class MajorityCheck {
   }
 
   /**
-   * Marks results as confirmed without asking peers. This applies to results covered by a snapshot,
-   * which its writer has verified, and to results that a replay has reproduced.
+   * Marks results as confirmed without asking peers. This is safe for commands covered by a
+   * snapshot, which were verified before it was written, and for replayed commands whose results
+   * match those saved before the restart.
    */
   public void assumeCorrect(long replayedIndex) {
     long index = Math.max(replayedIndex, history.origin());
@@ -208,7 +218,8 @@ public final class MajorityCheck {
   }
 
   /**
-   * Sends the requests that are due, and counts the answers.
+   * Sends or retries verification requests as needed, and returns the verdict based on the
+   * responses received so far.
    *
    * @param leads whether this replica is the leader; only a leader can form a majority alone,
    *     because a follower may not know all voters yet
@@ -272,7 +283,8 @@ public final class MajorityCheck {
       }
     }
     // Once no more responses are expected, also count peers that have hashes for only part of the
-    // range. Such a peer can outvote a disagreeing peer only within the part that it has.
+    // range. Such a peer counts as agreeing only if its hashes cover every mismatch that other
+    // peers reported.
     boolean countAbstentions = !awaited;
     if (voters.quorumHolds(
         node -> node.equals(self) || agrees(node, countAbstentions, differences))) {
@@ -314,7 +326,10 @@ public final class MajorityCheck {
     return verification != null && verification.isReachable();
   }
 
-  /** Returns the digest that a round compares: the latest one, unless it was compared before. */
+  /**
+   * Returns the state digest to compare in this verification round, or {@code Digest.NONE} if the
+   * latest digest has already been confirmed.
+   */
   private Digest digestOf(AppliedPosition end) {
     return end.digest().index() > confirmedIndex ? end.digest() : Digest.NONE;
   }

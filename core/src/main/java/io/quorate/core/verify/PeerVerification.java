@@ -41,7 +41,8 @@ final class PeerVerification {
    */
   private @Nullable Divergence inherited;
 
-  // The range in which a peer with incomplete history matches this replica.
+  // The index range in which the peer's results match the local ones. Used if the peer has hashes
+  // for only part of the requested range.
   private long equalFrom;
   private long equalTo;
   private boolean equalDigest;
@@ -74,7 +75,7 @@ final class PeerVerification {
     this.reachable = reachable;
   }
 
-  /** Returns true if an answer is expected soon. */
+  /** Returns true if the peer is reachable and its response is still outstanding. */
   boolean isAwaited() {
     return reachable && isOpen();
   }
@@ -87,7 +88,10 @@ final class PeerVerification {
     inherited = null;
   }
 
-  /** Returns the request that is due now, or null. */
+  /**
+   * Returns the verification request to send or resend to the peer now, or null if there is nothing
+   * to send.
+   */
   @Nullable Request poll(Request ofRound, long nowNanos) {
     if (!isOpen()) {
       return null;

@@ -66,7 +66,8 @@ public final class ReplayCheck {
   }
 
   /**
-   * Ends the check if the next entry shows that the saved results belong to a log that was lost.
+   * Abandons the check if the entry about to be applied shows that the saved results came from a
+   * different log, as can happen after a disaster recovery.
    */
   public void before(Entry entry) {
     ResultRecord expected = record;
@@ -88,9 +89,9 @@ public final class ReplayCheck {
   }
 
   /**
-   * Checks the entry that was just applied.
+   * Compares the results of the entry that was just replayed with the saved results.
    *
-   * @return the first difference, once it is certain; otherwise null
+   * @return the first mismatch if the replay has reached the last saved position, otherwise null
    */
   public @Nullable Divergence after(Entry entry) {
     ResultRecord expected = record;

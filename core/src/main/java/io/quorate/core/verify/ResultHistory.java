@@ -26,7 +26,8 @@ public final class ResultHistory {
   /**
    * The outcome of a comparison.
    *
-   * @param from the first index that both runs have a sum for; {@link Long#MAX_VALUE} if none
+   * @param from the first index for which both histories have a hash; {@link Long#MAX_VALUE} if
+   *     none
    * @param to the last index of the matching range that starts at {@code from}
    * @param difference the first mismatch, or null if none was found
    */
@@ -38,7 +39,10 @@ public final class ResultHistory {
     new RollingHashBuffer(16, 1 << 12)
   };
 
-  /** The rolling hash at each recent snapshot, kept because a replay starts from a snapshot. */
+  /**
+   * The rolling hash value at the index of each recent snapshot. These values are retained because
+   * the replay after a restart is compared from a snapshot onwards.
+   */
   private final TreeMap<Long, Integer> pins = new TreeMap<>();
 
   private final ArrayDeque<Digest> digests = new ArrayDeque<>();
@@ -116,7 +120,10 @@ public final class ResultHistory {
         slot, epoch, hash, index, digests.isEmpty() ? Digest.NONE : digests.getLast());
   }
 
-  /** Returns the index after which this process started to apply commands. */
+  /**
+   * Returns the index at which this history begins, such as the last index of the restored
+   * snapshot.
+   */
   synchronized long origin() {
     return origin;
   }

@@ -59,7 +59,7 @@ public record ResultRecord(int version, AppliedPosition end, List<HashSample> sa
     List<HashSample> samples =
         new ArrayList<>(history.sample(history.oldestPin(), difference.after(), SAMPLES_MAX));
     if (samples.isEmpty() || samples.getLast().index() != difference.after()) {
-      // The initial sum is arbitrary, because only differences are compared.
+      // Any initial value works, because only the differences between hash samples are compared.
       samples = new ArrayList<>(List.of(new HashSample(difference.after(), 0)));
     }
     samples.add(

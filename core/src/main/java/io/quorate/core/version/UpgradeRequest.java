@@ -24,7 +24,7 @@ public record UpgradeRequest(int version, boolean force, boolean dryRun) {
       return bytes;
     }
 
-    /** Decodes the leader's answer. */
+    /** Decodes the leader's response to an upgrade request. */
     public static Result decode(byte[] bytes) {
       return new Result(Bytes.getInt(bytes, 0), Bytes.getInt(bytes, Integer.BYTES));
     }

@@ -29,14 +29,15 @@ record HandshakeValidator(
     Greeting theirs,
     boolean dialed) {
 
-  /** The result of the check. */
+  /** The result of validating a handshake. */
   sealed interface Verdict {}
 
-  /** The connection is refused, and nothing is stored. */
+  /** The peer's connection is rejected, and this replica's membership record is left unchanged. */
   record Rejected(String reason) implements Verdict {}
 
   /**
-   * This replica must be excluded from the quorum. The caller stores the record, which contains the
+   * The handshake shows that this replica was removed or has lost data, so it must stop
+   * participating in quorums. The caller must persist the updated record, which contains the
    * reason.
    */
   record Excluded(MembersRecord record) implements Verdict {}
@@ -91,9 +92,10 @@ record HandshakeValidator(
   }
 
   /**
-   * Returns true if the peer's group cannot be verified. A peer without a group id runs an earlier
-   * release or has just joined. Such a peer may connect, but cannot exclude a replica that has a
-   * group id and no record of the peer's data directory.
+   * Returns true if the peer may belong to another group: this replica has a group id, but the peer
+   * reports none and has never been seen before. Such a peer runs an earlier release or has just
+   * joined. It may connect, but its claim that this replica was removed or has lost data is not
+   * trusted.
    */
   private boolean mayBeOfOtherGroup() {
     return ours.identity().isKnown() && !theirs.identity().isKnown() && !knowsPeerDirectory();
@@ -136,9 +138,10 @@ record HandshakeValidator(
   }
 
   /**
-   * Returns true if this replica may have bootstrapped a second group after a majority lost their
-   * disks. A surviving replica must stop that group. The survivor is recognized as an initial
-   * member that answers at its configured address, but of which this replica has no record.
+   * Returns true if this replica may have accidentally bootstrapped a new group after a majority of
+   * the original group lost their disks. This is suspected if the peer is an initial member and
+   * responds at its configured address, but this replica has no record of it. Such a peer may hold
+   * the original data, so it is allowed to exclude this replica.
    */
   private boolean mayHaveBootstrappedAgain() {
     return dialed
@@ -160,7 +163,10 @@ record HandshakeValidator(
         + " docs/operating/recovery.md";
   }
 
-  /** Checks that both replicas are members. If they disagree, the later configuration wins. */
+  /**
+   * Checks that both replicas are members of the group. If they disagree, the more recent
+   * configuration takes precedence.
+   */
   private @Nullable Verdict checkMembers() {
     MembershipState place = stored.memberState();
     Admission claim = theirs.admission();

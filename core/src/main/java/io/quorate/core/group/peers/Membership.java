@@ -70,9 +70,9 @@ public final class Membership {
   }
 
   /**
-   * Returns an instance for a replica whose directory is disposable, because the log and the member
-   * registry are stored remotely. Any peer of the same group is accepted, and the protocol's latest
-   * report defines the membership.
+   * Returns an instance for a backend that stores its log and member list remotely, so that losing
+   * the local directory loses no data. Any peer of the same group is accepted, and the membership
+   * is whatever the protocol last reported.
    */
   public static Membership registered(NodeId self, long startId) {
     return withoutFile(self, true, startId);
@@ -120,8 +120,8 @@ public final class Membership {
   /**
    * Writes a new members file for a replica whose disk was lost.
    *
-   * @param wallSeconds the current time, which gives the record a later generation than the lost
-   *     one
+   * @param wallSeconds the current time, used as the new directory's generation number so that it
+   *     is higher than that of the lost directory
    */
   public static void writeAfterLostDisk(SmallFile file, List<NodeId> members, long wallSeconds) {
     Starts none = new Starts(Math.max(1, wallSeconds), 1, List.of());
@@ -134,7 +134,7 @@ public final class Membership {
    * the old state can no longer connect.
    *
    * @param configuration the log entry that makes it the only member
-   * @param lineage a random, non-zero id for the new lineage
+   * @param lineage a random non-zero id of the recovered group, used to fence former members
    */
   public synchronized void forceSingleMember(Entry configuration, long lineage) {
     Configuration only = Configuration.decode(configuration.body());
@@ -170,8 +170,8 @@ public final class Membership {
   }
 
   /**
-   * Returns the last committed configuration, or the latest reported one if members register
-   * remotely.
+   * Returns the last committed configuration. If the member list is kept in an object store,
+   * returns the configuration that the protocol last reported instead.
    */
   public synchronized Configuration configuration() {
     return registers && inForce != null ? inForce : record.memberState().committed();
@@ -271,8 +271,8 @@ public final class Membership {
    */
   public synchronized void begin(Supplier<ReplicaStatus> replicaStatus) {
     status = replicaStatus;
-    // A recovering replica already knows that its log may be incomplete, possibly since an earlier
-    // start.
+    // A recovering replica reports Long.MAX_VALUE so that peers skip the check for lost entries. It
+    // already knows that its log may be incomplete.
     lastSlot = recovering() ? Long.MAX_VALUE : replicaStatus.get().lastSlot();
     if (file == null || record.exclusionReason() != null) {
       return;

@@ -30,7 +30,10 @@ record MembershipState(
    */
   private static final long JOIN_SLOT_UNKNOWN = Long.MAX_VALUE;
 
-  /** Returns the state of an initial member, or of a joining replica if there are no members. */
+  /**
+   * Returns the state of a replica that starts for the first time. An empty configuration means
+   * that the replica is joining an existing group.
+   */
   static MembershipState initial(Configuration members) {
     return new MembershipState(
         0, members, members.equals(Configuration.UNKNOWN) ? NOT_YET : 0, NOT_YET, 0);
@@ -123,7 +126,7 @@ record MembershipState(
     }
     return admission.slot() > since
         ? NonMemberOutcome.REMOVED
-        : NonMemberOutcome.AHEAD; // JOIN_SLOT_UNKNOWN always yields AHEAD.
+        : NonMemberOutcome.AHEAD; // Always AHEAD if the join slot is unknown.
   }
 
   /**

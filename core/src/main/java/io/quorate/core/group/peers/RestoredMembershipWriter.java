@@ -29,7 +29,7 @@ public final class RestoredMembershipWriter {
   private RestoredMembershipWriter() {}
 
   /**
-   * Writes the record of one member.
+   * Writes the members file for one replica of the restored group.
    *
    * @param restore the restore number, which is the same for all members and higher for later
    *     restores

@@ -80,8 +80,9 @@ public final class ApplyGuard {
     if (current.role() != Role.LEADER || current.epoch() != entry.epoch()) {
       return true;
     }
-    // This process wrote the entry, so any saved results beyond it belong to a log that was
-    // replaced. Abandon the replay check, which would otherwise block the leader forever.
+    // This leader appended the entry after the restart, so any results saved for later slots belong
+    // to entries that no longer exist. Abandon the replay check, which would otherwise block the
+    // leader forever.
     verifier.replay().abandon();
     return verifier.allowsLeading(applier.appliedIndex());
   }

@@ -48,7 +48,7 @@ public final class ApplyWatchdog {
     thread = Thread.currentThread();
   }
 
-  /** Called by the apply loop before each entry. */
+  /** Records the entry that is about to be applied, so that a stuck command can be identified. */
   void applying(Entry next) {
     entry = next;
   }

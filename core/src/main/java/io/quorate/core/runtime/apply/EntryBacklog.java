@@ -35,11 +35,15 @@ public final class EntryBacklog {
   private Task.@Nullable Range range;
   private int rangeDone;
 
-  // Whether the next entry is damaged, and the repair count at the time it was read.
+  // Whether applying is blocked by a damaged entry, and the repair counter at that time. The entry
+  // is read again when the counter changes.
   private boolean stalled;
   private long repairsWhenStalled;
 
-  /** Whether the next entry is held back in this turn until the state is verified. */
+  /**
+   * Whether the next entry must wait until the current state has been verified against other
+   * replicas.
+   */
   private boolean unverified;
 
   public EntryBacklog(
@@ -76,7 +80,8 @@ public final class EntryBacklog {
         return false;
       }
       if (blocked && (task instanceof Task.Apply || task instanceof Task.Range)) {
-        held.add(task); // The backlog limit also bounds this queue.
+        // This queue is bounded, because its entries still count towards the apply backlog limit.
+        held.add(task);
         continue;
       }
       switch (task) {
@@ -130,8 +135,9 @@ public final class EntryBacklog {
       }
     }
     if (entries.isEmpty()) {
-      // The log was compacted, so a snapshot covers these entries. Its installation may still be
-      // queued behind them; if it is not, the next apply fails its checks.
+      // The entries have been compacted, so a snapshot covers them, and the task that installs it
+      // should be later in the queue. If that task is missing, applying the next entry fails the
+      // slot order check.
       for (int i = rangeDone; i < work.batches().length; i++) {
         Check.that(
             work.batches()[i] == null,

@@ -119,8 +119,8 @@ public final class QueryExecutor {
   }
 
   /**
-   * Resubmits a read to the protocol because its confirmation is now older than the staleness
-   * bound.
+   * Resubmits a bounded-staleness read to the protocol, because the read waited so long that
+   * serving it now could exceed its staleness bound.
    */
   private void resubmit(PendingReadRequest call, long nowNanos) {
     if (call.deadlineNanos() - nowNanos <= 0) {

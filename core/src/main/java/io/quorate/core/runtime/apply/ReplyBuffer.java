@@ -96,7 +96,10 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     touch(sink);
   }
 
-  /** Marks a sink for the next flush. Consecutive replies usually go to the same sink. */
+  /**
+   * Registers a reply sink to be flushed. The list is searched from the end, because consecutive
+   * replies usually go to the same sink.
+   */
   public void touch(ReplySink sink) {
     if (touched.lastIndexOf(sink) < 0) {
       if (touched.size() == SINKS_MAX) {

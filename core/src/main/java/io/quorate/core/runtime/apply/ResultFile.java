@@ -17,7 +17,7 @@ public final class ResultFile {
   private boolean warned;
 
   /**
-   * Wraps a file.
+   * Creates an instance that stores result hashes in the given file.
    *
    * @param file the file, or null if the storage does not provide one
    */
@@ -25,7 +25,10 @@ public final class ResultFile {
     this.file = file;
   }
 
-  /** Returns the record of the previous run, or null if there is none. */
+  /**
+   * Returns the result hashes saved before the last restart, or null if they are missing or
+   * unreadable.
+   */
   @Nullable ResultRecord load() {
     try {
       byte[] bytes = file == null ? null : file.read();

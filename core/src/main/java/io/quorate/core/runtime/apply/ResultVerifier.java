@@ -60,7 +60,7 @@ public final class ResultVerifier implements Actor {
   private static final long NEVER = Long.MAX_VALUE;
 
   /**
-   * The replica's settings and connections.
+   * The configuration and dependencies of the verifier.
    *
    * @param membersRegister whether the members register in an object store
    */
@@ -95,17 +95,17 @@ public final class ResultVerifier implements Actor {
   private volatile @Nullable String suspension;
 
   /**
-   * The last index before this replica most recently became the leader. Earlier leaders answered
-   * the commands up to this index.
+   * The index of the last command that was logged before this replica most recently became the
+   * leader.
    */
   private volatile long inheritedIndex = NEVER;
 
-  // The apply loop wakes this actor when it reaches this slot or index.
+  // The apply loop wakes the verifier once it has applied this slot or this index.
   private volatile long wakeSlot = NEVER;
   private volatile long wakeIndex;
   private volatile boolean failureSeen;
 
-  // Confined to this actor.
+  // Accessed only by the verifier's thread.
   private long wantedIndex;
   private long unverifiedSinceNanos = NEVER;
   private long suspendNanos = NEVER;
@@ -169,10 +169,10 @@ public final class ResultVerifier implements Actor {
   }
 
   /**
-   * Returns true if the state at an index may be used for leading or for a snapshot. This requires
-   * that a majority has confirmed the state, or that too few voters respond and none of them
-   * disagrees. Otherwise this method starts a check, and the caller is woken when the check
-   * completes.
+   * Returns true if this replica may serve as the leader, or save a snapshot, with its state at the
+   * given index. This is allowed if a majority has the same results, or if too few voters respond
+   * and none of them disagrees. Otherwise this method starts verification, and the caller is woken
+   * when it completes.
    */
   public boolean allows(long index) {
     if (isAllowed(index)) {
@@ -204,7 +204,8 @@ public final class ResultVerifier implements Actor {
   /**
    * Verifies and saves all results now, before an orderly shutdown.
    *
-   * @param then gets the results that other replicas must reproduce, or null if there are none
+   * @param then a callback that receives the results that other replicas must reproduce, or null if
+   *     there are none
    */
   public void flush(Consumer<@Nullable ResultRecord> then) {
     if (!enabled || halt.halted()) {

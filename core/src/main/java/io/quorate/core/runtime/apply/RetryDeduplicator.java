@@ -27,8 +27,8 @@ import java.util.function.Supplier;
  */
 public final class RetryDeduplicator {
   /**
-   * The maximum number of waiting retries. Further retries are logged again instead of being
-   * checked after every turn.
+   * The maximum number of retries that may wait for their original command to be applied. Further
+   * retries are appended to the log, which limits the cost of polling them.
    */
   private static final int WAITING_MAX = 1024;
 
@@ -68,7 +68,7 @@ public final class RetryDeduplicator {
 
   /** Checks the waiting retries, and returns the time of the next check. */
   long turn(Now now) {
-    long unused = logNanos(now); // Records when the last entry was applied.
+    long unused = logNanos(now); // Called only to keep the consensus time estimate up to date.
     if (waiting.isEmpty()) {
       return Long.MAX_VALUE;
     }
@@ -82,7 +82,10 @@ public final class RetryDeduplicator {
     return waiting.isEmpty() ? Long.MAX_VALUE : now.monotonicNanos() + CHECK_INTERVAL_NANOS;
   }
 
-  /** Answers or readmits a retry. Returns false if it must keep waiting. */
+  /**
+   * Answers a retry from the result cache, or adds it to a batch as a new command. Returns false if
+   * it must keep waiting for the original command to be applied.
+   */
   private boolean tryResolve(Retry retry, long generation, boolean stopWaiting, Now now) {
     ReplySink sink = retry.sink();
     switch (applier.answerRetry(

@@ -61,7 +61,8 @@ public final class SnapshotManager {
   /** Counts an applied entry, and captures a snapshot if the entry is a checkpoint. */
   void applied(Entry entry, Now now) {
     slots++;
-    // Internal commands do not count towards a checkpoint, or a group would never become idle.
+    // Do not count internal commands towards the snapshot threshold. Otherwise checkpoint commands
+    // could keep triggering further checkpoints in an idle group.
     if (!needs.checkpointsInLog() || !applier.wasInternal()) {
       bytes += entry.sizeBytes();
     }

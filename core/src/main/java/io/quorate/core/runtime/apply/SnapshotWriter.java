@@ -34,7 +34,10 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotWriter implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 
-  /** How long a snapshot waits for result verification, which a long replay can delay. */
+  /**
+   * The maximum time to wait for result verification before writing a snapshot. Verification can be
+   * slow while a long log is being replayed.
+   */
   private static final long VERIFY_TIMEOUT_NANOS = 5_000_000_000L;
 
   private record Request(
@@ -79,7 +82,8 @@ public final class SnapshotWriter implements Actor {
   }
 
   /**
-   * Takes ownership of a capture. Called by the apply loop, and only when this writer is not busy.
+   * Queues a captured snapshot to be written and closed. The apply loop must call this only when no
+   * other snapshot is being written.
    */
   void offer(CapturedSnapshot capture, Now now, ReplySink sink, long tag) {
     long deadlineNanos = now.monotonicNanos() + VERIFY_TIMEOUT_NANOS;
@@ -161,7 +165,10 @@ public final class SnapshotWriter implements Actor {
     }
   }
 
-  /** Reads a whole snapshot. If it is damaged, the store no longer lists it. */
+  /**
+   * Reads a whole snapshot to verify its checksums. If it is damaged, the store removes it from its
+   * list.
+   */
   private void verify(SnapshotRef snapshot) {
     try (InputStream in = store.open(snapshot)) {
       byte[] buffer = new byte[1 << 16];
@@ -205,8 +212,8 @@ public final class SnapshotWriter implements Actor {
   }
 
   /**
-   * Returns the newest snapshot if it is at this slot, otherwise null. A second snapshot would have
-   * the same content, and only their names would decide which one is pruned.
+   * Returns the newest snapshot if it was taken at the given slot, or null otherwise. Reusing it
+   * avoids two identical snapshots, of which an arbitrary one would be pruned.
    */
   private @Nullable SnapshotRef existing(long slot) {
     List<SnapshotRef> complete = store.list();

@@ -20,9 +20,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Proposes the firing of due timers on the leader. When the proposal is applied, every replica
- * makes the same decision from consensus time. Confined to the apply loop, except for the {@code
- * refused} callback.
+ * Runs on the leader and proposes a command to fire each timer that is due. When the command is
+ * applied, all replicas use its consensus time to decide whether the timer fires. Confined to the
+ * apply loop, except for the {@code refused} callback.
  */
 public final class TimerProposer implements ReplySink {
   private static final int PROPOSALS_MAX = 4096;
@@ -36,15 +36,16 @@ public final class TimerProposer implements ReplySink {
   private final ApplyQueue apply;
 
   /**
-   * The number of fire commands in flight. No more are proposed until it is zero, because it is not
-   * yet known which timers still need to fire.
+   * The number of timer commands that are proposed but not yet applied. No more are proposed until
+   * this is zero, so that the same timer is not proposed twice.
    */
   private final AtomicInteger inFlight = new AtomicInteger();
 
   private volatile boolean refused;
   private long notBeforeNanos = Long.MIN_VALUE;
 
-  // The consensus time and the monotonic time at which a timer was last proposed too early.
+  // Whether a timer command was applied before the timer was due, and the consensus and monotonic
+  // times at which that last happened. Used to correct the local time estimate.
   private boolean ahead;
   private boolean wasEarly;
   private long provedNanos;
@@ -98,9 +99,9 @@ public final class TimerProposer implements ReplySink {
   }
 
   /**
-   * Estimates consensus time. If an early firing has shown that the local estimate is ahead,
-   * extrapolates from the log's time instead. The extrapolation runs slightly fast, so a long wait
-   * converges in a few attempts.
+   * Estimates the current consensus time. If a timer was once proposed too early, the local clock
+   * is ahead, so the time is extrapolated from the log instead. The extrapolation runs slightly
+   * fast, so a timer may be proposed early a few more times before it fires.
    */
   private long timeAt(Now now) {
     long floorNanos = applier.timeFloorNanos();
@@ -135,7 +136,7 @@ public final class TimerProposer implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    // The result holds the time that remains until the timer is due.
+    // A non-empty result means that the timer was not yet due when the command was applied.
     wasEarly |= result.length == Long.BYTES;
     inFlight.decrementAndGet();
   }

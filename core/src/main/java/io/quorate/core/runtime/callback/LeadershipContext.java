@@ -85,7 +85,7 @@ final class LeadershipContext implements Lead {
   private void attempt(Task task) {
     try {
       task.run();
-    } catch (Throwable e) { // Even an Error in user code fails only this run.
+    } catch (Throwable e) { // Catch Error too, so that the task's later runs still happen.
       if (ended) {
         LOG.debug("leader task for epoch {} was interrupted", epoch, e);
       } else {
@@ -94,7 +94,10 @@ final class LeadershipContext implements Lead {
     }
   }
 
-  /** Ends the leadership, and returns the other threads that may still be running. */
+  /**
+   * Marks the leadership as ended and interrupts its task threads. Returns those threads so that
+   * the caller can wait for them.
+   */
   synchronized List<Thread> end() {
     ended = true;
     threads.remove(Thread.currentThread()); // The calling thread must not interrupt itself.

@@ -44,7 +44,7 @@ final class RoleChangeQueue {
     for (RoleChange next = take(); next != null; next = take()) {
       try {
         listener.accept(next);
-      } catch (Throwable e) { // Even an Error in user code fails only this call.
+      } catch (Throwable e) { // Catch Error too, so that later changes are still delivered.
         LOG.warn(
             "a role change listener failed on the transition to {} in epoch {}",
             next.role(),

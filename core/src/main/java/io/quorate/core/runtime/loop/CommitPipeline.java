@@ -58,7 +58,10 @@ public final class CommitPipeline {
     return apply.backlogBytes() > backlogBytesMax;
   }
 
-  /** Returns true if committed entries wait for the apply loop's backlog to shrink. */
+  /**
+   * Returns true if some committed entries have not been passed to the apply loop yet because its
+   * queue is full.
+   */
   boolean feedPending() {
     return fed < committed;
   }
@@ -134,15 +137,19 @@ public final class CommitPipeline {
   }
 
   void install(SnapshotRef snapshot) {
-    // A snapshot below the last queued slot replaces entries that are waiting for repair. The apply
-    // loop ignores the snapshot if it has applied those entries in the meantime.
+    // The snapshot may be older than the last queued entry if it was requested to replace damaged
+    // entries. The apply loop ignores the snapshot if those entries have since been repaired and
+    // applied.
     fed = Math.max(fed, snapshot.slot());
     committed = Math.max(committed, fed);
     metrics.snapshotsInstalled().increment();
     apply.offer(new Task.Install(snapshot));
   }
 
-  /** Ensures that retries are logged again, since admitted commands may have been lost. */
+  /**
+   * Resets duplicate detection because batched commands may have been dropped. Their retries are
+   * then appended to the log again.
+   */
   void forgetAdmitted() {
     batcher.forgetAdmitted();
   }

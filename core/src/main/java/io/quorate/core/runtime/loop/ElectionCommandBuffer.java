@@ -9,18 +9,18 @@ import io.quorate.core.protocol.RoleChange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds commands on a follower during an election. If the follower wins, it already has them.
- * Otherwise it redirects their callers as soon as it knows the winner or the likely winner. Without
- * this, clients would poll all replicas while those are busy with the election.
+ * Buffers client commands on a follower during an election. If the follower wins, it proposes them
+ * immediately. Otherwise it redirects the clients as soon as it knows the new leader or the likely
+ * winner. Without this, clients would keep polling all replicas during the election.
  *
  * <p>A deposed leader holds no commands, because the others may have elected a new leader long ago.
  * The replica loop writes this state, and any thread may read it.
  */
 final class ElectionCommandBuffer {
   /**
-   * The maximum time for which commands are held during an election. It is longer than an election
-   * after a process crash takes. If it expires, the other replicas may have elected a leader that
-   * this replica cannot reach.
+   * The maximum time for which commands are buffered during an election. An election after a
+   * process crash normally finishes sooner, so a longer wait suggests that this replica is
+   * partitioned from the new leader.
    */
   static final long MAX_WAIT_NANOS = 100_000_000;
 
@@ -29,15 +29,15 @@ final class ElectionCommandBuffer {
   private long untilNanos = Long.MAX_VALUE;
   private volatile boolean open;
 
-  /** Returns true if commands are admitted although there is no leader. */
+  /** Returns true if new commands should be buffered until the current election ends. */
   boolean isOpen() {
     return open;
   }
 
   /**
-   * Tracks the connection to the leader. A disconnected leader counts as absent until its next
-   * message, even if the protocol still reports it, because new callers have probably just lost
-   * their connection to that leader too.
+   * Tracks whether the leader is connected. After a disconnection, an election is assumed to be in
+   * progress until the leader sends another message, even if the protocol has not timed out yet.
+   * Redirecting clients to that leader would probably fail.
    */
   void onEvent(Event event, RoleChange role) {
     if (event instanceof Event.Disconnected lost && lost.peer().equals(role.leader())) {
@@ -49,14 +49,17 @@ final class ElectionCommandBuffer {
     }
   }
 
-  /** Updates the state, and returns true if admitted commands should keep waiting. */
+  /**
+   * Updates the election status from the current role, and returns true if commands should remain
+   * buffered.
+   */
   boolean holds(RoleChange role, long nowNanos) {
     NodeId leader = role.leader();
     if (role.role() == Role.LEADER || (leader != null && !leader.equals(disconnectedLeader))) {
       disconnectedLeader = null;
       deposed = role.role() == Role.LEADER;
       untilNanos = Long.MAX_VALUE;
-      if (open) { // Avoids a volatile write in every turn.
+      if (open) { // Avoid a volatile write in every loop iteration.
         open = false;
       }
     } else if (!deposed) {

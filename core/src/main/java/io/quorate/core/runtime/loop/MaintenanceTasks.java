@@ -25,8 +25,8 @@ import io.quorate.core.runtime.shared.ReplyUtils;
  */
 public final class MaintenanceTasks {
   /**
-   * The minimum interval between leadership transfers, which limits leader changes if all replicas
-   * are suspended.
+   * The minimum interval between attempts by a suspended leader to transfer leadership. It prevents
+   * constant leader changes if all replicas are suspended.
    */
   private static final long RESIGN_EVERY_NANOS = 10_000_000_000L;
 
@@ -99,7 +99,8 @@ public final class MaintenanceTasks {
 
   /**
    * Proposes a checkpoint, so that all replicas take their next snapshot at the same slot, even if
-   * they restarted or lagged. A lost proposal is retried once the log has doubled in size.
+   * they restarted or lagged. If the proposal is lost, it is retried when the number of bytes
+   * applied since the last checkpoint has doubled.
    */
   private void proposeCheckpoint(boolean leader) {
     long dueBytes = progress.checkpointDueBytes();

@@ -81,7 +81,7 @@ public final class OutputDispatcher implements Effects {
   }
 
   /**
-   * Returns the likely next leader, or null if the core has reported none since the last role
+   * Returns the likely next leader, or null if the protocol has reported none since the last role
    * change.
    */
   @Nullable NodeId expectedLeader() {
@@ -94,7 +94,10 @@ public final class OutputDispatcher implements Effects {
     return changed;
   }
 
-  /** Flushes the messages, log writes and committed entries that were buffered during this turn. */
+  /**
+   * Flushes the messages, log writes and committed entries that were buffered during this iteration
+   * of the replica loop.
+   */
   public void flush(LogView log) {
     if (halt.halted()) {
       return;

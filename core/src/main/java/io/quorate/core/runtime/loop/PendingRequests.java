@@ -61,7 +61,7 @@ public final class PendingRequests {
     readsGathered = queue.reads.size();
   }
 
-  /** Registers a request, and returns the protocol input for it. */
+  /** Registers an admin request as pending, and returns the event to pass to the protocol. */
   Event add(AdminCall call) {
     long id = nextId++;
     admins.put(id, call);
@@ -156,8 +156,8 @@ public final class PendingRequests {
   }
 
   /**
-   * Fails all pending calls because the replica is stopping. The protocol has already started on
-   * the submitted admin requests, so the group may still complete them.
+   * Fails all pending requests because the replica is stopping. Admin requests that were already
+   * passed to the protocol fail as indeterminate, because the group may still complete them.
    */
   void refuseAll(Refusal why) {
     refuse(heldReads, why);

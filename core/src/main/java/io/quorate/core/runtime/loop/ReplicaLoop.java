@@ -76,14 +76,16 @@ public final class ReplicaLoop implements Actor {
     this.status = core.status();
   }
 
-  /** Restores the core from disk. Must be called before the first turn. */
+  /** Restores the protocol state from disk. Must be called before the loop starts. */
   public void restore(DurableState state, Now now) {
     core.restore(state, now, out);
     out.flush(core.log());
     status = core.status();
   }
 
-  /** Returns the core's status, which is refreshed every 20 ms and on role changes. Thread-safe. */
+  /**
+   * Returns the protocol's status, which is refreshed every 20 ms and on role changes. Thread-safe.
+   */
   public ReplicaStatus status() {
     return status;
   }
@@ -93,7 +95,10 @@ public final class ReplicaLoop implements Actor {
     return out.role();
   }
 
-  /** Returns true if commands may wait here for an election to end. Thread-safe. */
+  /**
+   * Returns true if this replica is buffering commands until the current election ends.
+   * Thread-safe.
+   */
   public boolean awaitsLeader() {
     return leaderWait.isOpen();
   }
@@ -179,7 +184,8 @@ public final class ReplicaLoop implements Actor {
       if (disk.isExhausted()
           && message instanceof Event.Received received
           && received.message().bringsEntries()) {
-        queue.countDropped(); // Keep the remaining disk space for votes.
+        // Drop the entries, so that the remaining disk space is available for persisting votes.
+        queue.countDropped();
       } else {
         core.step(message, now, out);
       }
@@ -199,7 +205,10 @@ public final class ReplicaLoop implements Actor {
     refused = full != null;
   }
 
-  /** Redirects commands to the likely winner while the votes are still in flight. */
+  /**
+   * Redirects the clients of buffered commands to the candidate that is expected to win the
+   * election.
+   */
   private void sendToCandidate() {
     NodeId candidate = out.expectedLeader();
     if (candidate != null) {

@@ -13,12 +13,12 @@ import io.quorate.core.runtime.shared.LogTimeEstimator;
 import io.quorate.core.session.ExpireSessions;
 
 /**
- * Proposes the expiry of inactive sessions on the leader. When the proposal is applied, every
- * replica makes the same decision from consensus time. Confined to the replica loop.
+ * Proposes the expiry of inactive sessions on the leader. Expiry is based on consensus time, so all
+ * replicas expire the same sessions. Confined to the replica loop.
  *
  * <p>Inactivity counts only while a leader is available. A new leader starts with a grace period. A
- * leader that was paused or unable to lead subtracts that time from its clock and catches up at
- * half speed, so that live clients can send keep-alives first.
+ * leader that was paused or unable to lead delays expiry by the length of the outage, and then
+ * reduces that delay by half a second per second, so that live clients can send keep-alives first.
  */
 final class SessionExpirer {
   private static final long PROPOSE_EVERY_NANOS = 1_000_000_000;
@@ -39,15 +39,18 @@ final class SessionExpirer {
     this.batcher = batcher;
   }
 
-  /** Stops counting inactivity, because keep-alives cannot be logged at the moment. */
+  /**
+   * Suspends session expiry, because keep-alives cannot be appended to the log while the disk is
+   * full.
+   */
   void pause() {
     leads = false;
   }
 
   /**
-   * Proposes an expiry if one is due.
+   * Proposes a command to expire sessions if any session has timed out.
    *
-   * @param lateNanos how late this turn started
+   * @param lateNanos how long after its deadline this iteration of the replica loop started
    */
   void turn(Now now, long lateNanos, RoleChange role) {
     boolean led = leads;
@@ -68,7 +71,8 @@ final class SessionExpirer {
       return;
     }
     if (queue.hasSubmissions()) {
-      // Commands that wait for validation keep their sessions alive, so they must be logged first.
+      // Queue the expiry behind the commands that are waiting for validation, because they may
+      // renew their sessions.
       queue.offerSubmission(() -> propose(cutoffNanos));
     } else if (!propose(cutoffNanos)) {
       return;

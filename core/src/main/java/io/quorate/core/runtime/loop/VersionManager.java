@@ -42,7 +42,8 @@ public final class VersionManager {
   private long notBeforeNanos;
 
   /**
-   * The version with which this leader bootstrapped the group, or 0 if the group already existed.
+   * The state machine version with which this leader bootstrapped the group, or 0 if the group
+   * already existed.
    */
   private volatile int initialVersion;
 
@@ -65,12 +66,15 @@ public final class VersionManager {
     this.batcher = batcher;
   }
 
-  /** Returns the highest version that this replica's code supports. */
+  /** Returns the highest state machine version that this replica's code supports. */
   public int version() {
     return version;
   }
 
-  /** Returns true if this replica's code supports a higher version than the active one. */
+  /**
+   * Returns true if this replica's code supports a higher state machine version than the active
+   * one.
+   */
   public boolean canUpgrade() {
     return progress.version() < version;
   }
@@ -125,7 +129,8 @@ public final class VersionManager {
     try {
       required = machine.requiredVersion(command);
     } catch (Exception | Error e) {
-      // Malformed input can overflow the decoder's stack, which does not affect the state.
+      // Catch Error too, because malformed input can cause a StackOverflowError in the decoder.
+      // Validation does not modify the state, so it is safe to continue.
       return rejected("the command cannot be decoded, and was not logged: " + e);
     }
     // Read the epoch before the version, because they are published in the opposite order.
@@ -166,7 +171,7 @@ public final class VersionManager {
     sink.flush();
   }
 
-  /** Returns the version that this leader will activate automatically. */
+  /** Returns the state machine version that this leader will activate automatically. */
   private int nextVersion() {
     return Math.max(initialVersion, automatic ? peers.supportedByAll(voters()) : 0);
   }

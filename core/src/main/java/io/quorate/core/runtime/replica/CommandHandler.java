@@ -75,7 +75,10 @@ final class CommandHandler {
     this.clock = clock;
   }
 
-  /** Returns true if the command was admitted, and false if it was answered at once. */
+  /**
+   * Validates and queues a command. Returns false if the command was not queued, in which case its
+   * response has already been sent.
+   */
   boolean submit(
       GroupIdentity openedIn,
       CommandKind kind,
@@ -94,7 +97,8 @@ final class CommandHandler {
     if (!admit(refusalOf(kind, sequence, bytes), bytes, sink, tag)) {
       return false;
     }
-    // Commands of all kinds pass through the apply loop, so that they stay in order.
+    // Route all commands through the apply loop, even those that need no validation, to preserve
+    // their order.
     byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);
     apply.offerSubmission(() -> {
       batcher.admission().release((long) Slab.RECORD_HEADER_BYTES + bytes);
@@ -134,8 +138,8 @@ final class CommandHandler {
       refusal = versions.validate(command, loop.role());
     }
     if (refusal == null && kind == CommandKind.EFFECT && !progress.outbox().hasEffects()) {
-      // Do not log the command, because a group without effects may have replicas that do not
-      // support them.
+      // There is no side effect to change, so reply without logging the command. A group that does
+      // not use side effects may include older replicas that cannot apply it.
       ReplyUtils.done(sink, tag, 0, 0, Outbox.noSuchEffect());
       return false;
     }

@@ -185,7 +185,7 @@ public final class Replica implements AutoCloseable {
         new LogReader(
             log, store, leases, halt, queue, corruption, snapshotServer, snapshotScrubber);
 
-    // The protocol's output.
+    // The components that execute the protocol's outputs.
     var calls = new PendingRequests(queue, tasks, limits.readTimeout(), metrics);
     var commits =
         new CommitPipeline(
@@ -204,7 +204,7 @@ public final class Replica implements AutoCloseable {
             parts.observer(),
             this::roleChanged);
 
-    // Versions and verification.
+    // State machine versioning and result verification.
     boolean autoUpgrade = parts.applyOptions().autoUpgrade();
     var versions =
         new VersionManager(
@@ -276,7 +276,7 @@ public final class Replica implements AutoCloseable {
         new ReplicaLoop(
             core, queue, effects, calls, commits, housekeeping, progress, disk, time, halt);
 
-    // The entry points.
+    // The handlers for client requests and peer messages.
     var health =
         new ReplicaHealth(
             seat.group(),
@@ -432,7 +432,7 @@ public final class Replica implements AutoCloseable {
     }
   }
 
-  /** Wakes all actors, so that they answer their waiting callers. */
+  /** Wakes all actors so that they notice a halt or suspension and fail their pending requests. */
   private void wakeAll() {
     for (ActorHost.Handle each : handles) {
       each.wake();
@@ -453,7 +453,10 @@ public final class Replica implements AutoCloseable {
     return requests;
   }
 
-  /** Responds once this replica has applied the entries that a read at this level must see. */
+  /**
+   * Replies to {@code sink} once this replica has applied all entries that a read with the given
+   * consistency level must see.
+   */
   public void readBarrier(ReadConsistency consistency, Gateway.ReplySink sink) {
     requests.readBarrier(consistency, sink, 0);
   }

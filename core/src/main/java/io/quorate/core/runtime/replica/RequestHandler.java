@@ -111,7 +111,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
     }
   }
 
-  /** Sends the refusal if it is not null. Returns true if a refusal was sent. */
+  /** Sends the error response if it is not null, and returns true if it was sent. */
   private static boolean refused(@Nullable Refusal refusal, ReplySink sink, long tag) {
     if (refusal != null) {
       ReplyUtils.refuse(sink, tag, refusal);

@@ -26,13 +26,14 @@ public final class ApplyQueue {
     record Apply(Entry entry, @Nullable Batch batch) implements Task {}
 
     /**
-     * Entries to read from disk, starting at {@code fromSlot}. The array has one element per slot.
+     * A task to read committed entries from disk and apply them, starting at {@code fromSlot}. For
+     * each slot, {@code batches} holds the locally proposed batch, or null if there is none.
      */
     record Range(long fromSlot, @Nullable Batch[] batches) implements Task {}
 
     record Install(SnapshotRef snapshot) implements Task {}
 
-    /** A call that does not change the state. */
+    /** A client request that runs on the apply loop but does not modify the state machine. */
     sealed interface Request extends Task {}
 
     record Reads(List<PendingReadRequest> calls, PendingReadRequest.Preconditions terms)
@@ -65,7 +66,8 @@ public final class ApplyQueue {
     record TakeSnapshot(ReplySink sink, long tag) implements Request {}
   }
 
-  // The replica loop's backlog limit bounds the queued entries. Reads have a separate limit.
+  // The queue itself is unbounded, because the replica loop limits the size of the queued entries
+  // and reads have their own limit.
   private final MpscUnboundedAtomicArrayQueue<Task> tasks =
       new MpscUnboundedAtomicArrayQueue<>(1024);
   private final AtomicLong backlogBytes = new AtomicLong();
@@ -87,7 +89,7 @@ public final class ApplyQueue {
     tasks.add(new Task.Range(fromSlot, batches));
   }
 
-  /** Queues a task that holds no entries, and wakes the apply loop. */
+  /** Queues a client request or a snapshot installation, and wakes the apply loop. */
   public void offer(Task task) {
     tasks.add(task);
     wake();
@@ -99,7 +101,10 @@ public final class ApplyQueue {
     wake();
   }
 
-  /** Queues a {@link Task.Submit}. The action also runs if the replica halts. */
+  /**
+   * Queues a {@link Task.Submit}. The action runs even if the replica halts, so that it can reject
+   * its command.
+   */
   public void offerSubmission(Runnable action) {
     submissions.incrementAndGet();
     offer(
@@ -109,12 +114,12 @@ public final class ApplyQueue {
         }));
   }
 
-  /** Returns true if commands wait to be validated or applied. */
+  /** Returns true if any commands are waiting to be validated or applied. */
   public boolean hasCommands() {
     return backlogBytes.get() != 0 || hasSubmissions();
   }
 
-  /** Returns true if commands wait to be validated. */
+  /** Returns true if any commands are waiting to be validated. */
   public boolean hasSubmissions() {
     return submissions.get() != 0;
   }

@@ -21,7 +21,7 @@ public final class CorruptionReporter {
   }
 
   /**
-   * Reports damage to the core. Thread-safe.
+   * Reports damaged log entries to the protocol so that it can repair them. Thread-safe.
    *
    * @throws StorageFault if the protocol does not support repair; this halts the replica
    */

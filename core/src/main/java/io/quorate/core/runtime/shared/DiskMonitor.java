@@ -32,7 +32,7 @@ public final class DiskMonitor {
   private final LogStore log;
   private final StateMachine stateMachine;
 
-  /** Whether the log is stored on this disk. */
+  /** Whether the log is stored on the local disk rather than in an object store. */
   private final boolean logIsLocal;
 
   private long lastCheckNanos;
@@ -93,7 +93,10 @@ public final class DiskMonitor {
     return logIsLocal && space.level() == Level.NONE;
   }
 
-  /** Records the protocol's report of full remote storage. Called by the replica loop. */
+  /**
+   * Sets the error message to report while the followers' disks or the object store are full, or
+   * clears it if the string is empty. Called by the replica loop.
+   */
   public void remoteFullReason(String reason) {
     if (!reason.equals(remoteFullReason)) {
       remoteFullReason = reason;

@@ -10,7 +10,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Permanently stops all components of one replica, and keeps the first reason. Thread-safe. */
+/**
+ * Permanently stops all components of a replica. If it is halted more than once, only the first
+ * reason is recorded. Thread-safe.
+ */
 public final class HaltController {
   /**
    * The reason for stopping.
@@ -49,7 +52,7 @@ public final class HaltController {
     return stopped != null && stopped.excluded;
   }
 
-  /** Returns the error message for callers. Valid only once halted. */
+  /** Returns the error message to send to clients. Call this only after the replica has halted. */
   public String message() {
     return (excluded() ? "the replica is excluded from its group: " : "the replica halted: ")
         + reason();

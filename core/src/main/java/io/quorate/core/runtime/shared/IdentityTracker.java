@@ -102,8 +102,8 @@ public final class IdentityTracker implements ReplySink {
    */
   public @Nullable Refusal check(GroupIdentity openedIn, long session) {
     GroupIdRecords known = rows;
-    // Also accept the proposed id, because a client may receive its session before the applied id
-    // is published here.
+    // Also accept the group id that this replica proposed, because a client may start using its
+    // session before the apply loop has reported that id to this tracker.
     boolean ours =
         !openedIn.isKnown() || openedIn.equals(candidate) || known.ids().contains(openedIn);
     if (!ours && !known.current().isKnown()) {
@@ -119,7 +119,7 @@ public final class IdentityTracker implements ReplySink {
 
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
-    // Leave inFlight set. It is cleared when the group id is published after this entry.
+    // Leave inFlight set. applied() clears it when it sees the new group id.
   }
 
   @Override

@@ -4,7 +4,8 @@ package io.quorate.core.runtime.shared;
 
 /**
  * Estimates consensus time as the time of the last applied entry plus the time elapsed since that
- * entry was observed. Confined to one loop, which must call it in every turn.
+ * entry was observed. Not thread-safe. The owning loop must call it in every iteration, so that new
+ * entries are observed promptly.
  */
 public final class LogTimeEstimator {
   private long lastNanos = Long.MIN_VALUE;

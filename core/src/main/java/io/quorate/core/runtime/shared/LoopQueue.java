@@ -111,7 +111,10 @@ public final class LoopQueue {
     waker.wakeHere();
   }
 
-  /** Sets whether apply progress should wake the replica loop. Called by that loop. */
+  /**
+   * Sets whether the replica loop should be woken when more entries have been applied. Called by
+   * the replica loop.
+   */
   public void wantApplied(boolean wanted) {
     wantsApplied = wanted;
   }

@@ -32,7 +32,8 @@ public final class MembershipTracker {
   /**
    * Creates the tracker.
    *
-   * @param initialVoters the voters until the log or the data directory names others
+   * @param initialVoters the voters to use until a configuration is found in the log or the data
+   *     directory
    */
   public MembershipTracker(Membership members, Transport transport, List<NodeId> initialVoters) {
     Configuration stored = members.configuration();
@@ -82,7 +83,7 @@ public final class MembershipTracker {
   /** Connects to the members of both the latest and the last committed configuration. */
   private synchronized void connect() {
     if (inForce.members().isEmpty()) {
-      return; // A joining replica knows only the peers that it contacts to join.
+      return; // A joining replica has no configuration yet, so keep its existing connections.
     }
     TreeMap<NodeId, Member> wanted = new TreeMap<>();
     members.configuration().members().forEach(member -> wanted.put(member.node(), member));

@@ -20,7 +20,7 @@ public record PendingReadRequest(
     ReplySink sink,
     long tag,
     long deadlineNanos) {
-  /** The freshness deadline of reads whose confirmation never expires. */
+  /** The value of {@code freshUntilNanos} for reads that have no staleness bound. */
   public static final long NO_EXPIRY = Long.MAX_VALUE;
 
   /**
@@ -28,8 +28,8 @@ public record PendingReadRequest(
    *
    * @param minSlot the slot that must be applied first
    * @param minIndex the command index that must be applied first
-   * @param freshUntilNanos the monotonic time after which the confirmation exceeds the staleness
-   *     bound
+   * @param freshUntilNanos the monotonic time after which serving the read would exceed its
+   *     staleness bound
    */
   public record Preconditions(long minSlot, long minIndex, long freshUntilNanos) {}
 }

@@ -32,12 +32,16 @@ public final class LogReader implements Actor {
   private static final Logger LOG = LoggerFactory.getLogger(LogReader.class);
   private static final long NO_SPACE_PAUSE_NANOS = 5_000_000_000L;
 
-  /** A disk operation that returns a protocol input, or null if the response is deferred. */
+  /**
+   * A disk operation. It returns the completion event for the protocol, or null if that event is
+   * reported later.
+   */
   private interface Request {
     @Nullable Event serve(Now now);
   }
 
-  // The core bounds this queue: at most one load and one chunk per peer.
+  // This queue needs no limit, because the protocol requests at most one log read and one snapshot
+  // chunk per peer at a time.
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(64);
   private final LogStore log;
@@ -50,7 +54,10 @@ public final class LogReader implements Actor {
   private final SnapshotScrubber scrubber;
   public final ActorWaker waker;
 
-  /** The delayed response to a chunk that did not fit on disk. It restarts the transfer. */
+  /**
+   * The event that restarts a snapshot transfer after a chunk could not be written because the disk
+   * was full. It is delayed so that the transfer is not retried in a tight loop.
+   */
   private Event.@Nullable SnapshotReceived postponed;
 
   private long postponedUntilNanos;

@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class LogScrubber implements Actor {
   private static final int BYTES_PER_TURN_MAX = 256 << 10;
-  // Together with the size limit per turn, this gives about 12 MiB/s.
+  // The pause between reads, which limits scrubbing to about 12 MiB/s.
   private static final long PAUSE_NANOS = 20_000_000;
 
   private final LogStore log;
@@ -56,7 +56,7 @@ public final class LogScrubber implements Actor {
       return Long.MAX_VALUE;
     }
     if (!started) {
-      started = true; // Startup has just verified the whole log.
+      started = true; // Delay the first scan, because the whole log was verified at startup.
       dueNanos = now.monotonicNanos() + everyNanos;
     }
     if (now.monotonicNanos() < dueNanos) {

@@ -38,8 +38,8 @@ public final class LogWriter implements Actor {
 
   private record Request(DurableWrite write, List<Outgoing> releases) {}
 
-  // The core bounds this queue by pausing proposals and acknowledgements while writes are
-  // outstanding.
+  // This queue needs no limit, because the protocol pauses proposals and acknowledgements while
+  // writes are outstanding.
   private final SpscUnboundedAtomicArrayQueue<Request> queue =
       new SpscUnboundedAtomicArrayQueue<>(256);
   private final LogStore store;

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotScrubber implements Actor, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotScrubber.class);
   private static final int BYTES_PER_TURN = 1 << 20;
-  // Together with the size limit per turn, this gives at most 100 MiB/s.
+  // The pause between reads, which limits verification to 100 MiB/s.
   private static final long PAUSE_NANOS = 10_000_000;
 
   private final SnapshotStore store;
@@ -32,8 +32,8 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
   private final Runnable wakeApplyLoop;
   private final HaltController halt;
   private final List<SnapshotRef> deferred;
-  private final ArrayDeque<SnapshotRef> pending; // guarded by this
-  private @Nullable InputStream reading; // guarded by this
+  private final ArrayDeque<SnapshotRef> pending; // Guarded by this.
+  private @Nullable InputStream reading; // Guarded by this.
 
   public SnapshotScrubber(
       SnapshotStore store, DiskMonitor disk, Runnable wakeApplyLoop, HaltController halt) {
@@ -82,7 +82,10 @@ public final class SnapshotScrubber implements Actor, AutoCloseable {
     }
   }
 
-  /** Requests a new snapshot unless this one or a later one is still listed. Thread-safe. */
+  /**
+   * Requests a new snapshot if the store no longer has an intact snapshot at or after this one's
+   * slot. Thread-safe.
+   */
   void replaceIfLost(SnapshotRef snapshot) {
     for (SnapshotRef listed : store.list()) {
       if (listed.slot() >= snapshot.slot()) {

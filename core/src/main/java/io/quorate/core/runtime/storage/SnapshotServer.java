@@ -82,7 +82,8 @@ public final class SnapshotServer {
       } else {
         ReplyUtils.done(request.sink, request.tag, 0, 0, answer);
       }
-    } catch (StorageFault e) { // Not fatal: the store no longer lists this snapshot.
+    } catch (StorageFault e) {
+      // Fail only this download. The store has already removed the damaged snapshot from its list.
       ReplyUtils.refuse(
           request.sink,
           request.tag,
