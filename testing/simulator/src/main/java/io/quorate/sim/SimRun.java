@@ -89,7 +89,7 @@ final class SimRun {
       if (world.failure() == null) {
         workload.checkAll();
       }
-      if (world.failure() == null && workload.applied() == 0) {
+      if (world.failure() == null && workload.applied() == 0 && plan.workload().clients() > 0) {
         world.fail("nothing was committed in the whole run");
       }
     } catch (RuntimeException bug) {

@@ -8,6 +8,7 @@ import io.quorate.sim.fault.FaultKind;
 import io.quorate.sim.fault.FaultValidator;
 import io.quorate.sim.fault.ScriptDurations;
 import io.quorate.sim.fault.Trigger;
+import io.quorate.sim.net.LinkProfile;
 import io.quorate.sim.workload.WorkloadOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * seed 7
  * time 20s
  * base calm          # or random options for: swarm, none, crash,partition, …
- * network calm       # no background message loss, duplication or reordering
+ * network calm       # no background message loss, duplication or reordering; or distant
  * nodes 3
  * quorum 2           # replicas that commit an entry, if the protocol has flexible quorums
  * clients 2
@@ -51,11 +52,11 @@ public final class SimScript {
   private OptionalLong seed;
   private OptionalLong time;
   private String base = SimPlan.CALM;
-  private boolean calmNetwork;
+  private String network = "";
   private int nodes;
   private int quorum;
   private int quorumLine;
-  private int clients;
+  private int clients = -1;
   private boolean errands;
   private boolean advanced;
 
@@ -122,17 +123,18 @@ public final class SimScript {
         }
       }
       case "network" -> {
-        if (!value.equals("calm")) {
-          throw new IllegalArgumentException("network must be \"calm\", was \"" + value + '"');
+        if (!value.equals("calm") && !value.equals("distant")) {
+          throw new IllegalArgumentException(
+              "network must be \"calm\" or \"distant\", was \"" + value + '"');
         }
-        calmNetwork = true;
+        network = value;
       }
-      case "nodes" -> nodes = number("nodes", value, NODES_MAX);
+      case "nodes" -> nodes = number("nodes", value, 1, NODES_MAX);
       case "quorum" -> {
-        quorum = number("quorum", value, NODES_MAX);
+        quorum = number("quorum", value, 1, NODES_MAX);
         quorumLine = number;
       }
-      case "clients" -> clients = number("clients", value, CLIENTS_MAX);
+      case "clients" -> clients = number("clients", value, 0, CLIENTS_MAX);
       case "errands" -> errands = isYes("errands", value);
       case "advanced" -> advanced = isYes("advanced", value);
       case "at", "when" -> {
@@ -186,21 +188,22 @@ public final class SimScript {
     return nanos;
   }
 
-  private static int number(String name, String value, int max) {
+  private static int number(String name, String value, int min, int max) {
     try {
       int number = Integer.parseInt(value);
-      if (number >= 1 && number <= max) {
+      if (number >= min && number <= max) {
         return number;
       }
     } catch (NumberFormatException e) {
-      throw invalidNumber(name, value, max);
+      throw invalidNumber(name, value, min, max);
     }
-    throw invalidNumber(name, value, max);
+    throw invalidNumber(name, value, min, max);
   }
 
-  private static IllegalArgumentException invalidNumber(String name, String value, int max) {
+  private static IllegalArgumentException invalidNumber(
+      String name, String value, int min, int max) {
     return new IllegalArgumentException(
-        name + " must be a number from 1 to " + max + ", was \"" + value + "\"");
+        name + " must be a number from " + min + " to " + max + ", was \"" + value + "\"");
   }
 
   private SimPlan plan() {
@@ -220,7 +223,10 @@ public final class SimScript {
     if (nodes != 0) {
       plan = plan.withCluster(plan.cluster().withNodes(nodes));
     }
-    if (clients != 0) {
+    if (network.equals("distant")) {
+      plan = plan.withCluster(plan.cluster().withDistantNetwork());
+    }
+    if (clients >= 0) {
       plan = plan.withWorkload(plan.workload().withClients(clients));
     }
     // Override the randomly chosen values so that scripts written before these options existed
@@ -239,7 +245,9 @@ public final class SimScript {
               + ", was "
               + quorum);
     }
-    return (calmNetwork ? plan.withCalmNetwork() : plan).withFaults(faults).withQuorum(quorum);
+    return (network.equals("calm") ? plan.withCalmNetwork() : plan)
+        .withFaults(faults)
+        .withQuorum(quorum);
   }
 
   private void checkFault(Fault fault, int line, long endNanos) {
@@ -336,7 +344,9 @@ public final class SimScript {
     text.append("seed ").append(plan.seed()).append('\n');
     text.append("time ").append(ScriptDurations.text(plan.timeNanos())).append('\n');
     text.append("base ").append(plan.base()).append('\n');
-    if (!plan.base().equals(SimPlan.CALM) && plan.hasCalmNetwork()) {
+    if (plan.cluster().peerLink().equals(LinkProfile.DISTANT)) {
+      text.append("network distant\n");
+    } else if (!plan.base().equals(SimPlan.CALM) && plan.hasCalmNetwork()) {
       text.append("network calm\n");
     }
     text.append("nodes ").append(plan.cluster().nodes()).append('\n');

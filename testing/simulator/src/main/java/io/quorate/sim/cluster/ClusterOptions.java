@@ -136,6 +136,22 @@ public record ClusterOptions(
         store);
   }
 
+  /** Returns a copy in which replicas, clients and the object store are about 10 ms apart. */
+  public ClusterOptions withDistantNetwork() {
+    return new ClusterOptions(
+        nodes,
+        LinkProfile.DISTANT,
+        LinkProfile.DISTANT,
+        syncLeastNanos,
+        syncMeanNanos,
+        turnMeanNanos,
+        clockPpmMax,
+        clockOffsetMaxNanos,
+        limits,
+        sessionLimits,
+        StoreOptions.DISTANT);
+  }
+
   private ClusterOptions with(
       int number, LinkProfile peers, RuntimeLimits other, StoreOptions bucket) {
     return new ClusterOptions(

@@ -9,6 +9,7 @@ import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
@@ -348,6 +349,11 @@ public final class SimCluster {
         host,
         clientOptions.withCallbacks(ClientOptions.DIRECT), // The simulator has no other threads.
         world.random("client/" + name));
+  }
+
+  /** Opens a connection from a client to one replica. */
+  public Gateway gateway(String client, NodeId replica) {
+    return new SimConnections(this, client, List.of(replica)).gateway(replica);
   }
 
   /** Sets the listener that is notified when responses to a replica start being delayed. */

@@ -176,6 +176,12 @@ public record Fault(
       throw new IllegalArgumentException(
           "\"" + line + "\" requires a value from 1 to 999999999, for example: at 2s write 7");
     }
+    if (kind == FaultKind.WRITE_TO && (amount < 1 || amount > 999_999_999)) {
+      throw new IllegalArgumentException(
+          "\""
+              + line
+              + "\" requires a value from 1 to 999999999, for example: at 2s write-to n1 by 7");
+    }
     if (kind == FaultKind.DRIFT && (amount < -DRIFT_PPM_MAX || amount > DRIFT_PPM_MAX)) {
       throw new IllegalArgumentException(
           "\"" + line + "\": the drift must be between -250000 and 250000 parts per million");

@@ -147,6 +147,16 @@ public final class FaultInjector {
       }
       case WRITE -> calls.write(Long.parseLong(fault.place()));
       case READ -> calls.read();
+      case WRITE_TO ->
+          forEachTarget(fault.place(), node -> calls.writeTo(node.id(), fault.amount()));
+      case READ_FROM -> forEachTarget(fault.place(), node -> calls.readFrom(node.id()));
+      case RESUME -> forEachTarget(fault.place(), SimNode::resume);
+      case RECONNECT -> {
+        cluster.network().link(name(fault.place()), name(fault.other())).heal();
+        cluster.network().link(name(fault.other()), name(fault.place())).heal();
+      }
+      case STORE_RECONNECT ->
+          forEachTarget(fault.place(), node -> bucket(fault).faults().mend(node.id()));
       case STORE_LOSE_ANSWER -> bucket(fault).faults().loseNextAnswer();
       case HEAL -> heal();
       case ELECTION_STORM -> startStorm(fault);

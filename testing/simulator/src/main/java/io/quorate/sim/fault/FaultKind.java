@@ -163,7 +163,17 @@ public enum FaultKind {
    */
   OTHER_GROUP("other-group", "other-group"),
   /** Stops a replica; it restarts with version {@code amount} of the state machine. */
-  DEPLOY("deploy", "upgrade");
+  DEPLOY("deploy", "upgrade"),
+  /** Not a fault: writes the value {@code amount} through one replica, without retries. */
+  WRITE_TO("write-to", "call"),
+  /** Not a fault: reads the last written value through one replica, without retries. */
+  READ_FROM("read-from", "call"),
+  /** Resumes a paused process. */
+  RESUME("resume", "heal"),
+  /** Ends all faults on the link between two endpoints. */
+  RECONNECT("reconnect", "heal"),
+  /** Ends a {@code STORE_CUT} of one replica. */
+  STORE_RECONNECT("store-reconnect", "heal");
 
   private final String keyword;
   private final String family;
@@ -195,6 +205,7 @@ public enum FaultKind {
       case FAIL_SYNC, FAIL_READ, LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> false;
       case ROT, ROT_SNAPSHOT, ROT_ENTRY, ROT_HEADER, MISDIRECT, DRIFT, OTHER_GROUP -> false;
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS, WRITE, READ -> false;
+      case WRITE_TO, READ_FROM, RESUME, RECONNECT, STORE_RECONNECT -> false;
     };
   }
 
@@ -204,7 +215,7 @@ public enum FaultKind {
       case LOSE, HEAL, CHANGE_MEMBERS, READ, ELECTION_STORM -> 0;
       case STORE_OUTAGE, STORE_FULL, STORE_LOSE_ANSWER -> 0;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT -> 0;
-      case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY -> 2;
+      case CUT, CUT_ONE_WAY, CLOG, CUT_CLIENT, REPLACE, DROP, DELAY, RECONNECT -> 2;
       default -> 1;
     };
   }
@@ -237,7 +248,7 @@ public enum FaultKind {
       case CRASH_WITHIN, PAUSE, LOSE, ROT, LOSE_TAIL, LOSE_MARKER, ROLL_BACK -> true;
       case STORE_THROTTLE, STORE_ERROR, STORE_LOSE, STORE_LATE, STORE_CONFLICT, STORE_HOLD -> true;
       case ROT_ENTRY, ROT_HEADER, MISDIRECT, CHANGE_MEMBERS, DROP, DELAY -> true;
-      case ELECTION_STORM, DRIFT, OTHER_GROUP, DEPLOY -> true;
+      case ELECTION_STORM, DRIFT, OTHER_GROUP, DEPLOY, WRITE_TO -> true;
       default -> false;
     };
   }

@@ -2,6 +2,8 @@
 
 package io.quorate.sim.fault;
 
+import io.quorate.api.NodeId;
+
 /** Executes the {@code write} and {@code read} lines of a script. */
 public interface ScriptedClient {
 
@@ -13,5 +15,17 @@ public interface ScriptedClient {
   /** Performs a linearizable read of the last written value. */
   default void read() {
     throw new IllegalArgumentException("\"read\" requires the built-in key-value state machine");
+  }
+
+  /** Sends a write to one replica, without a session or retries. */
+  default void writeTo(NodeId replica, long value) {
+    throw new IllegalArgumentException(
+        "\"write-to\" requires the built-in key-value state machine");
+  }
+
+  /** Sends a linearizable read to one replica, without retries. */
+  default void readFrom(NodeId replica) {
+    throw new IllegalArgumentException(
+        "\"read-from\" requires the built-in key-value state machine");
   }
 }

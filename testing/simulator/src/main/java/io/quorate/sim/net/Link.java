@@ -128,6 +128,10 @@ public final class Link {
     return cuts > 0;
   }
 
+  boolean isClogged() {
+    return clogs > 0;
+  }
+
   boolean drops(String kind) {
     return !droppedKinds.isEmpty() && droppedKinds.containsKey(kind);
   }

@@ -27,6 +27,10 @@ public record LinkProfile(
   /** A healthy link within a data centre. */
   public static final LinkProfile CALM = new LinkProfile(100_000, 100_000, 0, 0, 0, 0, true, 0);
 
+  /** A link between regions, with a latency of about 10 ms and no faults. */
+  public static final LinkProfile DISTANT =
+      new LinkProfile(10_000_000, 100_000, 0, 0, 0, 0, true, 0);
+
   /** Returns a copy without spikes, loss, duplication, reordering or a bandwidth limit. */
   public LinkProfile withoutFaults() {
     return new LinkProfile(leastNanos, meanNanos, 0, 0, 0, 0, true, 0);

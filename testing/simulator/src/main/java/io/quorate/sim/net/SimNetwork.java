@@ -104,6 +104,17 @@ public final class SimNetwork {
     return link != null && link.isCut();
   }
 
+  /** Lists the links that deliver nothing, such as {@code "cut n1>n2"} or {@code "clog n2>n3"}. */
+  public List<String> blockedLinks() {
+    List<String> blocked = new ArrayList<>();
+    links.forEach((name, link) -> {
+      if (link.isCut() || link.isClogged()) {
+        blocked.add((link.isCut() ? "cut " : "clog ") + name);
+      }
+    });
+    return blocked;
+  }
+
   /** Ends all faults on the links created so far. */
   public void heal() {
     links.values().forEach(Link::heal);

@@ -162,7 +162,8 @@ public final class StoreFaults {
     requestsPerSecond = 0;
   }
 
-  boolean reaches(NodeId node) {
+  /** Returns true if the replica can reach the store. */
+  public boolean reaches(NodeId node) {
     return outages == 0 && !cut.containsKey(node);
   }
 

@@ -26,6 +26,10 @@ public record StoreOptions(
   public static final StoreOptions CALM =
       new StoreOptions(6_000_000, 2_000_000, 0, 0, 0, 1_000, false);
 
+  /** A store in another region that never fails. */
+  public static final StoreOptions DISTANT =
+      new StoreOptions(20_000_000, 200_000, 0, 0, 0, 1_000, false);
+
   /** Returns a copy that simulates a caller without list permission. */
   public StoreOptions hidingAbsence() {
     return new StoreOptions(

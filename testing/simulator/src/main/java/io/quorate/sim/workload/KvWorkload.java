@@ -34,6 +34,7 @@ public final class KvWorkload implements SimWorkload {
   private @Nullable WatchClient watcher;
   private @Nullable SettingsRandomizer reconfigurations;
   private @Nullable KvClient scriptClient;
+  private @Nullable DirectClient directClient;
   private final boolean audit;
   private boolean stopped;
 
@@ -68,6 +69,7 @@ public final class KvWorkload implements SimWorkload {
     cluster = to;
     Ledger own = new Ledger(world, to.oracle());
     ledger = own;
+    directClient = new DirectClient(to, own);
     if (options.neighbours()) {
       neighbours = new ColocatedClients(world, to, own, options.keys());
     }
@@ -145,6 +147,22 @@ public final class KvWorkload implements SimWorkload {
   @Override
   public void read() {
     scriptClient().get(SCRIPT_KEY);
+  }
+
+  @Override
+  public void writeTo(NodeId replica, long value) {
+    Objects.requireNonNull(directClient).put(replica, SCRIPT_KEY, value);
+  }
+
+  @Override
+  public void readFrom(NodeId replica) {
+    Objects.requireNonNull(directClient).get(replica, SCRIPT_KEY);
+  }
+
+  /** Returns a short label for an encoded command, such as {@code x=7} for a scripted write. */
+  public static String label(byte[] encoded) {
+    KvCommand command = KvCommand.decode(encoded);
+    return command.key() == SCRIPT_KEY ? "x=" + command.a() : command.op() + " k" + command.key();
   }
 
   /**
