@@ -69,6 +69,8 @@
     <root.dir>${maven.multiModuleProjectDirectory}</root.dir>
     <!-- Whether to skip the tar archive of the command-line distribution. -->
     <archive.skip>false</archive.skip>
+    <!-- The built lab page, which the archive includes. -->
+    <archive.lab>lab/page/target/web</archive.lab>
     <!-- The profile "fast" uses another directory, so that normal builds never reuse unchecked classes. -->
     <build.dir>${project.basedir}/target</build.dir>
 
@@ -974,6 +976,7 @@
         <format.skip>true</format.skip>
         <enforcer.skip>true</enforcer.skip>
         <archive.skip>true</archive.skip>
+        <archive.lab>lab/page/target/fast/web</archive.lab>
       </properties>
       <build>
         <pluginManagement>

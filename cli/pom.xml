@@ -240,4 +240,26 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- Builds the lab first, so that the archive contains it. This adds no jar. -->
+    <profile>
+      <id>lab</id>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId>
+          <artifactId>quorate-browser</artifactId>
+          <version>${project.version}</version>
+          <type>pom</type>
+          <scope>test</scope>
+          <exclusions>
+            <exclusion>
+              <groupId>*</groupId>
+              <artifactId>*</artifactId>
+            </exclusion>
+          </exclusions>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

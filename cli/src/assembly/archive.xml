@@ -26,9 +26,9 @@
       <directory>${project.basedir}/src/dist</directory>
       <outputDirectory>.</outputDirectory>
     </fileSet>
-    <!-- A full build, such as a release, builds the lab page before this module. -->
+    <!-- The lab profile builds the page before this module. -->
     <fileSet>
-      <directory>${root.dir}/lab/page/target/web</directory>
+      <directory>${root.dir}/${archive.lab}</directory>
       <outputDirectory>lab</outputDirectory>
     </fileSet>
     <fileSet>

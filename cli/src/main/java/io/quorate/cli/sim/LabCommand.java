@@ -75,7 +75,10 @@ public final class LabCommand extends Subcommand {
     Path directory = newest == null ? null : newest.toAbsolutePath().normalize().getParent();
     if (directory == null) {
       throw CommandException.usageError(
-          "the lab page is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page -am");
+          Files.exists(root.resolve("lib/jdk.sh"))
+              ? "this archive was built without the lab; build it again with the Maven option -Plab"
+              : "the lab page is not built; run mvn -Pfast,lab package -DskipTests -pl lab/page"
+                  + " -am");
     }
     return directory;
   }

@@ -59,4 +59,10 @@ class LabCommandTest {
       server.stop(0);
     }
   }
+
+  @Test
+  void archiveWithoutTheLabNamesTheMissingProfile() throws Exception {
+    Files.createFile(Files.createDirectory(root.resolve("lib")).resolve("jdk.sh"));
+    assertThatThrownBy(() -> LabCommand.page(root)).hasMessageContainingAll("archive", "-Plab");
+  }
 }

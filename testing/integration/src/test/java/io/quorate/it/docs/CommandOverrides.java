@@ -37,6 +37,9 @@ final class CommandOverrides {
     if (command.startsWith("./quorate lab")) {
       return command + " --no-open";
     }
+    if (command.startsWith("mvn -Pfast,lab ")) {
+      return command.replace(",lab", ""); // CI has already compiled the lab once
+    }
     if (command.startsWith("./quorate s3 serve")) {
       return command.contains("--port") ? command : command + " --port 9001";
     }
