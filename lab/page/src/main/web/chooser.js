@@ -1,39 +1,38 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Recommends a backend, using the formulas in docs/compare.md and docs/performance.md.
 
+/** The results from docs/performance.md. */
+const MEASURED = {syncMs: .25, putMs: 45, diskCommandsPerSecond: 150000, s3CommandsPerSecond: 19900};
+
 const SECONDS = 730 * 3600; // seconds per month
-const SYNC_MS = .25; // fsync latency, from docs/performance.md
-const PUT_MS = 45; // mean S3 PUT latency, from docs/performance.md
 const LINGER_MS = 20; // default of s3.linger
 const PUTS_MAX = 20; // default of s3.max-puts-per-second
 const POLL_SECONDS = 10; // default of s3.root-poll-interval
-const S3_CAPACITY = 19900; // maximum commands per second, from docs/performance.md
-const DISK_CAPACITY = 150000; // maximum commands per second, from docs/performance.md
-const BYTES = 290; // bytes sent to each follower per command, from docs/performance.md
+const BYTES = 290; // bytes sent to each follower per command, as in CostModel
 
 /** Estimates the cost, latency and capacity of each kind of backend. */
-export function estimate({load, trip, machines, prices}) {
+export function estimate({load, trip, sync, machines, prices}) {
   const {hosting} = prices;
   const others = machines - 1;
   const hosts = machines * hosting.machinePerHour * 730;
   const traffic = load * others * BYTES * SECONDS / 2 ** 30 * hosting.perGigabyteBetweenZones;
   // The next batch accumulates while the current one is being synced.
-  const batches = load / (1 + load * SYNC_MS / 1000);
+  const batches = load / (1 + load * sync / 1000);
   const puts = Math.min(load, PUTS_MAX);
   return [{
     name: 'Raft, VSR or Paxos',
-    capacity: DISK_CAPACITY,
+    capacity: MEASURED.diskCommandsPerSecond,
     down: Math.floor(others / 2),
-    latency: (machines > 1 ? trip : 0) + SYNC_MS,
+    latency: (machines > 1 ? trip : 0) + sync,
     messages: 2 * others * batches,
     writes: machines * batches,
     requests: 0,
     dollars: hosts + machines * hosting.volumeGigabytes * hosting.volumePerGigabyteMonth + traffic,
   }, {
     name: 'S3',
-    capacity: S3_CAPACITY,
+    capacity: MEASURED.s3CommandsPerSecond,
     down: others,
-    latency: PUT_MS + LINGER_MS / 2,
+    latency: MEASURED.putMs + LINGER_MS / 2,
     messages: 2 * others * puts,
     writes: 0,
     requests: puts,
@@ -48,7 +47,7 @@ export function advice(all, {load, machines, budget}) {
   const fit = all.filter(each => each.capacity >= load && each.dollars <= budget);
   if (!fit.length) {
     return all.some(each => each.capacity >= load)
-      ? 'Neither fits the budget. Fewer machines cost less; with S3 one is enough.'
+      ? 'No backend handles this load within the budget. Raise it, or use fewer machines.'
       : 'This load exceeds the capacity of one group. Shard it across several groups.';
   }
   const disks = fit.find(each => each.name !== 'S3');
@@ -57,7 +56,9 @@ export function advice(all, {load, machines, budget}) {
   }
   if (!disks) return 'Use S3: it is the only backend within the budget.';
   if (fit.length === 1) return 'Use Raft, VSR or Paxos: S3 does not meet this load or budget.';
-  return 'Use Raft, VSR or Paxos for low latency. Use S3 if 50 ms is acceptable and you do not want to manage disks.';
+  const s3 = fit.find(each => each.name === 'S3');
+  if (s3.latency < disks.latency) return 'Use S3 for low latency: a PUT to a nearby bucket is faster than your round trip and disk sync.';
+  return `Use Raft, VSR or Paxos for low latency. Use S3 if ${round(s3.latency)} ms is acceptable and you do not want to manage disks.`;
 }
 
 const round = value => (value >= 100 ? Math.round(value).toLocaleString('en') : String(Number(value.toPrecision(2))));
@@ -73,9 +74,14 @@ export function chooser(box, prices) {
     ['cost per month', each => `$${round(each.dollars)}`],
   ];
   const draw = () => {
-    const form = new FormData(box.querySelector('form'));
-    const value = (name, least) => Math.max(least, Number(form.get(name)) || 0);
-    const inputs = {load: value('load', 1), trip: value('trip', 0), budget: value('budget', 0), machines: Number(form.get('machines')), prices};
+    const invalid = box.querySelector('input:invalid');
+    table.hidden = Boolean(invalid);
+    if (invalid) {
+      box.querySelector('.advice').textContent = `${invalid.parentNode.textContent.trim()}: ${invalid.validationMessage}`;
+      return;
+    }
+    const fields = [...new FormData(box.querySelector('form'))].map(([name, value]) => [name, Number(value)]);
+    const inputs = {...Object.fromEntries(fields), prices};
     const all = estimate(inputs);
     const line = (name, texts, kind) => {
       const row = document.createElement('tr');
@@ -92,6 +98,8 @@ export function chooser(box, prices) {
       line(name, all.map(each => (each.capacity < inputs.load ? 'over capacity' : text(each))), 'td')));
     box.querySelector('.advice').textContent = advice(all, inputs);
   };
+  box.querySelector('[name=sync]').value = MEASURED.syncMs;
+  box.querySelector('.put').textContent = MEASURED.putMs;
   box.querySelector('.source').textContent = `Prices: ${prices.name}, ${prices.date}; ${prices.source}.`;
   box.querySelector('form').onsubmit = event => event.preventDefault();
   box.addEventListener('input', draw);

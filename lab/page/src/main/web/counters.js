@@ -1,12 +1,13 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Shows a group's cumulative responses, messages, syncs, downtime and cost.
 import {element, write} from './dom.js';
-import {floorIndex} from './run.js';
+import {floorIndex} from './timeline.js';
 
-/** Returns a function that computes the total time without a leader up to a given time. */
+/** Returns a function that computes the total time without a leader since the first election. */
 function leaderless(run) {
-  const spans = [{ms: 0, before: 0, none: true}];
-  for (const ms of run.changes) {
+  const spans = [{ms: 0, before: 0, none: false}];
+  const electedMs = run.changes.find(ms => run.leader(ms));
+  for (const ms of run.changes.filter(each => each >= electedMs)) {
     const last = spans[spans.length - 1];
     if (last.none !== !run.leader(ms)) spans.push({ms, before: last.before + (last.none ? ms - last.ms : 0), none: !last.none});
   }

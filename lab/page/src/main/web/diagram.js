@@ -1,9 +1,9 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Draws a space-time diagram: one line per replica, with time running down.
+import {epochClass} from './geometry.js';
 import {canChange} from './message-faults.js';
-import {floorIndex} from './run.js';
+import {floorIndex} from './timeline.js';
 
-const EPOCHS = ['#ffc4c0', '#a9d5ff', '#ffd3a1', '#b4ecbf', '#ecc3f7', '#ffeb94'];
 const TOP = 22;
 
 export class Diagram {
@@ -27,7 +27,7 @@ export class Diagram {
       const {dragged} = this;
       this.dragged = null;
       tip.hidden = true;
-      if (dragged) onMessageEdit(run, dragged.message, dragged.lateMs);
+      if (dragged) onMessageEdit(dragged.message, dragged.lateMs);
     });
     canvas.addEventListener('pointercancel', () => { this.dragged = null; });
   }
@@ -65,13 +65,13 @@ export class Diagram {
     this.canvas.style.cursor = best && canChange(this.run, best) ? 'pointer' : '';
     tip.hidden = !best;
     if (best) {
-      tip.textContent = `${this.run.explain(best)} (${best.what})`;
+      tip.textContent = this.run.explain(best);
       tip.style.left = `${Math.min(event.clientX + 14, innerWidth - tip.offsetWidth - 8)}px`;
       tip.style.top = `${event.clientY + 16}px`;
     }
   }
 
-  /** Measures the canvas. Do not call this per frame, because reading a size forces a layout. */
+  /** Matches the resolution of the canvas to its size on screen. */
   measure() {
     this.scale = devicePixelRatio || 1;
     this.width = this.canvas.clientWidth;
@@ -82,6 +82,7 @@ export class Diagram {
   }
 
   draw(nowMs, spanMs, colours) {
+    if (this.width !== this.canvas.clientWidth) this.measure();
     const {scale, width, height} = this;
     const g = this.canvas.getContext('2d');
     g.setTransform(scale, 0, 0, scale, 0, 0);
@@ -94,6 +95,7 @@ export class Diagram {
     const y = ms => TOP + (ms - from) / spanMs * (bottom - TOP);
     const x = name => (this.names.indexOf(name[0] === 'c' ? 'clients' : name) + .5) * width / this.names.length;
     this.hitAreas = [];
+    this.labels = [];
     this.colours = colours;
     for (const name of this.names) {
       g.fillStyle = colours.text;
@@ -101,10 +103,9 @@ export class Diagram {
       if (this.run.states[name]) this.life(g, name, x(name), from, nowMs, y);
       else this.line(g, x(name), TOP, x(name), bottom, colours.line, 1, name === 'clients' ? [2, 3] : []);
     }
-    const busy = spanMs > 250;
     const messages = this.run.messages;
     for (let i = floorIndex(messages, nowMs); i >= 0 && messages[i].ms > from - this.run.longestMs - spanMs / 25; i--) {
-      if (!(busy && messages[i].category === 'heartbeat')) this.message(g, messages[i], nowMs, x, y, spanMs);
+      this.message(g, messages[i], nowMs, x, y, spanMs);
     }
     const events = this.run.events;
     for (let i = floorIndex(events, nowMs); i >= 0 && events[i].ms > from; i--) this.mark(g, events[i], x, y, spanMs);
@@ -132,9 +133,8 @@ export class Diagram {
       const begin = Math.max(from, state.ms);
       const leads = state.role === 'leader';
       const dead = state.life !== 'up';
-      if (leads && !dead) this.line(g, x, y(begin), x, y(end), this.colours.text, 11, []);
       this.line(g, x, y(begin), x, y(end),
-        dead ? this.colours.bad : leads ? EPOCHS[state.epoch % 6] : this.colours.soft, leads && !dead ? 8 : 2, dead ? [2, 5] : []);
+        dead ? this.colours.bad : leads ? this.colours[epochClass(state.epoch)] : this.colours.soft, leads && !dead ? 8 : 2, dead ? [2, 5] : []);
       end = begin;
     }
   }
@@ -154,7 +154,7 @@ export class Diagram {
       x1 += (x2 - x1) * (TOP - y1) / (y2 - y1);
       y1 = TOP;
     }
-    const colour = message.category === 'heartbeat' ? this.colours.soft : message.category === 'vote' ? this.colours.bad : this.colours.main;
+    const colour = message.category === 'heartbeat' ? this.colours.soft : message.category === 'vote' ? this.colours.vote : this.colours.main;
     g.globalAlpha = message.category === 'heartbeat' ? .55 : 1;
     this.line(g, x1, y1, x2, y2, colour, message.category === 'heartbeat' ? 1 : 2, message.category === 'vote' ? [6, 3] : []);
     g.fillStyle = colour;
@@ -172,8 +172,16 @@ export class Diagram {
       g.lineTo(x2 - 8 * Math.cos(angle + .4), y2 - 8 * Math.sin(angle + .4));
       g.fill();
     }
+    if (message.category !== 'heartbeat' && !this.run.hasTraffic) this.label(g, message.label, (x1 + x2) / 2, (y1 + y2) / 2 - 6);
     g.globalAlpha = 1;
     this.hitAreas.push({x1, y1, x2, y2, event: message});
+  }
+
+  /** Writes a label, unless it would cover another one. */
+  label(g, text, x, y) {
+    if (this.labels.some(other => Math.abs(other.x - x) < 110 && Math.abs(other.y - y) < 16)) return;
+    this.labels.push({x, y});
+    g.fillText(text, x, y);
   }
 
   mark(g, event, x, y, spanMs) {

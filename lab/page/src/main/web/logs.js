@@ -1,115 +1,94 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Renders a group's logs and bucket at a point in time.
-import {element, write} from './dom.js';
+// Draws the logs of a cluster as a table, with one column per entry.
+import {element, set} from './dom.js';
+import {epochClass} from './geometry.js';
+import {latest} from './timeline.js';
 
-const EMPTY_CELL = ['', '', ''];
+const COMMAND_COLUMNS_MIN = 4;
+const COLUMNS_MAX = 40;
 
-/** Selects the slots to display. Prefers the end of each log, because that is where logs differ. */
-function slotsBefore(ends, columns) {
-  const slots = new Set();
-  ends.sort((one, other) => other - one);
-  for (let back = 0; back < columns; back++) {
-    for (const end of ends) if (end > back && slots.size < columns) slots.add(end - back);
-  }
-  for (let slot = 1; slots.size < columns; slot++) slots.add(slot);
-  return [...slots].sort((one, other) => one - other);
+/** Counts the entries that a new cluster writes before its first command. They are drawn narrow. */
+function countSetupEntries({labels}) {
+  let count = 0;
+  while (count < 3 && /^(no-op|config|setup)$/.test(labels[`1/${count + 1}`])) count++;
+  return count;
 }
 
 export class Logs {
   constructor(run) {
     this.run = run;
-    this.table = element('table', '', 'logs');
-    this.table.setAttribute('aria-label', `Logs of ${run.words.name}`);
-    this.root = element('p', '', 'now root');
-    this.box = element('div');
-    this.box.append(this.table, ...(run.protocol === 's3' ? [this.root] : []));
-    this.shown = [];
+    this.setupEntries = countSetupEntries(run);
+    this.table = element('table');
+    this.node = set(element('div', '', 'logs'), {role: 'group', 'aria-label': `${run.words.name} logs`});
+    this.node.append(this.table);
   }
 
-  /** Builds the table for a column count. Cells are reused, because rebuilding drops a frame. */
-  build(columns) {
-    this.columns = columns;
-    const cells = make => Array.from({length: columns}, make);
-    const head = element('tr', '', 'slots');
-    this.numbers = cells(() => element('th'));
-    head.append(element('td', 'entry', 'who'), ...this.numbers);
-    const count = this.run.replicas.length + (this.run.protocol === 's3' ? 2 : 0);
-    this.rows = Array.from({length: count}, () => {
-      const row = {line: element('tr'), name: element('b'), roleName: element('span'), cells: cells(() => element('span'))};
-      const who = element('th', '', 'who');
-      who.scope = 'row';
-      who.append(row.name, ' ', row.roleName);
-      row.line.append(who);
-      for (const cell of row.cells) row.line.insertCell().append(cell);
-      return row;
-    });
-    this.table.replaceChildren(head, ...this.rows.map(row => row.line));
-  }
-
-  draw(nowMs, width) {
+  serverRow(name, state, ms) {
     const {run} = this;
-    const states = run.replicas.map(name => run.at(name, nowMs));
-    const keys = run.keys(nowMs);
-    const columns = Math.max(5, Math.min(24, Math.floor((width - 132) / 25)));
-    write(this.root, run.root(nowMs));
-    const shown = [columns, keys, ...states];
-    if (shown.every((each, i) => each === this.shown[i])) return;
-    this.shown = shown;
-    if (columns !== this.columns) this.build(columns);
-    const objects = keys.map(key => run.object(key));
-    const newest = Math.max(2, ...objects.map(each => each.epoch));
-    const directories = this.rows.slice(states.length).map((_, i) => objects.filter(each => each.epoch === newest - 1 + i));
-    // An epoch ends at the first of its seals.
-    const ends = directories.map(directory => (directory.find(each => each.seal) ?? directory[directory.length - 1])?.slot ?? 0);
-    const slots = slotsBefore([...states.map(state => state.last), ...ends], columns);
-    this.numbers.forEach((number, i) => {
-      write(number, slots[i]);
-      const jump = i > 0 && slots[i] > slots[i - 1] + 1;
-      for (const line of this.table.rows) line.cells[i + 1].classList.toggle('jump', jump);
-    });
-    states.forEach((state, i) => this.replica(this.rows[i], state, slots));
-    directories.forEach((directory, i) => this.directory(this.rows[states.length + i], newest - 1 + i, directory, slots));
-  }
-
-  fill(row, slots, describe) {
-    row.cells.forEach((cell, i) => {
-      const [text, className, title] = describe(slots[i]);
-      write(cell, text);
-      if (cell.className !== className) cell.className = className;
-      cell.title = title;
-    });
-  }
-
-  replica(row, state, slots) {
-    const {run} = this;
-    const up = state.life === 'up';
-    const leads = state.role === 'leader';
-    row.line.className = up ? (leads ? 'leads' : '') : 'down';
-    write(row.name, state.name);
-    write(row.roleName, up ? `${leads ? '★ ' : ''}${run.roleName(state.role).replace('changes view', 'changing')} ${state.epoch}` : state.life === 'frozen' ? '✕ frozen' : '✕ down');
-    this.fill(row, slots, slot => {
+    const overwrites = run.overwrites.filter(each => each.name === name && each.ms <= ms).reverse();
+    const entryAt = slot => {
       const epoch = run.epochAt(state, slot);
-      const committed = slot <= state.commit;
-      if (epoch === null) {
-        return slot < state.first && (committed || !up) ? ['▪', 'cell committed', `entry ${slot} is part of a snapshot, or too old to be shown`] : EMPTY_CELL;
-      }
-      const unsynced = slot > state.durable;
-      return [epoch, `cell e${epoch % 6}${committed ? ' committed' : ''}${unsynced ? ' unsynced' : ''}`,
-        `entry ${slot} of ${run.words.epoch} ${epoch}${committed ? ', committed' : ''}${unsynced ? ', not synced' : ''}`];
-    });
+      if (!epoch) return slot < state.first ? {label: '…', status: 'compacted'} : null;
+      const isUnsynced = slot > state.durable && run.hasOutage(`stall ${name}`, ms);
+      return {epoch, label: run.label(epoch, slot), status: slot <= state.commit ? 'committed' : 'uncommitted', isUnsynced};
+    };
+    const caption = state.life === 'down' ? 'crashed' : state.role === 'leader' ? run.roleName(state) : '';
+    return {name, caption, last: state.last, entryAt, overwrites};
   }
 
-  /**
-   * Renders the objects of one epoch. None is marked as committed, since an object after a gap is
-   * not part of the log.
-   */
-  directory(row, epoch, objects, slots) {
-    write(row.name, 'bucket');
-    write(row.roleName, `log/${epoch}/`);
-    this.fill(row, slots, slot => {
-      const found = objects.find(each => each.slot === slot);
-      if (!found) return EMPTY_CELL;
-      return found.seal ? ['⊘', 'cell seal', `key ${found.name}: a seal`] : [epoch, `cell e${epoch % 6}`, `key ${found.name}: entry ${slot}`];
-    });
+  /** Returns one row for each of the latest epochs, because each epoch has its own objects. */
+  bucketRows(keys) {
+    const {run} = this;
+    const positions = keys.map(key => key.split('/').map(Number));
+    return [...new Set(positions.map(([epoch]) => epoch))].slice(-2).map(epoch => ({
+      name: 'bucket',
+      caption: `epoch ${epoch}`,
+      last: Math.max(...positions.map(([, slot]) => slot)),
+      overwrites: [],
+      entryAt: slot => keys.includes(`${epoch}/${slot}`) && (run.seals.has(`${epoch}/${slot}`)
+        ? {label: 'seal', status: 'seal'} : {epoch, label: run.label(epoch, slot), status: 'committed'}),
+    }));
+  }
+
+  cell(row, slot, highlights) {
+    const {epoch, label = '', status = 'empty', isUnsynced} = row.entryAt(slot) || {};
+    const isSetup = slot <= this.setupEntries;
+    const term = epoch ? `${this.run.words.epoch} ${epoch}` : '';
+    const description = [label, term, status].filter(Boolean).join(', ');
+    const box = set(element('div', '', `cell ${status} ${epochClass(epoch)}`), {role: 'img', title: description, 'aria-label': description});
+    box.classList.toggle('highlight', status !== 'empty' && highlights.includes(`${row.name} entry ${slot}`));
+    if (!isSetup) box.append(element('b', label), element('small', isUnsynced ? 'unsynced' : term));
+    const cell = element('td', '', isSetup ? 'setup' : '');
+    const overwritten = !isSetup && row.overwrites.find(each => each.slot === slot);
+    cell.append(box, overwritten ? set(element('del', overwritten.label), {title: 'overwritten'}) : '');
+    return cell;
+  }
+
+  draw(ms, highlights) {
+    const {run} = this;
+    const states = run.replicas.map(name => run.at(name, ms));
+    const keys = latest(run.bucket, ms)?.keys;
+    const inputs = [...states, keys, latest(run.outages, ms), highlights.join()];
+    if (inputs.every((input, i) => input === this.inputs?.[i])) return;
+    this.inputs = inputs;
+
+    const rows = [...states.map((state, i) => this.serverRow(run.replicas[i], state, ms)), ...this.bucketRows(keys ?? [])];
+    const used = Math.max(...rows.map(row => row.last));
+    const last = Math.max(this.setupEntries + COMMAND_COLUMNS_MIN, used);
+    const slots = Array.from({length: Math.min(last, COLUMNS_MAX)}, (_, i) => last - i).reverse();
+    const head = element('tr');
+    head.append(element('th', 'Log'), ...slots.map(slot => element('th', slot)));
+    this.table.replaceChildren(head, ...rows.map(row => {
+      const line = element('tr');
+      line.appendChild(set(element('th', row.name), {scope: 'row'})).append(element('small', row.caption));
+      line.append(...slots.map(slot => this.cell(row, slot, highlights)));
+      return line;
+    }));
+    if (slots[0] === 1 && this.setupEntries) {
+      const foot = this.table.appendChild(element('tr'));
+      foot.append(element('td'), set(element('td', 'setup', 'footnote'), {colspan: this.setupEntries}));
+    }
+    this.node.tabIndex = this.node.scrollWidth > this.node.clientWidth ? 0 : -1;
+    this.node.scrollLeft = used === last ? this.node.scrollWidth : 0;
   }
 }

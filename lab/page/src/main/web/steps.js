@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 // Compares equivalent steps across protocols in Paxos terms, as in docs/compare.md.
 import {element, timeButton} from './dom.js';
-import {floorIndex} from './run.js';
+import {floorIndex} from './timeline.js';
 
 const STEPS = [
   ['prepare (1a)', 'A replica asks to lead, with a ballot number higher than any it has seen.', {
@@ -13,8 +13,8 @@ const STEPS = [
     paxos: ['Promise', /^Promise/], s3: ['the root object is replaced', /^#\d+ replace \S*root/],
   }],
   ['leader of a ballot', 'A quorum has promised.', {
-    raft: ['leader of a term', /^leader,/], vsr: ['primary of a view', /^primary,/],
-    paxos: ['leader of a ballot', /^leader,/], s3: ['leader of an epoch', /^leader,/],
+    raft: ['leader of a term', /^LEADER/], vsr: ['primary of a view', /^LEADER/],
+    paxos: ['leader of a ballot', /^LEADER/], s3: ['leader of an epoch', /^LEADER/],
   }],
   ['accept (2a)', 'The leader proposes an entry.', {
     raft: ['AppendEntries', /^AppendEntries\b/], vsr: ['Prepare', /^Prepare\b/],

@@ -58,13 +58,12 @@ public final class LabApi {
     return respond(() -> JsonWriter.write(Lesson.parse(script).outcomes(RUNS)));
   }
 
-  /** Returns the script with an extra fault at the given time. */
+  /** Checks a file that the user has written. See {@link LessonFileValidator}. */
   @JSExport
-  public static String fork(String script, double nanos, String what) {
+  public static String validate(String script) {
     return respond(() -> {
-      String longer = ScenarioPlayer.withLine(script, (long) nanos, what);
-      SimScript.parse(longer);
-      return JsonWriter.write(Map.of("script", longer));
+      LessonFileValidator.validate(script);
+      return "{}";
     });
   }
 

@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  * # run: raft, vsr
  * nodes 5
  * at 2s partition n1+n2 for 3s
+ * # play from: 1s
+ * # play to 2s: The network is about to be partitioned.
+ * # point at: n1, n2
  * # ask at 2s: Who can still commit?
  * # - n1 and n2 [raft n1 commits]
  * # - the other three [raft n4 commits]
@@ -33,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param protocols the protocols to run, in display order
  * @param without the disabled rule, or null if all rules are enabled
  * @param script the full scenario text
+ * @param startNanos the time at which playback starts, or -1 to let the page choose
  */
 public record Lesson(
     String title,
@@ -40,10 +44,23 @@ public record Lesson(
     List<String> protocols,
     @Nullable Rule without,
     String script,
+    long startNanos,
+    List<Step> steps,
     List<Question> questions) {
+
+  /** The maximum length of a lesson or scenario, which must also fit into a link. */
+  static final int CHARACTERS_MAX = 65_536;
 
   /** Limits the duration of a scenario, because the page keeps all events in memory. */
   private static final long TIME_MAX_NANOS = 300_000_000_000L;
+
+  /**
+   * A part of the run with its narration or question.
+   *
+   * @param question the index of the step's question, or -1 if it has none
+   * @param highlights the servers and entries to highlight when the step ends
+   */
+  public record Step(long untilNanos, String text, int question, List<String> highlights) {}
 
   /** A multiple-choice question. Playback pauses for a prediction, then reveals the outcome. */
   public record Question(
@@ -54,6 +71,7 @@ public record Lesson(
 
   /** Parses a lesson, or throws {@link IllegalArgumentException} if it is invalid. */
   public static Lesson parse(String text) {
+    checkLength(text);
     long nanos = SimScript.parse(text).timeNanos();
     if (nanos > TIME_MAX_NANOS) {
       throw new IllegalArgumentException(
@@ -64,17 +82,28 @@ public record Lesson(
               + ". Shorten it, or run it with ./quorate sim --scenario");
     }
     Lesson lesson = new LessonParser(text).lesson();
-    for (Question question : lesson.questions) {
-      if (question.untilNanos() > nanos) {
+    for (Step step : lesson.steps) {
+      if (step.untilNanos() > nanos) {
         throw new IllegalArgumentException(
             "\""
-                + question.text()
+                + step.text()
                 + "\" ends after the scenario; set \"time "
-                + ScriptDurations.text(question.untilNanos())
+                + ScriptDurations.text(step.untilNanos())
                 + "\" or more");
       }
     }
     return lesson;
+  }
+
+  static void checkLength(String text) {
+    if (text.length() > CHARACTERS_MAX) {
+      throw new IllegalArgumentException(
+          "the file has "
+              + text.length()
+              + " characters, but the limit is "
+              + CHARACTERS_MAX
+              + ". Shorten it, or split it into several lessons");
+    }
   }
 
   /**
@@ -123,6 +152,13 @@ public record Lesson(
     all.put("without", without == null ? "" : without.word());
     all.put("rules", rules());
     all.put("questions", asked);
+    all.put("startNanos", startNanos);
+    all.put(
+        "steps",
+        steps.stream()
+            .map(
+                step -> List.of(step.untilNanos(), step.text(), step.question(), step.highlights()))
+            .toList());
     return JsonWriter.write(all);
   }
 
@@ -137,105 +173,7 @@ public record Lesson(
     return all;
   }
 
-  private boolean isRun(Rule rule) {
+  boolean isRun(Rule rule) {
     return protocols.stream().anyMatch(rule.protocols()::contains);
-  }
-
-  private static final class LessonParser {
-    private final String script;
-    private String title = "";
-    private String about = "";
-    private List<String> protocols = List.of("raft", "vsr", "s3");
-    private @Nullable Rule without;
-    private final List<Question> questions = new ArrayList<>();
-    private String question = "";
-    private long askNanos = -1;
-    private List<Option> options = new ArrayList<>();
-
-    LessonParser(String script) {
-      this.script = script;
-    }
-
-    Lesson lesson() {
-      for (String comment : comments()) {
-        read(comment);
-      }
-      if (askNanos >= 0) {
-        throw new IllegalArgumentException(
-            "\""
-                + question
-                + "\" has no end time; add \"# until TIME: explanation\" after its options");
-      }
-      Lesson lesson = new Lesson(title, about, protocols, without, script, questions);
-      if (without != null && !lesson.isRun(without)) {
-        throw new IllegalArgumentException(
-            "\""
-                + without.word()
-                + "\" is a rule of "
-                + String.join(" and ", without.protocols())
-                + ", but this scenario runs "
-                + String.join(", ", protocols));
-      }
-      return lesson;
-    }
-
-    /** Returns the script's comments without their # prefix, with continuation lines joined. */
-    private List<String> comments() {
-      List<String> comments = new ArrayList<>();
-      for (String line : script.split("\n", -1)) {
-        if (line.startsWith("#   ") && !comments.isEmpty()) {
-          comments.add(comments.removeLast() + " " + line.substring(1).trim());
-        } else if (line.startsWith("#")) {
-          comments.add(line.substring(1).trim());
-        }
-      }
-      return comments;
-    }
-
-    private void read(String comment) {
-      int colon = comment.indexOf(':');
-      String word = colon < 0 ? "" : comment.substring(0, colon);
-      String rest = comment.substring(colon + 1).trim();
-      if (comment.startsWith("- ")) {
-        options.add(option(comment.substring(2)));
-      } else if (word.equals("title")) {
-        title = rest;
-      } else if (word.equals("about")) {
-        about = rest;
-      } else if (word.equals("run")) {
-        protocols = List.of(rest.split("[,\\s]+"));
-        protocols.forEach(SeedRunner::backend);
-      } else if (word.equals("without")) {
-        without = Rule.named(rest);
-      } else if (word.startsWith("ask at ")) {
-        askNanos = ScriptDurations.nanos(word.substring(7).trim());
-        question = rest;
-      } else if (word.startsWith("until ") && askNanos >= 0) {
-        end(ScriptDurations.nanos(word.substring(6).trim()), rest);
-      }
-    }
-
-    private void end(long untilNanos, String explanation) {
-      if (options.size() < 2 || untilNanos <= askNanos) {
-        throw new IllegalArgumentException(
-            "\""
-                + question
-                + "\" needs at least two options, and an end time after its start time");
-      }
-      questions.add(new Question(askNanos, untilNanos, question, options, explanation));
-      options = new ArrayList<>();
-      askNanos = -1;
-    }
-
-    private Option option(String text) {
-      int open = text.lastIndexOf('[');
-      if (open < 0 || !text.endsWith("]")) {
-        throw new IllegalArgumentException(
-            "\"" + text + "\" must end with a condition, such as [raft n2 leads]");
-      }
-      return new Option(
-          text.substring(0, open).trim(),
-          QuizAnswerCondition.parse(text.substring(open + 1, text.length() - 1)));
-    }
   }
 }

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * raft n1 has 5 of 3        at the end, its log has an entry from term 3 at slot 5
  * raft n1 loses entries     it discards log entries; also "keeps entries"
  * raft answers nobody       no client receives a response; also "somebody"
- * raft breaks a promise     a safety check fails; also "breaks nothing"
+ * raft serves nobody        no client request succeeds; also "somebody"
+ * raft breaks safety        a safety check fails; also "breaks nothing"
  * raft commits first        it commits before any other protocol
  * s3 needs least messages   it sends the fewest messages; also "disk writes" or "requests"
  * </pre>
@@ -41,8 +42,8 @@ record QuizAnswerCondition(String protocol, String[] words) {
             || rest.matches("n[1-9] commits nothing")
             || rest.matches("n[1-9] has [0-9]{1,9} of [0-9]{1,9}")
             || rest.matches("n[1-9] (loses|keeps) entries")
-            || rest.matches("answers (nobody|somebody)")
-            || rest.matches("breaks (a promise|nothing)")
+            || rest.matches("(answers|serves) (nobody|somebody)")
+            || rest.matches("breaks (safety|a promise|nothing)")
             || rest.equals("commits first")
             || rest.matches("needs least (messages|disk writes|requests)");
     if (!known) {
@@ -72,9 +73,12 @@ record QuizAnswerCondition(String protocol, String[] words) {
       boolean some = run.first("reply", fromNanos, untilNanos) != null;
       return some == words[1].equals("somebody");
     }
+    if (words[0].equals("serves")) {
+      return run.succeeds(fromNanos, untilNanos) == words[1].equals("somebody");
+    }
     if (words[0].equals("breaks")) {
       boolean broken = run.first("VIOLATION", fromNanos, untilNanos) != null;
-      return broken == words[1].equals("a");
+      return broken != words[1].equals("nothing");
     }
     if (words[1].equals("first")) {
       return isFirst(runs, fromNanos, untilNanos);

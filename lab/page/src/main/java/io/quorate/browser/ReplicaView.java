@@ -9,6 +9,7 @@ import java.util.List;
  *
  * @param life {@code up}, {@code frozen} or {@code down}
  * @param role the role in lower case, or empty while the replica is down
+ * @param phase the protocol's name for the role, such as {@code pre-candidate}
  * @param epoch the current term, view or epoch
  * @param leader the leader that the replica follows, or empty if none
  * @param commit the last slot that is known to be committed
@@ -20,6 +21,7 @@ public record ReplicaView(
     String name,
     String life,
     String role,
+    String phase,
     long epoch,
     String leader,
     long commit,

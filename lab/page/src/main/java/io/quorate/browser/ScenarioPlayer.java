@@ -42,13 +42,13 @@ public final class ScenarioPlayer {
   private static final int ENTRIES_MAX = 256;
 
   private final String protocol;
-  private final String script;
   private final SimPlan plan;
   private final World world;
   private final SimCluster cluster;
   private final List<CoreTrackingBackend> cores = new ArrayList<>();
   private final TreeMap<NodeId, ReplicaView> views = new TreeMap<>();
   private final Map<String, String> shortKeys = new HashMap<>();
+  private final EntryLabels labels = new EntryLabels();
   private long seen;
 
   /**
@@ -58,7 +58,6 @@ public final class ScenarioPlayer {
    */
   public ScenarioPlayer(String protocol, String script) {
     this.protocol = protocol;
-    this.script = script;
     this.plan = SimScript.parse(script);
     SimBackend backend = SeedRunner.backend(protocol);
     Simulation.of(backend).check(plan);
@@ -135,26 +134,6 @@ public final class ScenarioPlayer {
     world.runUntil(Math.min(nanos, plan.timeNanos()));
   }
 
-  /** Returns a new simulation of the same script, advanced to the given time. */
-  public ScenarioPlayer at(long nanos) {
-    ScenarioPlayer again = new ScenarioPlayer(protocol, script);
-    again.runUntil(nanos);
-    return again;
-  }
-
-  /** Returns a copy with an extra fault at the current time, such as {@code crash leader}. */
-  public ScenarioPlayer fork(String what) {
-    ScenarioPlayer other = new ScenarioPlayer(protocol, withLine(script, world.now(), what));
-    other.runUntil(world.now());
-    return other;
-  }
-
-  /** Returns the script with an extra line that injects a fault just after the given time. */
-  static String withLine(String script, long nanos, String what) {
-    String end = script.endsWith("\n") || script.isEmpty() ? "" : "\n";
-    return script + end + "at " + (nanos / 1_000 + 1) + "us " + what + "\n";
-  }
-
   /** Returns the trace lines added since the previous call. */
   public List<TraceLine> newTraceLines() {
     long count = world.trace().count();
@@ -186,7 +165,7 @@ public final class ScenarioPlayer {
     return now;
   }
 
-  private static ReplicaView onDisk(SimNode node, @Nullable ReplicaView before) {
+  private ReplicaView onDisk(SimNode node, @Nullable ReplicaView before) {
     SimDisk disk = node.disk();
     if (before != null && before.life().equals("down") && before.last() == disk.lastSlot()) {
       return before;
@@ -194,10 +173,10 @@ public final class ScenarioPlayer {
     long first = Math.max(disk.base().slot(), disk.lastSlot() - ENTRIES_MAX) + 1;
     List<Long> epochs = epochs(first, disk.lastSlot(), disk::entry);
     String name = node.id().value();
-    return new ReplicaView(name, "down", "", 0, "", 0, disk.lastSlot(), first, epochs);
+    return new ReplicaView(name, "down", "", "", 0, "", 0, disk.lastSlot(), first, epochs);
   }
 
-  private static ReplicaView inMemory(
+  private ReplicaView inMemory(
       SimNode node, ReplicaStatus status, LogView log, @Nullable ReplicaView before) {
     String life = node.isLive() ? "up" : "frozen";
     String role = status.role().name().toLowerCase(Locale.ROOT);
@@ -210,6 +189,7 @@ public final class ScenarioPlayer {
         && before.commit() == status.commitSlot()
         && before.epoch() == status.epoch()
         && before.role().equals(role)
+        && before.phase().equals(status.phase())
         && before.life().equals(life)
         && before.leader().equals(leader == null ? "" : leader.value())) {
       return before;
@@ -219,6 +199,7 @@ public final class ScenarioPlayer {
         node.id().value(),
         life,
         role,
+        status.phase(),
         status.epoch(),
         leader == null ? "" : leader.value(),
         status.commitSlot(),
@@ -227,13 +208,53 @@ public final class ScenarioPlayer {
         epochs(first, log.lastSlot(), log::get));
   }
 
-  private static List<Long> epochs(long first, long last, LongFunction<@Nullable Entry> entries) {
+  private List<Long> epochs(long first, long last, LongFunction<@Nullable Entry> entries) {
     List<Long> epochs = new ArrayList<>();
     for (long slot = first; slot <= last; slot++) {
       Entry entry = entries.apply(slot);
       epochs.add(entry == null ? 0 : entry.epoch());
+      if (entry != null) {
+        labels.add(entry);
+      }
     }
     return epochs;
+  }
+
+  /** Returns the labels of all entries that {@link #replicas} has seen. */
+  EntryLabels labels() {
+    return labels;
+  }
+
+  /**
+   * Returns the time at which a replica's election timer expires, or 0 if it has none. An S3
+   * replica has none, because it polls the bucket instead.
+   */
+  long timerNanos(ReplicaView replica) {
+    NodeId id = NodeId.of(replica.name());
+    ReplicaCore core = cores.getFirst().of(id);
+    if (core == null || replica.leads() || !replica.life().equals("up") || protocol.equals("s3")) {
+      return 0;
+    }
+    long deadline = core.deadlineNanos();
+    return deadline == Long.MAX_VALUE ? 0 : cluster.node(id).clock().worldTimeOf(deadline);
+  }
+
+  /**
+   * Lists the blocked links and stalled disks, such as {@code "cut n1>n2"} or {@code "stall n3"}.
+   */
+  List<String> outages() {
+    List<String> outages = new ArrayList<>(cluster.network().blockedLinks());
+    SimBucket bucket = cluster.bucket();
+    for (SimNode node : cluster.nodes()) {
+      if (node.disk().stalledUntilNanos() > world.now()) {
+        outages.add("stall " + node.id());
+      }
+      if (bucket != null && !bucket.faults().reaches(node.id())) {
+        outages.add("cut " + node.id() + ">store");
+        outages.add("cut store>" + node.id());
+      }
+    }
+    return outages;
   }
 
   /** Returns the current leader, or an empty string if there is none. */

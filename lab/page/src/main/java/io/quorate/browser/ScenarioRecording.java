@@ -31,6 +31,8 @@ public final class ScenarioRecording {
   private final List<BucketFrame> buckets = new ArrayList<>();
   private final TreeMap<Long, String> leaders = new TreeMap<>();
   private final TreeMap<String, ReplicaView> now = new TreeMap<>();
+  private final ChangeLog timers = new ChangeLog();
+  private final ChangeLog outages = new ChangeLog();
   private final StallExplainer explainer;
   private List<String> keys = List.of();
 
@@ -80,7 +82,9 @@ public final class ScenarioRecording {
       if (!Objects.equals(now.put(replica.name(), replica), replica)) {
         frames.add(new ReplicaFrame(player.nowNanos(), events.size(), replica));
       }
+      timers.record(player.nowNanos(), replica.name(), player.timerNanos(replica));
     }
+    outages.record(player.nowNanos(), "group", player.outages());
     String leader = player.leader();
     if (!leader.equals(leaders.lastEntry().getValue())) {
       leaders.put(player.nowNanos(), leader);
@@ -150,6 +154,18 @@ public final class ScenarioRecording {
       }
     }
     return found;
+  }
+
+  /** Returns the label of an entry, such as {@code x=1}. */
+  String label(long epoch, long slot) {
+    return player.labels().byPosition().getOrDefault(epoch + "/" + slot, "");
+  }
+
+  /** Returns true if a client request succeeded during the interval. */
+  boolean succeeds(long fromNanos, long untilNanos) {
+    return events.stream()
+        .filter(each -> each.nanos() > fromNanos && each.nanos() <= untilNanos)
+        .anyMatch(each -> each.kind().equals("reply") && each.what().contains(" at index "));
   }
 
   /** Returns the names of all replicas. */
@@ -233,6 +249,7 @@ public final class ScenarioRecording {
               view.name(),
               view.life(),
               view.role(),
+              view.phase(),
               view.epoch(),
               view.leader(),
               view.commit(),
@@ -254,6 +271,11 @@ public final class ScenarioRecording {
     all.put("rules", RuleReferences.of(protocol()));
     all.put("states", states);
     all.put("bucket", bucket);
+    all.put("labels", player.labels().byPosition());
+    all.put("timers", timers.rows());
+    all.put("outages", outages.rows());
+    all.put("clients", player.plan().workload().clients());
+    all.put("latencyNanos", player.plan().cluster().clientLink().leastNanos());
     return JsonWriter.write(all);
   }
 }

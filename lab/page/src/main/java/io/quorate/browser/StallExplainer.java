@@ -115,7 +115,8 @@ final class StallExplainer {
     long since = waitingSince.computeIfAbsent(waiting, unused -> player.nowNanos());
     boolean majority = 2 * copies > all;
     boolean old = ownTermOnly && majority && epoch < leader.epoch();
-    if ((!old && player.nowNanos() - since <= ENTRY_NANOS) || !explained.add(waiting)) {
+    long usualNanos = ENTRY_NANOS + 4 * player.plan().cluster().peerLink().leastNanos();
+    if ((!old && player.nowNanos() - since <= usualNanos) || !explained.add(waiting)) {
       return;
     }
     String where = "entry " + slot + " is on " + copies + " of " + all + " disks";

@@ -148,13 +148,17 @@ final class ChromiumDriver implements AutoCloseable {
   }
 
   void setViewport(int width, int height, boolean dark) throws Exception {
+    setViewport(width, height, dark, "reduce");
+  }
+
+  void setViewport(int width, int height, boolean dark, String motion) throws Exception {
     boolean small = width < 600;
     call(
         "Emulation.setDeviceMetricsOverride",
         Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", small));
     Map<String, String> scheme =
         Map.of("name", "prefers-color-scheme", "value", dark ? "dark" : "light");
-    Map<String, String> still = Map.of("name", "prefers-reduced-motion", "value", "reduce");
+    Map<String, String> still = Map.of("name", "prefers-reduced-motion", "value", motion);
     call("Emulation.setEmulatedMedia", Map.of("features", List.of(scheme, still)));
   }
 
@@ -182,6 +186,14 @@ final class ChromiumDriver implements AutoCloseable {
             + " } catch {} is ? done(true) : setTimeout(look, 20) }; look() })");
   }
 
+  void click(double x, double y) throws Exception {
+    for (String type : List.of("mousePressed", "mouseReleased")) {
+      call(
+          "Input.dispatchMouseEvent",
+          Map.of("type", type, "x", x, "y", y, "button", "left", "clickCount", 1));
+    }
+  }
+
   void key(String key, String code, int number) throws Exception {
     String text = key.equals("Enter") ? "\r" : key.length() == 1 ? key : "";
     for (String type : List.of("keyDown", "keyUp")) {
@@ -202,7 +214,7 @@ final class ChromiumDriver implements AutoCloseable {
   }
 
   void screenshot(Path file) throws Exception {
-    Map<String, Object> whole = Map.of("format", "png", "captureBeyondViewport", true);
+    Map<String, Object> whole = Map.of("format", "png", "optimizeForSpeed", true);
     byte[] png =
         Base64.getDecoder().decode(call("Page.captureScreenshot", whole).path("data").asText());
     Files.createDirectories(file.toAbsolutePath().getParent());

@@ -12,13 +12,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Runs scenarios on the JVM with a rule disabled, using the classes from {@code RuleMutants}. */
 final class DisabledRuleRunner {
+  /** The disabled rule is global to the JVM, so tests that simulate must hold this lock. */
+  static final String LOCK = "disabled rule";
+
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
   private DisabledRuleRunner() {}
@@ -31,11 +32,6 @@ final class DisabledRuleRunner {
   /** Returns the trace hash of the rule's scenario without the rule, or null if the run passes. */
   static @Nullable String hash(Rule rule) {
     return text(RuleMutants.without(rule).hunt(TraceHashFunction.class, rule.ordinal(), 1));
-  }
-
-  /** Returns a lesson's correct options with its rule disabled, or null if all runs pass. */
-  static @Nullable String outcomes(Rule rule, int lesson) {
-    return text(RuleMutants.without(rule).hunt(LessonOutcomesFunction.class, lesson, 1));
   }
 
   private static @Nullable String text(@Nullable Sighting seen) {
@@ -53,24 +49,6 @@ final class DisabledRuleRunner {
             Simulation.of(SeedRunner.backend(rule.protocols().get(0)))
                 .run(SimScript.parse(scenario(rule)));
         return result.failure() == null ? null : result.hashText();
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-    }
-  }
-
-  /** Computes the correct options for the lesson with the given index. */
-  static final class LessonOutcomesFunction implements LongFunction<@Nullable String> {
-    @Override
-    public @Nullable String apply(long number) {
-      try {
-        Lesson lesson = LessonTest.lesson(LessonTest.names().toList().get((int) number));
-        Map<String, ScenarioRecording> runs = new LinkedHashMap<>();
-        lesson
-            .protocols()
-            .forEach(each -> runs.put(each, ScenarioRecording.of(each, lesson.script())));
-        boolean broken = runs.values().stream().anyMatch(run -> run.failure() != null);
-        return broken ? lesson.outcomes(runs).toString() : null;
       } catch (IOException e) {
         throw new UncheckedIOException(e);
       }

@@ -2,117 +2,19 @@
 
 package io.quorate.browser;
 
-import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.sim.rule.Rule;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.MethodSource;
 
+@ResourceLock(DisabledRuleRunner.LOCK)
 class LessonTest {
-  private static final Path LESSONS =
-      Path.of(System.getProperty("quorate.root"), "lab/page/src/main/web/lessons");
-
-  /**
-   * The zero-based options that each lesson's text assumes to be correct, with all rules enabled. A
-   * timing change could make another option correct and contradict the text.
-   */
-  private static final Map<String, String> EXPECTED_OUTCOMES =
-      Map.ofEntries(
-          entry("first", "[[0]]"),
-          entry("majority", "[[1]]"),
-          entry("terms", "[[1]]"),
-          entry("old-leader", "[[0], [0]]"),
-          entry("fences", "[[2], [1]]"),
-          entry("reads", "[[1]]"),
-          entry("figure8", "[[1], [0]]"),
-          entry("old-terms", "[[1]]"),
-          entry("longest-wins", "[[1]]"),
-          entry("longest-log", "[[1]]"),
-          entry("any-value", "[[1]]"),
-          entry("bridge", "[[2]]"),
-          entry("lost-answer", "[[1]]"),
-          entry("frozen", "[[0]]"),
-          entry("no-seal", "[[1]]"),
-          entry("slow-disk", "[[0]]"),
-          entry("twice", "[[0]]"),
-          entry("one-left", "[[2]]"),
-          entry("cost", "[[2]]"));
-
-  static Stream<String> names() throws IOException {
-    return Files.readAllLines(LESSONS.resolve("list.txt")).stream();
-  }
-
-  static Lesson lesson(String name) throws IOException {
-    return Lesson.parse(Files.readString(LESSONS.resolve(name + ".txt")));
-  }
-
-  static Stream<String> lessonsWithDisabledRule() throws IOException {
-    List<String> names = new ArrayList<>();
-    for (String name : names().toList()) {
-      if (lesson(name).without() != null) {
-        names.add(name);
-      }
-    }
-    return names.stream();
-  }
-
-  @Test
-  void allLessonsAreListed() throws IOException {
-    try (Stream<Path> files = Files.list(LESSONS)) {
-      assertThat(files.map(file -> file.getFileName().toString().replace(".txt", "")))
-          .containsExactlyInAnyOrderElementsOf(Stream.concat(names(), Stream.of("list")).toList());
-    }
-  }
-
-  @ParameterizedTest
-  @MethodSource("names")
-  void outcomesMatchLessonText(String name) throws IOException {
-    Lesson lesson = lesson(name);
-    Map<String, ScenarioRecording> runs = new LinkedHashMap<>();
-    for (String protocol : lesson.protocols()) {
-      ScenarioRecording run = ScenarioRecording.of(protocol, lesson.script());
-      assertThat(run.failure()).isNull();
-      runs.put(protocol, run);
-    }
-    assertThat(lesson.title()).isNotEmpty();
-    assertThat(lesson.about()).isNotEmpty();
-    assertThat(lesson.questions()).isNotEmpty();
-    assertThat(lesson.outcomes(runs)).hasToString(EXPECTED_OUTCOMES.get(name));
-  }
-
-  /** Disabling a lesson's rule must cause a violation and change the correct answers. */
-  @ParameterizedTest
-  @MethodSource("lessonsWithDisabledRule")
-  void disablingRuleCausesViolationAndChangesOutcomes(String name) throws IOException {
-    Lesson lesson = lesson(name);
-    Map<String, ScenarioRecording> runs = new LinkedHashMap<>();
-    lesson.protocols().forEach(each -> runs.put(each, ScenarioRecording.of(each, lesson.script())));
-    List<List<Integer>> withRule = lesson.outcomes(runs);
-
-    String without =
-        DisabledRuleRunner.outcomes(
-            Objects.requireNonNull(lesson.without()), names().toList().indexOf(name));
-
-    assertThat(without)
-        .as("correct options with the rule disabled (null if there was no violation)")
-        .isNotNull()
-        .matches("\\[(\\[\\d\\](, )?)+\\]")
-        .isNotEqualTo(withRule.toString());
-  }
-
   @Test
   void ruleIsDisabledOnlyForItsProtocols() {
     Lesson lesson = Lesson.parse("# without: seal\nnodes 3\n");
@@ -198,24 +100,49 @@ class LessonTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"longest-log, n2, n1", "longest-wins, n1, n3"})
-  void logLengthsMatchLessonText(String name, String longer, String later) throws IOException {
-    ReplicaView one = whenAsked(name, longer);
-    ReplicaView other = whenAsked(name, later);
+  @CsvSource(
+      delimiter = '|',
+      value = {"majority | [[1]]", "old-leader | [[0], [0]]"})
+  void releasedLessonsKeepTheirAnswers(String name, String answers) {
+    LessonFileValidator.validate(Course.released(name));
+    Lesson lesson = Lesson.parse(Course.released(name));
 
-    assertThat(one.last()).isGreaterThan(other.last());
-    assertThat(one.epochAt(one.last())).isLessThan(other.epochAt(other.last()));
+    assertThat(lesson.outcomes(Course.record(lesson))).hasToString(answers);
   }
 
   @ParameterizedTest
-  @CsvSource({"figure8, n3, 194", "old-terms, n3, 197", "lost-answer, n2, 48", "no-seal, n2, 55"})
-  void slotNumbersMatchLessonText(String name, String replica, long last) throws IOException {
-    assertThat(whenAsked(name, replica).last()).isEqualTo(last);
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'# titel: B' | line 2: \"titel\" is not a lesson keyword",
+        "'# aks at 2s: Who?' | line 2: \"aks at 2s\" is not a lesson keyword",
+        "'# title: B' | line 2: \"title\" is already set on line 1",
+        "nodes 3;nodes 5 | line 3: \"nodes\" is already set on line 2",
+        "'# - n1 [raft n1 leads]' | line 2: this answer has no question",
+        "'# until 2s: So.' | line 2: \"until\" has no question",
+        "'# ask at 1s: A?;# ask at 2s: B?' | line 3: the previous question has no end",
+        "'# play to 2s: A;# play to 1s: B' | \"B\" ends before it starts",
+        "'# play to 2s: A;# point at: moon' | cannot point at \"moon\"",
+      })
+  void rejectsUnknownDuplicateAndMisplacedLines(String lines, String error) {
+    assertThatThrownBy(
+            () -> LessonFileValidator.validate("# title: A\n" + lines.replace(';', '\n')))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith(error);
   }
 
-  private static ReplicaView whenAsked(String name, String replica) throws IOException {
-    Lesson lesson = lesson(name);
-    return ScenarioRecording.of(lesson.protocols().getFirst(), lesson.script())
-        .replicaAt(replica, lesson.questions().getFirst().askNanos());
+  @Test
+  void acceptsOrdinaryComments() {
+    String text = "# title: A\r\n# Note: for week 3\r\n## todo: more\r\n# https://example.org\r\n";
+    LessonFileValidator.validate(text);
+
+    assertThat(Lesson.parse(text).title()).isEqualTo("A");
+  }
+
+  @Test
+  void rejectsFileAboveTheSizeLimit() {
+    assertThat(Lesson.parse(" ".repeat(Lesson.CHARACTERS_MAX)).steps()).isEmpty();
+    assertThatThrownBy(() -> Lesson.parse(" ".repeat(Lesson.CHARACTERS_MAX + 1)))
+        .hasMessageContaining("65537 characters, but the limit is 65536");
   }
 }

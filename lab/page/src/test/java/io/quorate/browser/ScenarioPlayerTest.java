@@ -11,9 +11,11 @@ import io.quorate.sim.trace.TraceLine;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@ResourceLock(DisabledRuleRunner.LOCK)
 class ScenarioPlayerTest {
   private static final String SCRIPT =
       """
@@ -53,37 +55,6 @@ class ScenarioPlayerTest {
     ScenarioPlayer alone = new ScenarioPlayer("raft", SCRIPT);
     alone.runUntil(Long.MAX_VALUE);
     assertThat(watched.hash()).isEqualTo(alone.hash());
-  }
-
-  @Test
-  void rewindingReproducesEarlierState() {
-    ScenarioPlayer player = new ScenarioPlayer("vsr", SCRIPT);
-    player.runUntil(400_000_000);
-    long hash = player.hash();
-    List<ReplicaView> replicas = player.replicas();
-    player.runUntil(900_000_000);
-
-    ScenarioPlayer back = player.at(400_000_000);
-
-    assertThat(back.hash()).isEqualTo(hash);
-    assertThat(back.replicas()).isEqualTo(replicas);
-  }
-
-  @Test
-  void forkSharesHistoryAndThenDiverges() {
-    ScenarioPlayer player = new ScenarioPlayer("raft", SCRIPT);
-    player.runUntil(400_000_000);
-    String leader = player.leader();
-
-    ScenarioPlayer fork = player.fork("crash leader for 50ms");
-
-    assertThat(fork.hash()).isEqualTo(player.hash());
-    assertThat(fork.leader()).isEqualTo(leader);
-    fork.runUntil(420_000_000);
-    assertThat(fork.replicas())
-        .filteredOn(replica -> replica.name().equals(leader))
-        .first()
-        .returns("down", ReplicaView::life);
   }
 
   @Test

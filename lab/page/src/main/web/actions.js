@@ -1,0 +1,60 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+// The menus of servers, links and messages. Each item holds the script lines that it adds.
+import {line} from './message-faults.js';
+import {faultsAt} from './script.js';
+
+function serverMenu(run, {name}, ms, value) {
+  const item = (label, ...faults) => ({label, ...faultsAt(ms, ...faults)});
+  const {life} = run.at(name, ms);
+  if (life === 'down') return {title: name, items: [item('Restart', `restart ${name}`)]};
+  // Each protocol may have a different leader, and a comparison should hit all of them.
+  const leaders = run.replicas.filter(each => run.at(each, ms).role === 'leader');
+  const target = life === 'up' && leaders.join() === name ? 'leader' : name;
+  const peers = run.replicas.filter(peer => peer !== name);
+  const blocked = peers.filter(peer => run.linkState(name, peer, ms));
+  return {
+    title: name,
+    items: [
+      item(`Write x=${value}`, `write-to ${target} by ${value}`),
+      item('Read x', `read-from ${target}`),
+      item('Crash', `crash ${target}`),
+      life === 'up' ? item('Pause', `pause ${target}`) : item('Resume', `resume ${name}`),
+      blocked.length < peers.length && item('Isolate', `isolate ${target}`),
+      blocked.length && item('Reconnect', ...blocked.map(peer => `reconnect ${name} ${peer}`)),
+      run.protocol !== 's3' && item('Stall the disk for 500 ms', `stall-disk ${target} for 500ms`),
+      item('Set the clock a minute ahead', `step-clock ${target} by 60s`),
+    ],
+  };
+}
+
+function linkMenu(run, {from, to}, ms) {
+  const item = (label, fault) => ({label, ...faultsAt(ms, fault)});
+  const isBlocked = run.linkState(from, to, ms);
+  if (to === 'store') {
+    return {
+      title: `Link from ${from} to the bucket`,
+      items: [
+        isBlocked ? item('Repair', `s3 store-reconnect ${from}`) : item('Cut', `s3 store-cut ${from}`),
+        item('Drop the next PUT response', 's3 store-lose-answer'),
+      ],
+    };
+  }
+  return {
+    title: `Link between ${from} and ${to}`,
+    items: isBlocked ? [item('Repair', `reconnect ${from} ${to}`)] : [
+      item('Cut', `cut ${from} ${to}`),
+      run.replicas.length > 2 && item(`Partition ${from} and ${to} from the rest`, `partition ${from}+${to}`),
+    ],
+  };
+}
+
+function messageMenu(run, {message}, ms) {
+  const item = (label, lateMs) => ({label, lines: [line(run, message, lateMs)], ms});
+  return {title: run.explain(message), items: [item('Drop', 0), item('Delay by 50 ms', 50), item('Delay by 500 ms', 500)]};
+}
+
+/** Returns the menu for a target in the picture. `value` is the next value to write. */
+export function actionsFor(run, target, ms, value) {
+  const {title, items} = (target.message ? messageMenu : target.name ? serverMenu : linkMenu)(run, target, ms, value);
+  return {title, items: items.filter(Boolean)};
+}

@@ -1,0 +1,41 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+// Calls the simulator, which runs in a web worker.
+import {Run} from './run.js';
+
+const plain = new URLSearchParams(location.search).has('plain'); // forces the JavaScript fallback
+const worker = new Worker(plain ? 'worker.js?plain' : 'worker.js');
+const crashed = new Promise(resolve => {
+  worker.onerror = event => resolve({failure: event.message || 'The simulator cannot be loaded.'});
+});
+const waiting = new Map();
+let calls = 0;
+
+worker.onmessage = ({data}) => {
+  waiting.get(data.id)(data);
+  waiting.delete(data.id);
+};
+
+/** Calls a method of LabApi. The worker handles calls in order. */
+export async function call(method, ...args) {
+  const response = new Promise(resolve => waiting.set(++calls, resolve));
+  worker.postMessage({id: calls, call: method, args});
+  const {answer, failure} = await Promise.race([response, crashed]);
+  const result = failure ? {error: failure} : JSON.parse(answer);
+  if (result.error) throw new Error(result.error);
+  return result;
+}
+
+/** Runs a script on the given protocols, or by default on those that it names. */
+export async function simulate(script, protocols) {
+  const lesson = await call('lesson', script);
+  const judged = lesson.questions.length ? lesson.protocols : [];
+  // The answers depend on exactly the lesson's own runs, so queue these calls without a gap.
+  const [, recordings, answers] = await Promise.all([
+    call('lesson', script),
+    Promise.all(judged.map(protocol => call('record', protocol, script))),
+    call('outcomes', script),
+  ]);
+  const runs = await Promise.all((protocols ?? lesson.protocols).map(async protocol =>
+    new Run(recordings[judged.indexOf(protocol)] ?? await call('record', protocol, script))));
+  return {lesson: {...lesson, answers}, runs};
+}

@@ -1,0 +1,51 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+// Edits scenario scripts. Every action becomes a line, so that links and undo can replay it.
+
+export const TIME_MAX_MS = 300000;
+const UNIT_MS = {ns: 1e-6, us: 1e-3, ms: 1, s: 1000, m: 60000, min: 60000};
+const REVERSIBLE = /\s(crash|kill|pause|isolate|partition|cut|clog)\s/i;
+
+function duration(line, keyword) {
+  const [, amount, unit] = new RegExp(`\\b${keyword}\\s+([\\d.]+)\\s*([a-z]+)`).exec(line.toLowerCase()) ?? [];
+  return amount * UNIT_MS[unit];
+}
+
+export function emptySandbox(nodes = 5) {
+  return `# run: raft\nseed 7\ntime 5s\nnetwork distant\nnodes ${nodes}\nclients 0\n`;
+}
+
+function hasFired(line, runs, ms) {
+  const withoutTimes = text => text.toLowerCase().replace(/\s(after|for|by)\s+\S+/g, '').replace(/\s+/g, ' ').replace(' kill ', ' crash ');
+  return runs.some(run => run.events.some(event =>
+    event.kind === 'FAULT' && event.ms <= ms && withoutTimes(event.what).startsWith(withoutTimes(line))));
+}
+
+/** Removes the narration and everything that the script would do after `ms`. */
+export function truncate(script, runs, ms) {
+  return script.split('\n').flatMap(text => {
+    if (/^# {0,2}(run|without):/.test(text)) return [text];
+    const line = text.replace(/#.*/, '').trim();
+    if (!line || duration(line, 'at') > ms || (/^when\s/i.test(line) && !hasFired(line, runs, ms))) return [];
+    const endsLater = REVERSIBLE.test(line) && duration(line, 'at') + duration(line, 'for') > ms;
+    return [endsLater ? line.replace(/\sfor\s+[\d.]+\s*[a-z]+/i, '') : line];
+  }).map(line => `${line}\n`).join('');
+}
+
+/** Sets the duration, unless the script has random options, which depend on it. */
+export function withDuration(script, ms) {
+  if (/^base\s+(?!calm)/im.test(script)) return script;
+  const line = `time ${Math.min(TIME_MAX_MS, Math.ceil(ms))}ms`;
+  return /^time\s.*$/im.test(script) ? script.replace(/^time\s.*$/im, line) : `${line}\n${script}`;
+}
+
+/** Returns a value that the script has not written yet. */
+export function nextValue(script) {
+  return 1 + Math.max(0, ...[...script.matchAll(/write(?:-to \S+ by)? (\d{1,8})\b/g)].map(match => Number(match[1])));
+}
+
+/** Returns the lines that apply faults just after `ms`, and a time at which they are visible. */
+export function faultsAt(ms, ...faults) {
+  // In an odd millisecond, a simulated crash closes no connections, so the timers must detect it.
+  const micros = faults[0].startsWith('crash') ? ((Math.floor(ms) + 1) | 1) * 1000 : Math.floor(ms * 1000) + 1;
+  return {lines: faults.map(fault => `at ${micros}us ${fault}`), ms: (micros + 50) / 1000};
+}
