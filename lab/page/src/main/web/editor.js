@@ -14,7 +14,7 @@ async function traceHash(protocol, script) {
 /** Connects the editor. `onRun` receives a valid script, and `protocols` lists those on screen. */
 export function editor({onRun, protocols}) {
   const withValidScript = action => async () => {
-    const script = $('script').value;
+    const script = $('script').value.replace(/^\uFEFF/, ''); // a byte order mark
     $('script-error').textContent = '';
     try {
       await call('validate', script);

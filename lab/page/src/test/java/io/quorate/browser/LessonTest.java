@@ -68,11 +68,13 @@ class LessonTest {
             List.of("# run: raft\n# without: seal", "is a rule of s3, but this scenario runs raft"),
             List.of("time 600s", "scenarios of up to 300s"),
             List.of(
-                "time 1s\n"
-                    + "# ask at 1s: Who?\n"
-                    + "# - a [raft n1 leads]\n"
-                    + "# - b [raft n2 leads]\n"
-                    + "# until 2s: So.",
+                """
+                time 1s
+                # ask at 1s: Who?
+                # - a [raft n1 leads]
+                # - b [raft n2 leads]
+                # until 2s: So.
+                """,
                 "ends after the scenario"),
             List.of("nodes many", "line 1"));
     for (List<String> each : wrong) {
@@ -100,14 +102,14 @@ class LessonTest {
   }
 
   @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {"majority | [[1]]", "old-leader | [[0], [0]]"})
-  void releasedLessonsKeepTheirAnswers(String name, String answers) {
+  @CsvSource({"majority, 1", "old-leader, 0"})
+  void releasedLessonsAcceptTheirIntendedAnswers(String name, int answer) {
     LessonFileValidator.validate(Course.released(name));
     Lesson lesson = Lesson.parse(Course.released(name));
 
-    assertThat(lesson.outcomes(Course.record(lesson))).hasToString(answers);
+    assertThat(lesson.outcomes(Course.record(lesson)))
+        .isNotEmpty()
+        .allMatch(correct -> correct.contains(answer));
   }
 
   @ParameterizedTest

@@ -101,7 +101,7 @@ public final class FaultValidator {
   private static boolean affectsLinks(FaultKind kind) {
     return switch (kind) {
       case ISOLATE, MUTE, DEAFEN, FLAP, SLOW -> true;
-      case CUT, CUT_ONE_WAY, CUT_CLIENT, CLOG, DROP, DELAY -> true;
+      case CUT, CUT_ONE_WAY, CUT_CLIENT, CLOG, DROP, DELAY, RECONNECT -> true;
       default -> false;
     };
   }
