@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * Protocol settings of the S3 backend. Error messages name the configuration keys under {@code
- * quorate.s3}. That section also gives the bucket's location, which is not part of this record.
+ * quorate.s3}. The bucket's location is configured in the same section, but is not part of this
+ * record.
  *
  * @param prefix the prefix of all object keys, without a leading or trailing slash; may be empty
  */
@@ -51,8 +52,8 @@ public record S3Config(
    *
    * @param heartbeatInterval the interval between the leader's heartbeats
    * @param failureTimeout how long the leader may be silent before a follower suspects it
-   * @param rankStagger the extra wait for each successive follower, which avoids competing
-   *     takeovers
+   * @param rankStagger the delay between the timeouts of successive followers, which keeps them
+   *     from all attempting a takeover at the same time
    * @param tailQuiet how long the log must stop growing before a silent leader is replaced
    * @param stepDownAfter how long the store may be unresponsive before the leader stops accepting
    *     requests
@@ -105,7 +106,8 @@ public record S3Config(
    * @param batchBytesMax the maximum total size of the commands in a batch
    * @param batchCommandsMax the maximum number of commands in a batch
    * @param linger how long a batch collects commands while another is in flight
-   * @param lingerMax the limit to which the linger time grows when the store throttles
+   * @param lingerMax the maximum linger time; the linger time grows when the store throttles
+   *     requests
    * @param putsPerSecondMax the sustained limit on batches per second, or 0 for no limit
    * @param putBurst the number of batches that may be sent in a burst after a pause
    */
@@ -191,12 +193,13 @@ public record S3Config(
    * @param attemptTimeoutMin the minimum timeout of an attempt; it grows when the store is slow
    * @param attemptTimeoutMax the maximum timeout of an attempt
    * @param backoffMin the upper bound of the first retry delay
-   * @param backoffMax the limit up to which that bound doubles
+   * @param backoffMax the maximum retry delay; the backoff doubles after each failure
    * @param hedge whether to resend the oldest slot's PUT when it is unusually slow
    * @param getsInFlightMax the maximum number of slots read concurrently during catch-up
    * @param getBytesInFlightMax the approximate limit on bytes read but not yet applied
    * @param tailPollMin the initial interval for polling the log while the leader is silent
-   * @param tailPollMax the limit to which that interval grows while no entries appear
+   * @param tailPollMax the maximum polling interval; the interval doubles while no new entries are
+   *     found
    */
   public record Requests(
       Duration attemptTimeoutMin,
@@ -270,7 +273,7 @@ public record S3Config(
    *
    * @param interval how often the leader reads the registrations; it also reads them when a new
    *     replica contacts it or a member becomes silent
-   * @param forgetAfter how long a member may be silent before the leader removes it
+   * @param forgetAfter how long a member may be unresponsive before the leader removes it
    */
   public record Members(Duration interval, Duration forgetAfter) {
     /** Validates that both durations are positive. */

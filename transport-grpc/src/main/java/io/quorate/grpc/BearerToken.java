@@ -100,8 +100,8 @@ public record BearerToken(Path file, boolean plainText) {
   }
 
   /**
-   * Returns the token's SHA-256 hashes without a line ending, with LF, and with CRLF. The last two
-   * match the hash of a one-line token file.
+   * Returns the SHA-256 hashes of the token on its own, followed by LF, and followed by CRLF. The
+   * last two allow users to configure the hash of a token file that ends with a newline.
    */
   public static List<String> hashes(String token) {
     return List.of(hash(token), hash(token + "\n"), hash(token + "\r\n"));

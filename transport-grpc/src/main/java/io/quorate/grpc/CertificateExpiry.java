@@ -64,7 +64,7 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
     return !now.isBefore(end);
   }
 
-  /** Returns the number of warning thresholds that have been reached. */
+  /** Returns how many of the expiry warning thresholds have been crossed at the given time. */
   int warningsDue(Instant now) {
     int due = 0;
     for (Duration before : warningThresholds()) {
@@ -74,8 +74,9 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
   }
 
   /**
-   * Returns the remaining times at which a warning is logged, once each. cert-manager renews a
-   * certificate when a third of its lifetime remains, so a timely renewal causes no warning.
+   * Returns the thresholds, as time remaining until expiry, at which a warning is logged. All are
+   * below a third of the certificate's lifetime, which is when cert-manager renews it, so a timely
+   * renewal causes no warning.
    */
   private List<Duration> warningThresholds() {
     return List.of(

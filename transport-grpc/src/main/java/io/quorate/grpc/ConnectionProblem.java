@@ -60,7 +60,7 @@ public record ConnectionProblem(Kind kind, String text) {
     boolean answered =
         !has(cause, ConnectException.class) && !has(cause, UnknownHostException.class);
     if (tls != null && answered) {
-      // The remote side rarely reports why it rejected a certificate.
+      // Check the certificates locally, because the remote side rarely reports why it rejected one.
       String diagnosis = TlsIdentity.diagnose(tls, cause, endpoint);
       if (diagnosis != null) {
         return new ConnectionProblem(Kind.TLS, "cannot connect to " + endpoint + ": " + diagnosis);

@@ -43,7 +43,8 @@ public final class EventLoops {
   private final Class<? extends Channel> channelType;
   private final Class<? extends ServerChannel> serverChannelType;
 
-  // The non-deprecated APIs require Netty 4.2, which gRPC includes only since 1.83.
+  // Use deprecated Netty APIs, because their replacements require Netty 4.2, which gRPC bundles
+  // only since version 1.83.
   @SuppressWarnings("deprecation")
   private EventLoops(int threads) {
     DefaultThreadFactory factory = new DefaultThreadFactory("quorate-grpc", true);
@@ -64,8 +65,8 @@ public final class EventLoops {
   }
 
   /**
-   * Returns socket options that limit the unsent data in the kernel, because priority messages
-   * cannot overtake that data. Only Linux supports this.
+   * Returns socket options that limit the amount of unsent data in the kernel's send buffer,
+   * because priority messages have to wait behind that data. Only Linux supports these options.
    */
   public Map<ChannelOption<Long>, Long> options() {
     return channelType == EpollSocketChannel.class
@@ -89,8 +90,8 @@ public final class EventLoops {
   }
 
   /**
-   * Returns the caller's event loop, or the whole group if the caller is not on one. A connection's
-   * callbacks run on its own loop, which is the best place for further work on that connection.
+   * Returns the caller's event loop, or the whole group if the caller is not on one. Calling this
+   * from a connection's callback keeps further work for that connection on the same thread.
    */
   public Executor current() {
     for (EventExecutor each : group) {

@@ -48,7 +48,8 @@ record KeyMaterial(
 
   private SslContext build(SslContextBuilder builder) throws SSLException {
     builder.trustManager(trusted);
-    // gRPC prefers Netty's BoringSSL engine, which does not support EdDSA handshakes.
+    // Use the JDK's TLS provider for EdDSA certificates. By default gRPC uses BoringSSL, which does
+    // not support EdDSA handshakes.
     boolean usesEdDsa =
         Stream.concat(chain.stream(), trusted.stream())
             .anyMatch(certificate -> certificate.getPublicKey() instanceof EdECKey);
@@ -65,7 +66,7 @@ record KeyMaterial(
         : usage.check(expiry.subject(), chain.getFirst());
   }
 
-  /** Omits the private key. */
+  /** Returns a description of the certificate, without the private key. */
   @Override
   public String toString() {
     return expiry.subject();

@@ -57,7 +57,10 @@ final class PrivateKeys {
     }
   }
 
-  /** Detects the format from the content, because some tools write the wrong PEM label. */
+  /**
+   * Decodes a private key. The format is detected from the content, because some tools write the
+   * wrong PEM label.
+   */
   private static PrivateKey decode(byte[] key, PublicKey publicKey)
       throws GeneralSecurityException {
     KeyFactory factory = KeyFactory.getInstance(publicKey.getAlgorithm());

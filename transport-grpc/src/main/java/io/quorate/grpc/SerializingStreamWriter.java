@@ -30,8 +30,8 @@ public final class SerializingStreamWriter {
   }
 
   /**
-   * Schedules a drain on the event loop, unless the loop is null. Requests made before the drain
-   * runs are coalesced.
+   * Schedules the queued data to be written on the given event loop. Repeated calls before the
+   * write runs are coalesced. Does nothing if the event loop is null.
    */
   public void schedule(@Nullable Executor eventLoop) {
     if (eventLoop != null && !scheduled.getAndSet(true)) {

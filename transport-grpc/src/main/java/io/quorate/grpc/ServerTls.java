@@ -48,7 +48,8 @@ public final class ServerTls extends SslContext {
   }
 
   private SslContext context(KeyMaterial material) throws SSLException {
-    // These are not fatal, because a replica without peers may never need one of the roles.
+    // Only warn about missing key usages, because a replica without peers may not need to act as
+    // both a TLS client and a TLS server.
     for (CertificateUsage usage : CertificateUsage.values()) {
       material.check(usage).ifPresent(problem -> log.warn("{}", problem));
     }

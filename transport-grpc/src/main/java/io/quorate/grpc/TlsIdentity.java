@@ -127,7 +127,10 @@ final class TlsIdentity {
     return material.expiry().notice(now());
   }
 
-  /** Returns an error message if the local certificate has expired or forbids the given role. */
+  /**
+   * Returns an error message if the local certificate has expired or its key usage does not permit
+   * the given TLS role.
+   */
   Optional<String> fault(CertificateUsage usage) {
     KeyMaterial current = material;
     return current.expiry().isExpired(now())
@@ -143,7 +146,7 @@ final class TlsIdentity {
     return notices;
   }
 
-  /** Logs a warning when a new threshold is reached. */
+  /** Logs a certificate expiry warning, at most once for each warning threshold. */
   private void warn(CertificateExpiry expiry) {
     int due = expiry.warningsDue(now());
     Integer before = warned.put(expiry.subject(), due);

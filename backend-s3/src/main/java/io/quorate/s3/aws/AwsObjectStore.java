@@ -59,7 +59,10 @@ public final class AwsObjectStore implements ObjectStore {
   private static final int SENDER_THREADS = 8;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-  /** A network timeout long enough that the attempt's own timeout expires first. */
+  /**
+   * The HTTP client's timeout. It is deliberately long, so that the per-request timeout expires
+   * first.
+   */
   private static final Duration NETWORK_TIMEOUT = Duration.ofMinutes(2);
 
   private final BucketConfig access;
@@ -117,12 +120,14 @@ public final class AwsObjectStore implements ObjectStore {
             .overrideConfiguration(o -> o.retryStrategy(AwsRetryStrategy.doNotRetry()))
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            // Chunked encoding needs server support, and our bodies are small enough without it.
+            // Disable chunked encoding. Not all servers support it, and the request bodies are
+            // small enough to send in one piece.
             .serviceConfiguration(
                 S3Configuration.builder()
                     .pathStyleAccessEnabled(access.pathStyle())
                     .chunkedEncodingEnabled(false)
-                    // Some servers never send 100 Continue, and the SDK would wait indefinitely.
+                    // Disable "Expect: 100-continue". Some servers never respond to it, which would
+                    // make the SDK wait indefinitely.
                     .expectContinueEnabled(false)
                     .build());
     BucketConfig.AccessKeys keys = access.keys();
@@ -316,7 +321,9 @@ public final class AwsObjectStore implements ObjectStore {
                 .array());
   }
 
-  /** Returns warnings about missing or harmful lifecycle rules for a key prefix. Blocks. */
+  /**
+   * Returns warnings about missing or harmful lifecycle rules for a key prefix. This call blocks.
+   */
   public List<String> lifecycleWarnings(String prefix) {
     return LifecycleCheck.run(client, access.bucket(), prefix);
   }

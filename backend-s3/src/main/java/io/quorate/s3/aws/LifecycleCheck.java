@@ -18,11 +18,14 @@ import software.amazon.awssdk.services.s3.model.LifecycleRule;
 import software.amazon.awssdk.services.s3.model.LifecycleRuleFilter;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
-/** Checks that a bucket's lifecycle rules free deleted objects and do not expire live ones. */
+/**
+ * Checks that a bucket's lifecycle rules remove old versions of deleted objects and do not expire
+ * objects that are still in use.
+ */
 final class LifecycleCheck {
   private static final int TIMEOUT_SECONDS = 30;
 
-  /** The HTTP statuses for a feature that is not configured or that the store does not have. */
+  /** HTTP status codes which indicate that a bucket feature is not configured or not supported. */
   private static final List<Integer> ABSENT = List.of(404, 405, 501);
 
   private LifecycleCheck() {}

@@ -216,7 +216,7 @@ final class S3ErrorMapper {
 
   /**
    * Returns true if a successful response is an HTML page, such as a gateway's login or maintenance
-   * page. Such a response does not confirm the request.
+   * page. Such a response does not prove that the store executed the request.
    */
   static boolean isHtml(SdkHttpResponse response) {
     return response

@@ -24,8 +24,9 @@ import java.security.MessageDigest;
 import java.util.UUID;
 
 /**
- * Bootstraps a group from a backup. It writes the snapshot as a leader would, and then the root
- * manifest, which creates the group. A failure before that leaves only unreferenced objects.
+ * Creates a group from a backup by uploading the snapshot and then writing the root manifest. The
+ * group exists only once the root manifest is stored, so an earlier failure leaves only
+ * unreferenced objects behind.
  */
 public final class GroupRestorer {
   private final BlockingStore calls;

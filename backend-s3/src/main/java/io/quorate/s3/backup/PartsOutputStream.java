@@ -35,7 +35,10 @@ final class PartsOutputStream extends OutputStream {
     this.requestFactory = requestFactory;
   }
 
-  /** Returns the number of parts so far, which is final once the stream is closed. */
+  /**
+   * Returns the number of parts whose upload has started. After the stream is closed, this is the
+   * total number of parts.
+   */
   int parts() {
     return parts;
   }

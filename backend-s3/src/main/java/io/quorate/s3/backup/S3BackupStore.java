@@ -102,8 +102,8 @@ public final class S3BackupStore implements BackupStore {
   }
 
   /**
-   * Returns the header line that names the parts. If there is no newline, the whole object is
-   * treated as the header and the manifest is empty.
+   * Returns the header line, which contains the upload's attempt ID and the number of parts. If
+   * there is no newline, the whole object is treated as the header and the manifest is empty.
    */
   private static String firstLine(byte[] object) {
     String text = new String(object, StandardCharsets.ISO_8859_1);
@@ -124,7 +124,7 @@ public final class S3BackupStore implements BackupStore {
             name, words[0].substring(HEADER_PREFIX.length()), Integer.parseInt(words[1], 10));
       }
     } catch (NumberFormatException e) {
-      // Reported below, like any other malformed header.
+      // Fall through to the malformed header error below.
     }
     throw new DamagedBackup(describe(name), "the header of its manifest is malformed");
   }
@@ -138,7 +138,10 @@ public final class S3BackupStore implements BackupStore {
     }
   }
 
-  /** Lists the objects of one backup, but not those of backups that use its name as a prefix. */
+  /**
+   * Lists the object keys of the given backup, excluding other backups that are nested under its
+   * path.
+   */
   private List<String> keysOf(String name) throws IOException {
     String prefix = base + name + "/";
     return calls.list(prefix).stream()
@@ -195,7 +198,8 @@ public final class S3BackupStore implements BackupStore {
         referenced = false;
         throw new IOException(describe(name) + " was created concurrently by another writer");
       }
-      // The backup is complete, even if this cleanup fails.
+      // Delete parts left by other upload attempts. The backup is already complete, so a failure
+      // here is ignored.
       BlockingStore.cleanUp(() -> {
         for (String key : keysOf(name)) {
           if (!key.contains(attempt) && !key.endsWith(MANIFEST)) {

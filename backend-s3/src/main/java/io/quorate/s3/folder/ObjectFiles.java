@@ -40,7 +40,10 @@ public final class ObjectFiles {
     syncDirectories(objects);
   }
 
-  /** Syncs a directory tree, in which a crash or failed sync may have left unsynced entries. */
+  /**
+   * Recursively syncs a directory tree, because a crash or a failed sync may have left directory
+   * entries that are not yet durable.
+   */
   private static void syncDirectories(Path directory) throws IOException {
     for (String child : children(directory)) {
       if (!child.endsWith(KeyPaths.SUFFIX)) {
@@ -147,7 +150,7 @@ public final class ObjectFiles {
     try {
       sync(directory);
     } catch (NoSuchFileException e) {
-      // A concurrent delete removed this directory and syncs its parent.
+      // A concurrent delete has removed this directory and is responsible for syncing its parent.
       sync(objects);
     }
   }

@@ -31,8 +31,8 @@ public final class S3Plugin implements BackendPlugin {
   private static final Duration LONGEST = Duration.ofHours(1);
 
   /**
-   * The default failure timeout of earlier releases, kept for configurations that set only a long
-   * heartbeat interval.
+   * The default failure timeout of earlier releases. It is still used if the configured heartbeat
+   * interval is too long for the current default.
    */
   private static final Duration FAILURE_TIMEOUT_BEFORE = Duration.ofSeconds(3);
 

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  * Describes and verifies a group's objects in a store. It blocks while it reads both retained
  * snapshots and the log from the truncation watermark onward, at a cost of one GET per object.
  *
- * <p>Inspection is read-only and may run while replicas are running. If it finds damage and the
- * root has changed meanwhile, it starts again, for at most three rounds.
+ * <p>Inspection is read-only and may run while replicas are running. If it finds corruption and the
+ * root manifest has changed in the meantime, the inspection is repeated, up to three attempts in
+ * total.
  */
 public final class BucketInspector {
   private static final int ROUNDS_MAX = 3;
@@ -81,7 +82,10 @@ public final class BucketInspector {
     return findings.report(0).damage();
   }
 
-  /** Returns true if the reported damage may be due to a concurrent change of the root. */
+  /**
+   * Returns true if the report lists corruption but the root manifest has changed since, in which
+   * case the findings may be false positives.
+   */
   private boolean isOutdated(InspectionReport report) throws IOException {
     if (report.damage().isEmpty() || report.rootVersion() == 0) {
       return false;

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Verifies the log from the truncation watermark to its end: every object is intact, every entry
- * carries its predecessor's hash, and every past epoch ends with a seal. It then classifies the
- * other listed objects.
+ * carries its predecessor's hash, and every past epoch ends with a seal. It also counts the objects
+ * under the log prefix that are not part of the log.
  */
 final class BucketLogVerifier {
   /** Upper bound on a leader's in-flight slots; see {@code S3Config.Append.putsInFlightMax}. */

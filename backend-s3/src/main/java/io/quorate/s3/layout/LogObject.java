@@ -48,7 +48,7 @@ public sealed interface LogObject {
   }
 
   /**
-   * A fence that prevents the epoch's leader from writing this slot, and therefore from
+   * A marker object that prevents the epoch's leader from writing this slot, and therefore from
    * acknowledging it or any later slot. A seal alone does not determine what is in the log; the
    * root manifest does.
    *

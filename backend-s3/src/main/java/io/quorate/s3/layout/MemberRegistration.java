@@ -12,8 +12,8 @@ import java.util.UUID;
  *
  * @param address the host and port, or empty to use each replica's configured address for the node
  * @param incarnation the incarnation that wrote the object
- * @param own true if the replica wrote it; false if the leader wrote it on behalf of a replica
- *     whose release does not register
+ * @param own true if the replica wrote it; false if the leader wrote it on behalf of a replica that
+ *     runs an older release without self-registration
  */
 public record MemberRegistration(NodeId node, String address, UUID incarnation, boolean own) {
 

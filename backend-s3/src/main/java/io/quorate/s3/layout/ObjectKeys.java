@@ -127,7 +127,8 @@ public final class ObjectKeys {
   }
 
   /**
-   * Returns the key of a part written by an older release, which used the default locale's digits.
+   * Returns the key of a snapshot part written by an older release, which formatted the part number
+   * with the digits of the default locale.
    *
    * @param zero that locale's zero digit; see {@link #zeroIn}
    */

@@ -147,7 +147,10 @@ public record RootManifest(
     return null;
   }
 
-  /** Returns the root of a new group, in which {@code creator} owns epoch 1 from slot 1. */
+  /**
+   * Returns the initial root manifest of a new group, with {@code creator} as the leader of epoch
+   * 1.
+   */
   public static RootManifest first(
       GroupId name, UUID group, UUID nonce, LeaderId creator, long leaseMillis, long timeNanos) {
     return new RootManifest(
@@ -168,9 +171,9 @@ public record RootManifest(
   }
 
   /**
-   * Returns the root of a new group that starts after an already uploaded snapshot. The group has
-   * no active leader: {@code first} takes over when it starts, and another replica takes over if
-   * {@code first} does not start.
+   * Returns the initial root manifest of a group that is restored from an already uploaded
+   * snapshot. The group has no active leader: {@code first} takes over when it starts, and another
+   * replica takes over if {@code first} does not start.
    */
   public static RootManifest fromSnapshot(
       GroupId name,
@@ -224,8 +227,9 @@ public record RootManifest(
   }
 
   /**
-   * Returns the root after a takeover. The open segment ends at {@code end}, where the next epoch
-   * begins. An empty segment is dropped, but its epoch's end is still recorded in the history.
+   * Returns a copy of this root manifest in which {@code successor} leads the next epoch. The open
+   * segment ends at {@code end}, where the next epoch begins. An empty segment is dropped, but its
+   * epoch's end is still recorded in the history.
    *
    * @param end the slot of the seal
    * @param hash the chain hash of the log up to and including slot {@code end - 1}
@@ -273,9 +277,10 @@ public record RootManifest(
   }
 
   /**
-   * Returns the root after publishing a snapshot. The watermark rises at most to the slot after the
-   * previous snapshot, so readers of that snapshot still find the entries that follow it. It also
-   * stays low enough to retain the last {@code retainSlots} slots covered by the new snapshot.
+   * Returns a copy of this root manifest that references the given new snapshot. The truncation
+   * watermark advances at most to the slot after the previous snapshot, so readers of that snapshot
+   * still find the entries that follow it. It also stays low enough to retain the last {@code
+   * retainSlots} slots covered by the new snapshot.
    */
   public RootManifest published(UUID otherNonce, SnapshotLocation location, long retainSlots) {
     SnapshotLocation before = snapshot;
@@ -312,7 +317,10 @@ public record RootManifest(
         state);
   }
 
-  /** Returns the next version of this root, with the given nonce and lease. */
+  /**
+   * Returns a copy of this root manifest with an incremented version and the given nonce and lease
+   * duration.
+   */
   public RootManifest withLease(UUID otherNonce, long otherLeaseMillis) {
     return new RootManifest(
         name,
@@ -331,13 +339,13 @@ public record RootManifest(
         state);
   }
 
-  /** Encodes this root deterministically. */
+  /** Serializes this root manifest. The encoding is deterministic. */
   public byte[] bytes() {
     return RootManifestCodec.encode(this);
   }
 
   /**
-   * Decodes and validates a root.
+   * Deserializes and validates a root manifest.
    *
    * @throws CorruptObjectException if it is corrupt, has an unknown format or names another group
    */

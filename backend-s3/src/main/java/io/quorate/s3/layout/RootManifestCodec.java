@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
-/** The binary encoding of the root. Changing its fields requires a new header format version. */
+/**
+ * Encodes and decodes the root manifest. Any change to the fields requires a new format version in
+ * the object header.
+ */
 final class RootManifestCodec {
   private static final int SEGMENT_BYTES = 3 * Long.BYTES + ChainHash.BYTES;
   private static final int SEALED_BYTES = 2 * Long.BYTES + ChainHash.BYTES;

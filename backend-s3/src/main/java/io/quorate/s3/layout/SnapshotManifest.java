@@ -32,7 +32,7 @@ public record SnapshotManifest(SnapshotRef snapshot, int partBytes) {
     return Math.toIntExact((snapshot.sizeBytes() + partBytes - 1) / partBytes);
   }
 
-  /** Returns the offset of a part within the stream. */
+  /** Returns the byte offset at which the given part starts in the snapshot. */
   public long offset(int part) {
     return (long) part * partBytes;
   }

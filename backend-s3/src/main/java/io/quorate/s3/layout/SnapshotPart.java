@@ -4,7 +4,10 @@ package io.quorate.s3.layout;
 
 import java.util.UUID;
 
-/** Encodes and decodes the objects that hold a snapshot's content. */
+/**
+ * Encodes and decodes snapshot parts. A snapshot is split into parts, each of which is stored as
+ * one object.
+ */
 public final class SnapshotPart {
   private SnapshotPart() {}
 

@@ -46,11 +46,12 @@ public sealed interface S3Message extends ProtocolMessage {
 
   /**
    * Reports a follower's position and flow control credit, in reply to each {@link Heartbeat} and
-   * occasionally to a {@link Push}. If the epoch is later than its own, the leader rereads the root
-   * manifest.
+   * occasionally to a {@link Push}. If the message has a later epoch than the leader's, the leader
+   * rereads the root manifest.
    *
    * @param slot the sender's last slot
-   * @param bytes the total size of later entries that may be in flight to the sender
+   * @param bytes the maximum total size of the unacknowledged entries that the leader may send to
+   *     this follower
    * @param registers whether the sender maintains its own registration; older releases do not
    */
   record PushCredit(long epoch, long slot, long bytes, boolean registers) implements S3Message {
@@ -77,8 +78,8 @@ public sealed interface S3Message extends ProtocolMessage {
   }
 
   /**
-   * Announces that the leader has sealed its own epoch. The successor claims the next epoch
-   * immediately, and the other replicas restart their failure timeouts.
+   * Announces a leadership transfer after the leader has sealed its epoch. The successor claims the
+   * next epoch immediately, and the other replicas restart their failure timeouts.
    *
    * @param end the slot of the seal
    */

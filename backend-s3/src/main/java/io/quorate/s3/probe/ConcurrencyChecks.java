@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
  */
 final class ConcurrencyChecks {
   /**
-   * The larger of the two body sizes used in races. Large requests take longer, so they are more
-   * likely to overlap.
+   * The larger of the two body sizes used for concurrent writes. Large requests take longer, so
+   * they are more likely to overlap.
    */
   private static final int LARGE_BYTES = 16_384;
 
@@ -72,7 +72,10 @@ final class ConcurrencyChecks {
       return Math.min(OBJECTS, options.rounds() - rounds);
     }
 
-    /** Evaluates a round from the writers' results and the object's final content. */
+    /**
+     * Records the outcome of one round of concurrent writes. At most one write may succeed, and the
+     * object must then contain that writer's data.
+     */
     void recordRound(List<byte[]> bodies, List<ObjectResult> results, byte[] existing) {
       rounds++;
       int winner = -1;

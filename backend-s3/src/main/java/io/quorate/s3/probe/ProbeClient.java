@@ -66,7 +66,9 @@ final class ProbeClient {
     this.timeMaxNanos = options.timeMax().toNanos();
   }
 
-  /** Thrown when the store gives no usable result. */
+  /**
+   * Thrown when a check cannot reach a result because a request failed, timed out or was rejected.
+   */
   static final class InconclusiveException extends Exception {
     private final boolean isFinal;
     private final boolean isRefusal;
@@ -113,8 +115,8 @@ final class ProbeClient {
   }
 
   /**
-   * Sends all requests concurrently, once each, unless the probe has timed out. The probe's first
-   * call always sends, so that there is something to report.
+   * Sends all requests concurrently without retrying. Throws if the probe has timed out, except on
+   * the first call, so that the report always includes at least one response or error.
    */
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
     if (hasTried && stalledNanos >= timeMaxNanos) {
@@ -203,8 +205,9 @@ final class ProbeClient {
   }
 
   /**
-   * Attempts a write once and requires a definite result. A write with an unknown outcome may
-   * execute at any later time, which makes its key unusable for the check.
+   * Sends a write without retrying, and throws if it is rejected or its outcome is unknown. A write
+   * with an unknown outcome may still be executed later, so the check cannot continue with the same
+   * key.
    */
   ObjectResult sendOnce(ObjectRequest write) throws InconclusiveException {
     return sendOnce(List.of(write)).get(0);
@@ -225,7 +228,10 @@ final class ProbeClient {
     return result;
   }
 
-  /** Sends the writes concurrently, once each, and requires a definite result for all. */
+  /**
+   * Sends the writes concurrently without retrying, and throws if any of them is rejected or has an
+   * unknown outcome.
+   */
   List<ObjectResult> sendOnce(List<ObjectRequest> writes) throws InconclusiveException {
     List<ObjectResult> results = attempts(writes);
     for (ObjectResult result : results) {
@@ -255,7 +261,10 @@ final class ProbeClient {
     return objects;
   }
 
-  /** Concurrently reads keys that may be absent, and retries reads without a definite result. */
+  /**
+   * Reads the given keys concurrently, retrying after transient failures. The keys do not have to
+   * exist.
+   */
   List<ObjectResult> getAll(List<String> keys) throws InconclusiveException {
     List<ObjectRequest> reads =
         keys.stream().<ObjectRequest>map(key -> new ObjectRequest.Get(key, null)).toList();

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The result of a probe, with one line per requirement.
+ * The result of probing an object store, with one check result per requirement.
  *
  * @param leftBehind the scratch keys that could not be deleted
  */

@@ -65,8 +65,8 @@ public final class ProbingObjectStore implements ObjectStore {
   }
 
   /**
-   * Looks for the group's root and probes the store if there is none. It blocks for at most a few
-   * seconds on a slow or unresponsive store, plus the duration of any probe.
+   * Checks whether the group's root manifest exists, and probes the store if it does not. This call
+   * blocks for up to a few seconds if the store is unresponsive, plus the duration of the probe.
    *
    * @return the reason why the store is unusable, or empty if it is usable or the check was
    *     inconclusive

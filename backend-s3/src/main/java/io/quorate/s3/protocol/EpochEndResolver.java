@@ -18,7 +18,7 @@ import io.quorate.s3.protocol.store.TimerQueue;
 
 /**
  * Finds the slot at which a leader's epoch ended after the leader was fenced or deposed. In-flight
- * slots before that point are in the log, and the others never will be.
+ * entries before that slot are committed, and those at or after it will never be.
  */
 final class EpochEndResolver {
   private static final long UNKNOWN = 0;
@@ -37,7 +37,7 @@ final class EpochEndResolver {
   /**
    * Creates an instance that is idle until {@code seek} is called.
    *
-   * @param found called once the search is complete
+   * @param found called once the end of the epoch has been found or can no longer be determined
    */
   EpochEndResolver(
       StoreContext store, S3Log log, long epoch, AppendPipeline pipeline, TimerQueue.Action found) {
@@ -67,12 +67,18 @@ final class EpochEndResolver {
     stopped = true;
   }
 
-  /** Records that this leader has itself sealed the slot after its last entry. */
+  /**
+   * Records that this leader ended its own epoch by writing a seal to the given slot during a
+   * leadership transfer.
+   */
   void sealedAt(long own) {
     slot = own;
   }
 
-  /** Determines the end of the epoch if enough information is available. */
+  /**
+   * Tries to determine the slot at which the epoch ended, either from a newer root manifest or from
+   * a seal found in an in-flight slot.
+   */
   void seek(Now now, Effects out) {
     if (isKnown() || stopped) {
       return;
@@ -91,7 +97,8 @@ final class EpochEndResolver {
     if (confirming || sealedAt == Long.MAX_VALUE || !pipeline.isDurableBelow(sealedAt)) {
       return;
     }
-    // The seal may have been created late, in a slot that the successor has already truncated.
+    // Reread the root manifest before trusting the seal. A delayed request may have written the
+    // seal to a committed slot after the next leader deleted that slot's entry.
     // Rule: Ask the root about seals and gaps.
     confirming = true;
     reader.read(

@@ -15,7 +15,10 @@ import io.quorate.s3.protocol.reads.ForwardedReads;
 import io.quorate.s3.protocol.store.ReplicaContext;
 import io.quorate.s3.protocol.store.RootCache;
 
-/** Serves reads on a follower, which gets the read slot from the leader or from the bucket. */
+/**
+ * Serves reads on a follower. Linearizable reads get a read index from the leader, and
+ * bounded-staleness reads check the log in the bucket.
+ */
 final class FollowerReads {
   private final ReplicaContext context;
   private final RootCache view;
@@ -34,7 +37,10 @@ final class FollowerReads {
     this.fresh = new BoundedStalenessReads(timeoutNanos);
   }
 
-  /** Handles a read and returns true if it must wait until the log has been read to its end. */
+  /**
+   * Handles a read request. Returns true if it can be served only after the latest entries have
+   * been fetched from the bucket.
+   */
   boolean add(long readId, ReadConsistency consistency, long committedSlot, Now now, Effects out) {
     NodeId leader = state.leader();
     if (consistency instanceof ReadConsistency.Bounded bounded) {
@@ -59,7 +65,10 @@ final class FollowerReads {
     forwarded.onReply(from, reply, now, out);
   }
 
-  /** Called when the log has been read to its end. */
+  /**
+   * Completes pending bounded-staleness reads once this replica has caught up with the log in the
+   * bucket.
+   */
   void onEnd(long sentNanos, long committedSlot, Now now, Effects out) {
     fresh.onEnd(sentNanos, committedSlot, now, out);
   }
@@ -69,7 +78,10 @@ final class FollowerReads {
     fresh.tick(now, out);
   }
 
-  /** Returns true if any read is waiting for the log in the bucket to be read to its end. */
+  /**
+   * Returns true if any bounded-staleness read is waiting for this replica to catch up with the log
+   * in the bucket.
+   */
   boolean waitForEnd() {
     return fresh.any();
   }

@@ -79,7 +79,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.credit = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }
 
-  /** Reads the root at process startup. */
+  /** Starts the replica by reading the root manifest, which identifies the current leader. */
   void start(Now now, Effects out) {
     state.become(ReplicaPhase.COLD, 0, null, "reading the root", out);
     reader.read((sentNanos, then, effects) -> onFirstRoot(then, effects), now, out);
@@ -135,7 +135,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     receiver.begin(now, out);
   }
 
-  /** Resumes following after this replica's own epoch has ended. */
+  /** Returns to the follower role after the epoch that this replica led has ended. */
   void resume(long epoch, @Nullable PendingTransfer handover, String reason, Now now, Effects out) {
     RootManifest root = view.known();
     if (handover != null) {
@@ -212,7 +212,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
     begun.begin(memberView, now, out);
   }
 
-  /** Records direct or indirect evidence that the leader is alive. */
+  /**
+   * Resets the failure timeout after the leader, or a peer that is in contact with it, has shown
+   * that the leader is alive.
+   */
   private void onLeaderAlive(String reason, Now now) {
     detector.markAlive(now);
     if (state.phase() == ReplicaPhase.SUSPECT) {

@@ -47,13 +47,19 @@ final class LeaderFailureDetector {
     missing = false;
   }
 
-  /** Records direct or indirect evidence that the leader is alive. */
+  /**
+   * Resets the failure timeout after a message from the leader, or a peer's report that the leader
+   * is alive.
+   */
   void markAlive(Now now) {
     lastContactNanos = now.monotonicNanos();
     missing = false;
   }
 
-  /** Records a message from the leader itself. Only direct contact may be reported to peers. */
+  /**
+   * Records a message received directly from the leader. Only such messages allow this replica to
+   * tell its peers that the leader is alive.
+   */
   void onLeaderMessage(Now now) {
     directContactNanos = now.monotonicNanos();
   }
@@ -64,10 +70,11 @@ final class LeaderFailureDetector {
   }
 
   /**
-   * Records a broken connection to the leader. The break is ignored until the leader has been
-   * followed for one failure timeout, so that flapping connections do not cause repeated takeovers.
+   * Records that the connection to the leader was lost. Disconnects are ignored during the first
+   * failure timeout after this replica starts following a leader, so that a flapping connection
+   * does not cause repeated takeovers.
    *
-   * @return false if the break is ignored
+   * @return false if the disconnect is ignored
    */
   boolean onDisconnect(Now now) {
     boolean counts = now.monotonicNanos() - sinceNanos >= timing.failureTimeout().toNanos();
@@ -75,7 +82,10 @@ final class LeaderFailureDetector {
     return counts;
   }
 
-  /** Returns true if the connection broke and nothing has shown the leader to be alive since. */
+  /**
+   * Returns true if the connection to the leader was lost and there has been no evidence since that
+   * the leader is alive.
+   */
   boolean isMissing() {
     return missing;
   }
@@ -85,7 +95,10 @@ final class LeaderFailureDetector {
     return now.monotonicNanos() - directContactNanos < timing.failureTimeout().toNanos();
   }
 
-  /** Returns true if two heartbeats were missed. */
+  /**
+   * Returns true if there has been no contact with the leader for more than two heartbeat
+   * intervals.
+   */
   boolean isSilent(Now now) {
     return now.monotonicNanos() - lastContactNanos > 2 * timing.heartbeatInterval().toNanos();
   }
@@ -114,12 +127,14 @@ final class LeaderFailureDetector {
     long rank = memberView.rank(leader); // the number of replicas that time out before this one
     long timeoutNanos = timing.failureTimeout().toNanos() + rank * timing.rankStagger().toNanos();
     if (directContactNanos == NEVER && registry.knows(leader)) {
-      // Either the leader stopped without deregistering, or it has not connected yet because this
-      // process has only just started.
+      // Extend the timeout if the leader is registered but has never contacted this replica. It may
+      // have crashed, but it may also still be connecting because this process has only just
+      // started.
       timeoutNanos += timing.failureTimeout().toNanos();
     }
     if (log.committed().slot() < root.open().start()) {
-      // A new leader writes nothing until the previous leader's lease has expired.
+      // Extend the timeout by the lease duration, because a new leader writes nothing until the
+      // previous leader's lease has expired.
       timeoutNanos += context.config().leaseWaitNanos(root.leaseMillis());
     }
     return timeoutNanos;

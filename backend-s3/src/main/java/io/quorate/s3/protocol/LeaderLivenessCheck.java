@@ -36,8 +36,9 @@ final class LeaderLivenessCheck {
     for (NodeId member : memberView.others()) {
       out.send(new Outgoing(member, ping));
     }
-    // Read older entries now, so that the second read does not mistake them for new writes. A live
-    // leader has until that read to respond, even if it was this replica that was paused.
+    // Catch up with the log now, so that the second read does not mistake old entries for new
+    // writes. The delay before the second read also gives a healthy leader time to respond if the
+    // timeout was caused by a pause of this replica.
     readToEnd(now, out);
     long heartbeat = store.context().config().timing().heartbeatInterval().toNanos();
     store
@@ -79,7 +80,10 @@ final class LeaderLivenessCheck {
     return deciding;
   }
 
-  /** Returns true if the log has grown since the deadline for the leader's response. */
+  /**
+   * Returns true if new entries have been committed since the second read of the log started, which
+   * shows that the leader is still writing.
+   */
   boolean logHasGrown() {
     return log.committed().slot() > slot;
   }

@@ -186,7 +186,8 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   /**
-   * Clears an expired back-pressure deadline. The runtime asks again if a batch is still waiting.
+   * Clears the back-pressure deadline once it has passed. If a batch is still waiting, the runtime
+   * calls {@code saturated} again, which sets a new deadline.
    */
   void onTick(Now now) {
     if (nextSendNanos <= now.monotonicNanos()) {
@@ -450,8 +451,9 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   /**
-   * Steps down once the epoch's slots are applied. Callers get their results when their slot is
-   * applied, and an earlier role change would fail their calls.
+   * Steps down once all entries committed in this epoch have been applied. Clients receive their
+   * results when their entries are applied, so stepping down earlier would fail commands that have
+   * succeeded.
    */
   private void leaveWhenApplied(Now now, Effects out) {
     boolean answered = log.applied() >= end.slot() - 1 || state.role() != Role.LEADER;

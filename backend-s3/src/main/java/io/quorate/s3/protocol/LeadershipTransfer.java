@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a leadership transfer. The leader waits for in-flight commands to complete and then
- * seals its own epoch. It can resume leading only until sealing starts.
+ * seals its own epoch. The transfer cannot be aborted once sealing has started.
  */
 final class LeadershipTransfer {
   private final StoreContext store;
@@ -53,7 +53,10 @@ final class LeadershipTransfer {
     return running != null && running.seal() == null;
   }
 
-  /** Returns true once sealing has started, after which the leader cannot resume. */
+  /**
+   * Returns true if the leader has started to seal its epoch, after which it can no longer resume
+   * accepting commands.
+   */
   boolean isSealing() {
     PendingTransfer running = handover;
     return running != null && running.seal() != null;
@@ -67,7 +70,7 @@ final class LeadershipTransfer {
         && now.monotonicNanos() >= running.deadlineNanos();
   }
 
-  /** Seals the epoch at the given unwritten slot. */
+  /** Ends the epoch by writing a seal to the given slot, which must be the first unused one. */
   void seal(long slot, Now now, Effects out) {
     PendingTransfer running = handover;
     if (running != null) {

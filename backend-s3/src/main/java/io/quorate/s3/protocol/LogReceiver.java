@@ -137,7 +137,10 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
     endListener.onEnd(sealed, sentNanos, now, out);
   }
 
-  /** Schedules a poll of the bucket, the only source of entries while the leader is silent. */
+  /**
+   * Schedules a poll of the bucket if the leader has stopped sending heartbeats, because new
+   * entries can then be found only by reading the bucket.
+   */
   void pollLater(Now now) {
     if (pollDue || !detector.isSilent(now)) {
       return;

@@ -15,7 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 record PendingTransfer(
     NodeId successor, long requestId, long deadlineNanos, @Nullable TransferSealWriter seal) {
-  /** Returns a copy in the sealing state, in which the leader can no longer resume. */
+  /**
+   * Returns a copy of this transfer with the given seal writer, which marks that sealing has
+   * started.
+   */
   PendingTransfer sealing(TransferSealWriter own) {
     return new PendingTransfer(successor, requestId, deadlineNanos, own);
   }

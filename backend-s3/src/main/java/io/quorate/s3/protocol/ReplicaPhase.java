@@ -38,17 +38,23 @@ import io.quorate.api.Role;
  * FOLLOWER.
  */
 enum ReplicaPhase {
-  /** The replica has not read the root yet. */
+  /** The replica has started but has not read the root manifest yet. */
   COLD(Role.RECOVERING),
   /** The replica is creating the group. */
   BOOTSTRAP(Role.CANDIDATE),
   /** Another replica is believed to be the leader. */
   FOLLOWER(Role.FOLLOWER),
-  /** The leader is silent, and the replica is checking whether it has failed. */
+  /** The replica has lost contact with the leader and is checking whether the leader has failed. */
   SUSPECT(Role.FOLLOWER),
-  /** The replica is finding the end of the log and sealing it. */
+  /**
+   * The replica is taking over, and is writing a seal at the end of the log to fence the old
+   * leader.
+   */
   SEALING(Role.CANDIDATE),
-  /** The replica is replacing the root with a compare-and-set. */
+  /**
+   * The replica is recording itself as the new leader with a compare-and-set (CAS) of the root
+   * manifest.
+   */
   CASING(Role.CANDIDATE),
   /** The replica owns the epoch and is waiting for the previous leader's lease to expire. */
   WAIT_LEASE(Role.CANDIDATE),

@@ -15,7 +15,8 @@ interface RoleTransitions {
   void onWon(long leaseMillis, Now now, Effects out);
 
   /**
-   * Called when this replica's epoch has ended and every known outcome has been reported.
+   * Called when this replica's epoch has ended, after it has responded to all pending commands
+   * whose outcome is known.
    *
    * @param handover the completed transfer, or null if the leader did not step down voluntarily
    */

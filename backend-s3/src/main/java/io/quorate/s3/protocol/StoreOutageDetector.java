@@ -31,8 +31,8 @@ final class StoreOutageDetector {
   }
 
   /**
-   * Returns when the store stopped responding. A full store counts as responsive, because it would
-   * be equally full for any other leader.
+   * Returns when the store stopped responding. A store that is out of space counts as responsive,
+   * because a leader change would not help.
    */
   private long sinceNanos() {
     long oldest = pipeline.full().isEmpty() ? pipeline.oldestNanos() : Long.MAX_VALUE;
@@ -41,7 +41,10 @@ final class StoreOutageDetector {
         requests.noReadSince(reader.failingSinceNanos(), timeoutNanos));
   }
 
-  /** Returns true if no slot is in flight and reads of the root succeed. */
+  /**
+   * Returns true if the outage is over: all pending writes have completed and the root manifest can
+   * be read.
+   */
   boolean hasRecovered() {
     return pipeline.isEmpty() && reader.failingSinceNanos() == Long.MAX_VALUE;
   }

@@ -91,7 +91,8 @@ public final class BlockingStore {
    * already holds different content.
    */
   public boolean create(String key, byte[] bytes) throws IOException {
-    // An existing object may come from an earlier attempt of this call.
+    // If the object already exists, compare its content, because an earlier attempt of this call
+    // may have created it.
     return finish(begin(new ObjectRequest.Create(key, bytes))) instanceof ObjectResult.Stored
         || Arrays.equals(get(key), bytes);
   }

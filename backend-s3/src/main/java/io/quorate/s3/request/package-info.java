@@ -1,8 +1,8 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Shared object store support, which gives each request exactly one result within its
- * timeout.
+ * Internal: Request handling shared by the object store implementations. It ensures that each
+ * request completes exactly once, within its timeout.
  *
  * <p>Starting point: {@link io.quorate.s3.request.InFlightRequests}.
  */

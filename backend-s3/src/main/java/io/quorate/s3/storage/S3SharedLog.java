@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * The log in the configured store. Read-only operations skip the probe, because the probe writes to
- * the store.
+ * Provides offline access to a group's log in the configured bucket or directory. Read-only
+ * operations skip the store probe, because the probe writes test objects.
  */
 public final class S3SharedLog implements SharedLog {
   /**
@@ -94,7 +94,7 @@ public final class S3SharedLog implements SharedLog {
     return switch (location) {
       case StoreLocation.Directory directory -> {
         if (!Files.isDirectory(directory.path())) {
-          // Opening the store would create the directory.
+          // Fail here, because opening the store would create the missing directory.
           throw new IOException("directory " + directory.path() + " does not exist");
         }
         yield DirectoryObjectStore.open(directory.path());

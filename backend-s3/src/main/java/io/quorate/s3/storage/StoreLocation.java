@@ -46,8 +46,8 @@ public sealed interface StoreLocation {
   }
 
   /**
-   * Reads the settings that locate the store. Settings for the other type of store are allowed too,
-   * so that switching is a one-line change.
+   * Parses the settings that specify the bucket or directory. Both may be configured at once, so
+   * that users can switch between them by changing only {@code store}.
    */
   static StoreLocation read(ConfigSection section) {
     ConfigSection clusterWide = section.clusterWide();
@@ -109,7 +109,7 @@ public sealed interface StoreLocation {
     try {
       endpoint = URI.create(text);
     } catch (IllegalArgumentException e) {
-      // Reported below, like any other invalid address.
+      // Fall through to the invalid endpoint error below.
     }
     if (endpoint == null
         || endpoint.getHost() == null

@@ -67,7 +67,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     bucket = ofGroup;
   }
 
-  /** Returns the current root, or null if the group has not been created. */
+  /** Returns the current root manifest, or null if the group has not been created. */
   public @Nullable RootManifest root() {
     return root;
   }
@@ -100,7 +100,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  // Requests sent by replicas.
+  // Checks of the requests that replicas send.
 
   @Override
   public void onSent(SimRequest sent) {
@@ -197,7 +197,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     return false;
   }
 
-  // Requests executed by the bucket.
+  // Checks of the requests that the bucket executes.
 
   @Override
   public void onExecuted(Execution done) {
@@ -219,8 +219,8 @@ public final class S3BucketInvariant implements BucketInvariant {
   }
 
   /**
-   * Counts a repeated registration in the coverage statistics. Any change to a well-formed
-   * registration is allowed.
+   * Checks that a written registration is well-formed, and records in the coverage statistics if
+   * the same process has registered before.
    */
   private void onRegistration(Execution done) {
     byte[] after = done.after();
@@ -475,7 +475,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
   }
 
-  // Outcomes reported by replicas.
+  // Checks of the commit outcomes that replicas report.
 
   @Override
   public void onCommitted(NodeId node, Entry entry) {

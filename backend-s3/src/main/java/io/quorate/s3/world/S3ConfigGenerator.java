@@ -48,7 +48,8 @@ public final class S3ConfigGenerator {
     return new S3Config.Append(
         (int) random.bitsBetween(1, 16),
         random.bitsBetween(500, 1 << 20),
-        // Slots are slow to write, so tiny batches could never keep up with the workload.
+        // Keep the batch limits reasonably high. Each batch needs a slow PUT, so tiny batches could
+        // not keep up with the workload.
         (int) random.bitsBetween(8_000, 1 << 20),
         (int) random.bitsBetween(16, 1_000),
         linger,

@@ -5,7 +5,7 @@ package io.quorate.s3.world;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimPlugin;
 
-/** Lets the simulator find S3 on the class path. */
+/** Registers the S3 backend with the simulator, which discovers this plugin on the class path. */
 public final class S3SimPlugin implements SimPlugin {
   @Override
   public SimBackend backend() {

@@ -8,7 +8,10 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.oracle.Traits;
 import java.util.List;
 
-/** Simulator setups for the S3 backend: a configuration per seed, and the bucket invariants. */
+/**
+ * Factory methods that set up the S3 backend for the simulator, with a fixed or random
+ * configuration and the bucket invariant checks.
+ */
 public final class S3Worlds {
   private S3Worlds() {}
 

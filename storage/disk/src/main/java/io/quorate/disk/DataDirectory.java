@@ -107,7 +107,8 @@ public final class DataDirectory implements AutoCloseable {
                         + "set backend = %s, or use a new data-dir or group")
                     .formatted(path, made, backend, made));
           }
-          // The previous process may have failed between creating a file and syncing the directory.
+          // Sync the directory, in case the previous process crashed after creating a file but
+          // before syncing it.
           DurableFiles.syncDirectory(path);
           return identity;
         });
@@ -176,8 +177,9 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Fills the staging directory. On failure it is emptied but kept, so that a replica cannot
-   * mistake the data directory for a new one.
+   * Runs the initializer in the staging directory. On failure, the staging directory is emptied but
+   * not deleted. Its presence marks the recovery as incomplete, which prevents the replica from
+   * starting as if it were new.
    */
   private static void fill(Path staging, Initializer initializer) throws IOException {
     boolean filled = false;
@@ -351,7 +353,8 @@ public final class DataDirectory implements AutoCloseable {
   private static DirectoryIdentity readIdentity(Path path) throws IOException {
     Path file = path.resolve("identity");
     try {
-      // Avoid readString, which throws on malformed input. The checksum reports corruption.
+      // Do not use Files.readString, which throws on malformed UTF-8. Corruption is reported more
+      // clearly by the checksum verification.
       return DirectoryIdentity.parse(new String(Files.readAllBytes(file), StandardCharsets.UTF_8));
     } catch (IllegalArgumentException e) {
       throw new StorageFault(

@@ -87,7 +87,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
       for (Path abandoned : store.files(SAVING)) {
         Files.deleteIfExists(abandoned);
       }
-      // The previous process may have failed between renaming a file and syncing the directory.
+      // Sync the directory, in case the previous process crashed after renaming a snapshot file but
+      // before syncing the rename.
       DurableFiles.syncDirectory(directory);
       return store;
     } catch (IOException e) {
@@ -316,8 +317,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
         damaged.clear();
       }
       if (keep == 0) {
-        // Sync the deletions. The snapshots may hold incorrect state and must not reappear after a
-        // power loss.
+        // All snapshots are being discarded because they may hold incorrect state. Sync the
+        // deletions so that the files cannot reappear after a power loss.
         DurableFiles.syncDirectory(directory);
       }
       discardIncoming();

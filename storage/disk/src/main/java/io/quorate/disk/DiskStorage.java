@@ -27,8 +27,9 @@ public final class DiskStorage implements AutoCloseable {
     this.log = log;
     this.snapshots = snapshots;
     this.members = new AtomicFile(directory.members(), /* sync= */ true);
-    // The results file is not synced. It is replaced every second and has a checksum. If it is
-    // lost, the replayed results can be checked only against other replicas.
+    // Do not sync the file of result hashes, which is replaced every second and protected by a
+    // checksum. Losing it only means that replayed results must be checked against other replicas
+    // instead.
     this.results = new AtomicFile(directory.results(), /* sync= */ false);
   }
 

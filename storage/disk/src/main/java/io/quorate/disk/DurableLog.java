@@ -133,8 +133,8 @@ public final class DurableLog implements LogStore {
 
   /**
    * Fails if the log has lost synced writes that are newer than the sync marker. RocksDB stops
-   * replaying its write-ahead log at the first corrupt record. If that record precedes data known
-   * to be synced and the marker is too old, there is no record of what was lost.
+   * replaying its write-ahead log at the first corrupt record. If that drops synced writes which
+   * the marker does not cover, the replica cannot determine what it has lost.
    */
   private static void checkNothingDropped(
       LogFiles files, SyncMarker.@Nullable SyncedState markerState) {
@@ -239,7 +239,10 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Restores the state that the sync marker recorded for the lost write groups. */
+  /**
+   * Writes the hard state from the sync marker back to the log, and repeats any truncation that was
+   * lost with the log's tail.
+   */
   private void repair(TailRecoveryPlan verdict) {
     long keep = verdict.keepThrough();
     DurableWrite write =
@@ -277,7 +280,7 @@ public final class DurableLog implements LogStore {
     }
   }
 
-  /** Writes one write group. Returns false if there was nothing to write. */
+  /** Stores the given writes as one atomic batch. Returns false if there was nothing to write. */
   private boolean commit(List<DurableWrite> writes) {
     WriteGroupBuilder next = new WriteGroupBuilder(files, base, lastSlot, lastHash);
     long bytes =

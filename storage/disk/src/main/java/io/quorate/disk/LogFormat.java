@@ -14,7 +14,10 @@ import java.util.Arrays;
 final class LogFormat {
   private LogFormat() {}
 
-  /** The state of the log after a write group. */
+  /**
+   * The head record, which holds the number of the last write group and the log's last slot and
+   * chain hash after that group.
+   */
   record Head(long group, long slot, ChainHash hash) {
     static final Head NONE = new Head(0, 0, ChainHash.ROOT);
   }
@@ -42,7 +45,7 @@ final class LogFormat {
     return new Head(Bytes.getLong(record, 0), Bytes.getLong(record, 8), ChainHash.read(record, 16));
   }
 
-  /** Appends the checksum. */
+  /** Returns a copy of the record with its CRC32C appended. */
   static byte[] withChecksum(byte[] record) {
     return new ByteWriter(record.length + 4).putRaw(record).putCrc32c().toBytes();
   }

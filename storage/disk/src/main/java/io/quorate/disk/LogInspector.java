@@ -171,7 +171,10 @@ public final class LogInspector {
     } while (damage != null);
   }
 
-  /** Reports a range of slots as unreadable, except those that have a repaired entry. */
+  /**
+   * Reports the slots of a corrupt range as unreadable. If a slot has been repaired, its repaired
+   * entry is reported instead.
+   */
   private void acceptUnreadable(LogFiles db, LogFiles.DamagedRange damage) {
     String cause = damage.cause();
     long first = damage.firstSlot();

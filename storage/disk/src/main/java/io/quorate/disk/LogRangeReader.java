@@ -14,7 +14,8 @@ import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A single read of the log. The writer may concurrently truncate or compact the range being read.
+ * Collects the entries of a slot range for one read request. The writer may concurrently truncate
+ * or compact that range.
  */
 final class LogRangeReader implements LogFiles.SlotVisitor {
   private static final int FAULTY_MAX = 4096;
@@ -28,7 +29,7 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
   private String reason = "";
 
   /**
-   * Starts a read.
+   * Creates a reader for a single read request.
    *
    * @param knownFaulty slots previously found faulty, even if their current content looks valid
    */
@@ -62,7 +63,8 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
         problem = String.valueOf(e.getMessage());
       }
     }
-    // Prefer the repaired entry: the original location may hold a wrong entry with valid checksums.
+    // Prefer the repaired entry, because the original location may hold a stale entry whose
+    // checksums are still valid.
     @Nullable EntryHeader copy = HeaderCopyReader.one(db, slot);
     @Nullable Entry entry = LogVerifier.repaired(db, slot, copy);
     if (entry == null && suspect && frame != null) {

@@ -163,8 +163,8 @@ final class LogVerifier {
   }
 
   /**
-   * Returns true if the hash chain confirms this header copy. The copy is checked against the next
-   * slot, or against the head record if this is the last slot.
+   * Returns true if the hash in this header copy equals the parent hash of the next slot. For the
+   * last slot, it is compared with the hash in the head record instead.
    */
   private boolean continues(long slot, EntryHeader copy) {
     if (slot == head.slot()) {
@@ -203,7 +203,8 @@ final class LogVerifier {
   }
 
   /**
-   * Writes the header copies that are corrupt or missing. Logs of earlier releases have no copies.
+   * Rewrites the redundant header copies that were found to be corrupt or missing. This also adds
+   * copies to logs written by older releases.
    */
   private void rewriteHeaders() {
     if (rewrites.isEmpty()) {

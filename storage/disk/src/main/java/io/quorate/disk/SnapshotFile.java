@@ -112,7 +112,9 @@ final class SnapshotFile {
     return block;
   }
 
-  /** Writes one block at the offset for its number. */
+  /**
+   * Writes a block with its length and checksum, at the file offset determined by the block number.
+   */
   static void writeBlock(RandomAccessFile file, long number, byte[] block, int length)
       throws IOException {
     byte[] header = new byte[BLOCK_HEADER_BYTES];

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *     24      8  last slot of the log
  *     32     16  chain hash of the last slot
  *     48      8  sequence number of the log files after the group
- *     56      8  0 if nothing was lost, −1 if even promises may have been lost,
+ *     56      8  0 if nothing was lost, −1 if the hard state may also be lost,
  *                any positive value if the tail of the log was lost
  *     64      4  length of the hard state; −1 if there is none, −2 if it is too long to store
  *     68         hard state
@@ -41,8 +41,8 @@ import org.jspecify.annotations.Nullable;
  *                CRC32C of the serial number and that slot, 4 bytes
  * </pre>
  *
- * <p>The first release does not write the last two fields and leaves the old bytes in place. Their
- * checksum covers the serial number, so such stale values are detected.
+ * <p>The first release does not write the last two fields, so after a downgrade they keep their
+ * previous values. Their checksum covers the serial number, so such stale values are detected.
  *
  * <p>This class is not thread-safe.
  */

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * not prove that it is complete: if a lost group truncated the log, the truncated entries have
  * reappeared.
  *
- * <p>The head stays uncertain across restarts until the protocol writes a hard state, in which it
- * tracks what it still has to recover. Regaining the old length is not enough, because the marker
- * may be older than the lost writes.
+ * <p>The possible loss is remembered across restarts until the protocol writes a hard state that
+ * records what it still has to recover. It is not enough for the log to grow back to the marker's
+ * slot, because the marker may be older than the lost writes.
  *
  * @param group the number of the last write group; the next one is {@code group + 1}
  * @param hardState the hard state from which the protocol must resume
@@ -38,7 +38,7 @@ record TailRecoveryPlan(
   }
 
   /**
-   * Compares a log with its marker.
+   * Determines whether synced writes were lost by comparing the log with its sync marker.
    *
    * @param hashAtMarker hash of the log at the marker's slot; null if the log does not have it
    */

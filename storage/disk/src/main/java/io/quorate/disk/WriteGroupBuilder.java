@@ -82,8 +82,8 @@ final class WriteGroupBuilder {
   }
 
   /**
-   * Advances the start of the log. Entries up to the new base are no longer read, but remain until
-   * their file is dropped.
+   * Advances the start of the log. Entries up to the new base are no longer read, but stay on disk
+   * until the file that contains them is deleted.
    */
   private void rebase(LogWriteBatch changes, LogBase next) {
     Check.that(

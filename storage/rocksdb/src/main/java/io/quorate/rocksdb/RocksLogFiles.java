@@ -56,7 +56,8 @@ final class RocksLogFiles implements LogFiles {
   private final RocksDB db;
   private final ColumnFamilyHandle records;
   private final ColumnFamilyHandle entries;
-  // Null if a log from an earlier release is opened read-only.
+  // The column family of the header copies, or null if a log from an older release, which has none,
+  // is opened read-only.
   private final @Nullable ColumnFamilyHandle headers;
   private final @Nullable ColumnFamilyHandle repaired;
   private final ConcurrentSkipListSet<Long> repairedSlots = new ConcurrentSkipListSet<>();
@@ -176,8 +177,8 @@ final class RocksLogFiles implements LogFiles {
     return new DBOptions()
         .setCreateIfMissing(true)
         .setCreateMissingColumnFamilies(true)
-        // The sync marker detects whether this recovery mode dropped synced data. It is the only
-        // mode that allows recycling log files (docs/adr/0002-rocksdb-log.md).
+        // Use point-in-time recovery, the only mode that allows WAL files to be recycled. It may
+        // silently drop synced data, which the sync marker detects (docs/adr/0002-rocksdb-log.md).
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setRecycleLogFileNum(options.recycledLogFiles())
         // Flush the write-ahead log to new, synced files on open. After a failed sync, its tail may
@@ -223,7 +224,10 @@ final class RocksLogFiles implements LogFiles {
     return path;
   }
 
-  /** Runs a call that must not overlap with {@link #close}. */
+  /**
+   * Runs a RocksDB operation under a lock that prevents {@link #close} from freeing native
+   * resources concurrently.
+   */
   <T extends @Nullable Object> T guarded(String operation, RocksOperation<T> call) {
     guard.readLock().lock();
     try {
@@ -385,7 +389,10 @@ final class RocksLogFiles implements LogFiles {
         });
   }
 
-  /** Returns the last slot of an unreadable range. Corruption affects a whole table file block. */
+  /**
+   * Returns the last slot of the unreadable range that starts at {@code first}. A corrupt block in
+   * a table file makes all of its entries unreadable.
+   */
   private long lastUnreadable(ColumnFamilyHandle family, long first, long through) {
     long last = first;
     while (last < through && last - first < PROBES_MAX && isUnreadable(family, last + 1)) {

@@ -37,7 +37,10 @@ public final class RocksState implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RocksState.class);
   private static final long CACHE_BYTES = 64L << 20;
 
-  /** Minimum state size for checkpoints. Below it, reading the snapshot is just as fast. */
+  /**
+   * The minimum state size at which a checkpoint is kept to speed up restarts. A smaller state is
+   * restored just as quickly from the snapshot.
+   */
   private static final long LARGE_BYTES = 64L << 20;
 
   /**
@@ -63,7 +66,10 @@ public final class RocksState implements AutoCloseable {
   private final MessageDigest sha256 = Checksums.sha256();
   private StateDatabase table;
 
-  /** A running hash of all changes. Its cost does not depend on the size of the state. */
+  /**
+   * A running hash of all changes, used as the state's digest. It is updated incrementally, so the
+   * state never has to be scanned.
+   */
   private byte[] digest = new byte[sha256.getDigestLength()];
 
   private boolean marked;
@@ -101,8 +107,8 @@ public final class RocksState implements AutoCloseable {
       NativeLibrary.load(opened.live());
       opened.clearLive();
       RocksState state = new RocksState(opened, cacheBytes, largeBytes);
-      // The first capture is slow because it loads classes. Run one now, while no command is
-      // waiting.
+      // Warm up the snapshot code now. The first capture is slow because it loads classes, and
+      // would otherwise delay commands.
       state.table.view(true).close();
       state.capture().close();
       whole = true;
@@ -170,7 +176,10 @@ public final class RocksState implements AutoCloseable {
     return digest.clone();
   }
 
-  /** See {@link RocksStateMachine#capture}. */
+  /**
+   * Captures a point-in-time view of the state for a snapshot. See {@link
+   * RocksStateMachine#capture}.
+   */
   public SnapshotSource capture() {
     if (!marked) {
       table.put(MARK, digest);
@@ -180,7 +189,7 @@ public final class RocksState implements AutoCloseable {
     return new StateSnapshot(table, table.view(large), digest, large);
   }
 
-  /** See {@link RocksStateMachine#restore}. */
+  /** Replaces the state with the contents of a snapshot. See {@link RocksStateMachine#restore}. */
   public void restore(InputStream in) throws IOException {
     StateSnapshotFormat.Reader snapshot = new StateSnapshotFormat.Reader(in);
     byte[] wanted = snapshot.digest();
@@ -190,7 +199,8 @@ public final class RocksState implements AutoCloseable {
         load(snapshot, wanted);
       }
     } catch (IOError e) {
-      // A failed restore is not fatal, because another snapshot may still be usable.
+      // Convert the IOError, which would halt the replica, to an IOException so that another
+      // snapshot can be tried.
       throw e.getCause() instanceof IOException cause ? cause : new IOException(e);
     }
     digest = wanted;

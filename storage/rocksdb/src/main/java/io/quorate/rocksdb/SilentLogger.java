@@ -13,6 +13,6 @@ final class SilentLogger extends Logger {
 
   @Override
   protected void log(InfoLogLevel level, String message) {
-    // Errors are also reported as exceptions.
+    // Discard the message. RocksDB also reports errors as exceptions.
   }
 }

@@ -44,7 +44,9 @@ final class StateDatabase implements AutoCloseable {
     T run() throws RocksDBException;
   }
 
-  /** Copies the database's files, which are not deleted during the call. */
+  /**
+   * A callback that copies the database's files. RocksDB does not delete any files while it runs.
+   */
   interface FileCopier {
     void copy(List<String> files, long manifestBytes) throws IOException;
   }
@@ -103,13 +105,14 @@ final class StateDatabase implements AutoCloseable {
     options
         .setCreateIfMissing(true)
         .setWriteBufferSize(64 << 20)
-        // Snapshots flush memtables early. Use high limits, so that commands stall only if the disk
-        // is far behind.
+        // Taking a snapshot forces a memtable flush, which creates many small files. Use high
+        // limits so that writes stall only if flushes and compactions fall far behind.
         .setMaxWriteBufferNumber(6)
         .setLevelZeroSlowdownWritesTrigger(40)
         .setLevelZeroStopWritesTrigger(80)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
-        // Unflushed changes can be replayed from the replicated log.
+        // Skip the flush on shutdown, because unflushed changes are replayed from the replicated
+        // log.
         .setAvoidFlushDuringShutdown(true)
         .setMaxBgErrorResumeCount(0)
         .setMaxBackgroundJobs(2)
@@ -219,8 +222,9 @@ final class StateDatabase implements AutoCloseable {
   }
 
   /**
-   * The state at the time of {@link #view}. It pins the files and memtables of that time, so
-   * RocksDB need not retain each overwritten value or skip newer ones while reading.
+   * A point-in-time view of the state, backed by an iterator that pins the current files and
+   * memtables. Unlike a RocksDB snapshot, it does not force compactions to retain overwritten
+   * values.
    */
   final class View implements AutoCloseable {
     private final RocksIterator all;

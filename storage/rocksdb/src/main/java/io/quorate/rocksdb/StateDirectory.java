@@ -198,8 +198,9 @@ final class StateDirectory implements AutoCloseable {
   }
 
   /**
-   * Clones a database whose manifest may have grown since its files were listed. Table files are
-   * immutable, so they are shared through hard links.
+   * Clones a database into another directory. Table files are immutable, so they are hard-linked.
+   * The manifest is copied only up to {@code manifestBytes}, because it may have grown since the
+   * files were listed.
    */
   private static void link(Path from, List<String> files, long manifestBytes, Path to)
       throws IOException {

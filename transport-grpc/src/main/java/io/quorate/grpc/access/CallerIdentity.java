@@ -84,7 +84,10 @@ public final class CallerIdentity {
     return known;
   }
 
-  /** Returns the caller's names: the token's first, then those in the certificate. */
+  /**
+   * Returns the names that identify the caller: the name configured for its token, followed by the
+   * names in its certificate.
+   */
   private List<String> names(AccessRules rules) {
     if (token != null && hashes.isEmpty()) {
       hashes = BearerToken.hashes(token);
@@ -123,8 +126,8 @@ public final class CallerIdentity {
               + setting
               + " with --token-file or quorate.grpc.token-file";
     }
-    // Use a code that clients of earlier releases understand. They report the message and do not
-    // retry.
+    // Use UNSUPPORTED because older clients understand this code: they report the message and do
+    // not retry.
     return Refusal.of(RefusalCode.UNSUPPORTED, text);
   }
 }

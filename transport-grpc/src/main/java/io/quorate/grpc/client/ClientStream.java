@@ -74,8 +74,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private long connectedNanos;
 
   /**
-   * A lock that ensures that a command is queued directly after the record that carries its group
-   * ID.
+   * Ensures that no other thread queues a record between a GROUP record and the command to which it
+   * applies.
    */
   private final Object order = new Object();
 
@@ -111,7 +111,10 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
         status -> onClose(status, new Metadata()));
   }
 
-  /** Restarts the handshake timeout for the next phase. */
+  /**
+   * Restarts the handshake timeout, which applies separately to creating the channel and to the
+   * handshake itself.
+   */
   private void restartTimeout() {
     cancelTimeout();
     timeout =

@@ -52,7 +52,9 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   private volatile boolean closed;
   private int attempts; // guarded by this
 
-  /** The number of failed attempts before the first successful connection. Always 0 afterwards. */
+  /**
+   * The number of connection attempts that have failed so far, or 0 once any attempt has succeeded.
+   */
   private int failedAttempts; // guarded by this
 
   private boolean everConnected; // guarded by this

@@ -52,7 +52,8 @@ public final class GrpcStatusClient {
    * Creates a client.
    *
    * @param tls the TLS files, or null for plaintext
-   * @param group the target group if several share a port, or null for the first by name
+   * @param group the target group if several share a port, or null for the group whose name sorts
+   *     first
    * @param token the client's token, or null to use its certificate or stay anonymous
    */
   public GrpcStatusClient(

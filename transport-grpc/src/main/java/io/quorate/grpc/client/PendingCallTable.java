@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The pending calls of one connection. A call's index in this table is its tag on the wire, so
- * callers can choose their own tags freely. Indexes are reused.
+ * Tracks the pending calls of one connection. Each call is identified on the wire by its index in
+ * this table, so the tags that callers choose need not be unique. Indexes are reused.
  *
  * <p>Invariant: every call is removed exactly once, and the thread that removes it completes it.
  */
@@ -34,7 +34,7 @@ final class PendingCallTable {
   private int used;
   private boolean closed;
 
-  // Used only by the receiving thread.
+  // Scratch space for delivering the responses in one frame. Used only by the receiving thread.
   private @Nullable ReplySink[] answered = new ReplySink[64];
   private long[] answeredTags = new long[64];
   private final Set<ReplySink> touched = Collections.newSetFromMap(new IdentityHashMap<>());

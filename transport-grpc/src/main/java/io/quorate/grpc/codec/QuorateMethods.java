@@ -23,8 +23,8 @@ public final class QuorateMethods {
       stream(PEER_SERVICE, "Exchange", new PeerFrameMarshaller());
 
   /**
-   * A second stream on the same connection as {@link #EXCHANGE}, for messages that may overtake
-   * others. Earlier releases do not support it.
+   * A second stream on the same connection as {@link #EXCHANGE}, for priority messages such as
+   * heartbeats, which must not wait behind queued entries. Earlier releases do not support it.
    */
   public static final MethodDescriptor<PeerFrame, PeerFrame> OVERTAKE =
       stream(PEER_SERVICE, "Overtake", new PeerFrameMarshaller());

@@ -56,7 +56,7 @@ public final class RecordBatch {
 
     /**
      * A query that does not go to the state machine. The detail byte is the number of its {@link
-     * io.quorate.core.port.Gateway.Subject}. Releases that do not support it refuse it.
+     * io.quorate.core.port.Gateway.Subject}. Older releases reject this record type.
      */
     public static final int ASK = 6;
 
@@ -127,7 +127,8 @@ public final class RecordBatch {
   }
 
   /**
-   * Sets the length of the leader's name in the last appended payload. It must be less than 64 KiB.
+   * Sets the length of the leader name at the start of the last appended record's payload. The
+   * length must be less than 64 KiB.
    */
   void nameBytes(int nameBytes) {
     bytes[at + 2] = (byte) nameBytes;
@@ -205,7 +206,10 @@ public final class RecordBatch {
     return bytes[at];
   }
 
-  /** Returns the detail byte, whose meaning depends on {@link #type}. */
+  /**
+   * Returns the record's detail byte: the kind of a command, the consistency level of a read, the
+   * type of an admin request or query, or the code of an error.
+   */
   public int detail() {
     return bytes[at + 1];
   }
@@ -215,7 +219,10 @@ public final class RecordBatch {
     return Bytes.getLong(bytes, at + 8);
   }
 
-  /** Returns the session, read consistency argument or index, depending on the record type. */
+  /**
+   * Returns the session ID of a command, the consistency argument of a read, the log index of a
+   * result, or the group ID of a {@code GROUP} record.
+   */
   public long first() {
     return Bytes.getLong(bytes, at + 16);
   }

@@ -58,7 +58,7 @@ public final class RecordSender {
       new SerializingStreamWriter(this::turn, this::abort);
   private final ReentrantLock lock = new ReentrantLock();
 
-  // Guarded by the lock.
+  // The frame queue and its state, guarded by the lock.
   private final Deque<RecordBatch> full = new ArrayDeque<>();
   private final Deque<RecordBatch> spare = new ArrayDeque<>();
   private RecordBatch open;
@@ -73,7 +73,7 @@ public final class RecordSender {
   private boolean closed; // accessed only in the drain loop
 
   /**
-   * Creates a sender that sends only the handshake until it is opened.
+   * Creates a sender. Records are queued but not sent until {@code open} is called.
    *
    * @param frameBytes the size at which a frame is sent without a flush
    * @param bytesMax the queue limit; a larger record is accepted if the queue is empty
@@ -101,7 +101,10 @@ public final class RecordSender {
     drain();
   }
 
-  /** Offers a record. The payload is copied. See {@link RecordBatch}. */
+  /**
+   * Queues a record for sending, unless the queue is full or the stream has ended. The payload is
+   * copied. See {@link RecordBatch} for the meaning of the fields.
+   */
   public OfferResult offer(
       int what,
       int detail,
@@ -134,8 +137,8 @@ public final class RecordSender {
   }
 
   /**
-   * Queues a refusal regardless of the queue limit. The number of pending calls is bounded
-   * elsewhere.
+   * Queues an error response, even if the queue is full. Memory use stays bounded because the
+   * connection limits the number of pending calls.
    */
   public void refuse(long tag, Refusal refusal) {
     boolean due;

@@ -101,7 +101,7 @@ public final class RefusalCodec {
     records.nameBytes(name.length);
   }
 
-  /** Reads the refusal at the cursor. */
+  /** Decodes the batch's current record as a refusal. */
   public static Refusal read(RecordBatch records) {
     int nameBytes = Math.min(records.nameBytes(), records.payloadBytes());
     int from = records.payloadAt();
@@ -117,7 +117,7 @@ public final class RefusalCodec {
         Status.fromCode(row.status).withDescription(refusal.text()), trailers(refusal));
   }
 
-  /** Closes a new call with a refusal, and returns a listener that ignores the rest of it. */
+  /** Rejects a new call with the given refusal, and returns a no-op listener for it. */
   public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, Refusal refusal) {
     call.close(status(refusal).getStatus(), trailers(refusal));
     return new ServerCall.Listener<>() {};
@@ -154,7 +154,10 @@ public final class RefusalCodec {
     return new Refusal(code, leader == null ? null : name(leader), text);
   }
 
-  /** Converts any status to a refusal, assuming that the call may have been executed. */
+  /**
+   * Converts a gRPC status to a refusal. A status that did not come from a replica maps to {@code
+   * INDETERMINATE}, because the call may have been executed.
+   */
   public static Refusal of(Status status, @Nullable Metadata trailers) {
     Refusal written = fromTrailers(status, trailers);
     return written != null ? written : Refusal.of(RefusalCode.INDETERMINATE, describe(status));

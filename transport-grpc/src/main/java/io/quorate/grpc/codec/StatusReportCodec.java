@@ -189,7 +189,8 @@ public final class StatusReportCodec {
       case FOLLOWER -> Role.FOLLOWER;
       case CANDIDATE -> Role.CANDIDATE;
       case HALTED -> Role.HALTED;
-      // Treat an unknown role from a later release as a replica that cannot be relied on.
+      // Map roles that this release does not know to RECOVERING, so that callers do not rely on
+      // that replica.
       case RECOVERING, ROLE_UNSPECIFIED, UNRECOGNIZED -> Role.RECOVERING;
     };
   }

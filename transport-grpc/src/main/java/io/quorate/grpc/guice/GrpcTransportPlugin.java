@@ -113,7 +113,8 @@ public final class GrpcTransportPlugin implements TransportPlugin {
     if (text == null) {
       return null;
     }
-    // A bare number is a port without a host, although the JDK would read it as an IP address.
+    // Do not treat a bare number as a host. The user most likely meant a port, but the JDK would
+    // parse it as an IP address.
     boolean hostOnly = text.endsWith("]") || !(text.contains(":") || text.strip().matches("\\d+"));
     try {
       var parsed = io.quorate.node.config.Endpoint.parse(hostOnly ? text + ":1" : text);

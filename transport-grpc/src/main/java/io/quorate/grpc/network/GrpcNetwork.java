@@ -121,8 +121,8 @@ public final class GrpcNetwork implements Network {
   }
 
   /**
-   * Binds the port, waiting for DNS if necessary. The record of a new container may be missing at
-   * first, or may still point to the container that it replaces.
+   * Binds the port, waiting for DNS if necessary. The DNS record of a new container may be missing
+   * at first, or may still point to the container that it replaces.
    */
   private GrpcServer bind(ServerConfig config) {
     Duration timeout = settings.listen().resolveTimeout();

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * @param resolveTimeout how long to wait for the host name to resolve to a local address
  */
 public record ListenSettings(@Nullable Endpoint address, Duration resolveTimeout) {
-  /** Binds the advertised address. */
+  /**
+   * The default settings, which bind the advertised address and wait up to five minutes for DNS.
+   */
   public static final ListenSettings DEFAULT = new ListenSettings(null, Duration.ofMinutes(5));
 
   Endpoint bindAddress(Endpoint advertised) {

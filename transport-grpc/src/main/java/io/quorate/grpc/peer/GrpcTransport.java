@@ -29,8 +29,8 @@ import java.util.TreeMap;
  *
  * <p>Messages sent while disconnected are dropped. Each peer's send queue is bounded in bytes, and
  * new messages are dropped when it is full. Within one connection, messages from one thread arrive
- * in order, except for those that {@linkplain ProtocolMessage#mayOvertake may overtake} others.
- * Messages are batched into frames, so many small ones cost little more than one.
+ * in order, except that {@linkplain ProtocolMessage#mayOvertake priority messages} are sent ahead
+ * of queued ones. Messages are batched into frames, which reduces the per-message overhead.
  *
  * <p>I/O and message delivery to the listener run on the shared event loops. Inbound connections
  * arrive through {@link #service()}, which is registered with the node's {@link

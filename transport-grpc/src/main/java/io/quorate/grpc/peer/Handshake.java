@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 final class Handshake {
   private Handshake() {}
 
-  /** Builds a handshake without replica state, for an incompatible peer. */
+  /**
+   * Builds a handshake that omits the replica's state. It is sent to an incompatible peer so that
+   * the peer can report the mismatch too.
+   */
   static PeerFrame.Hello createHello(PeerConfig config) {
     return createHello(config, Greeting.NOTHING);
   }

@@ -214,7 +214,8 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       link = peerLink;
       if (peerLink.connected() && config.self().compareTo(peerLink.peer()) < 0) {
-        // Keep the existing connection.
+        // Both replicas have dialed each other. Keep the existing connection, because this
+        // replica's name sorts first.
         stream.close(Status.UNAVAILABLE.withDescription("already connected"));
         return;
       }

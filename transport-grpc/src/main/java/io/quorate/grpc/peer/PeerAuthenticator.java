@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks that a peer's certificate belongs to a replica, if the access rules require it.
  *
- * <p>A lagging replica may not know a new member yet. The peer's own claim proves nothing, since
- * every client also has a certificate that names it, so the known members are asked to confirm the
- * peer's membership. If all of those members have left the group, an operator can grant the
- * certificate the {@code operate} permission.
+ * <p>A lagging replica may not know a new member yet. A certificate that matches the peer's name is
+ * not sufficient, because clients have such certificates too. The known members are therefore asked
+ * to confirm that the peer is a member. If all of those members have left the group, an operator
+ * can grant the certificate the {@code operate} permission.
  */
 final class PeerAuthenticator {
   private static final CompletableFuture<Optional<ConnectionProblem>> VALID =

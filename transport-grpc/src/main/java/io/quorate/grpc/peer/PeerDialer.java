@@ -88,7 +88,10 @@ final class PeerDialer {
     }
   }
 
-  /** Dials without delay. Used for a new peer, which may have stopped dialing. */
+  /**
+   * Connects immediately, regardless of which side normally initiates the connection. Used for a
+   * newly added peer, which may no longer be trying to connect to this replica.
+   */
   void dialAtOnce() {
     dial();
   }
@@ -254,7 +257,7 @@ final class PeerDialer {
       }
       failure = Handshake.check(config, peer, peers.addresses(), hello.hello());
       if (failure != null) {
-        // The peer has our handshake and detects the same mismatch.
+        // The peer has already received our handshake, so it will report the same mismatch.
         stream.close(Status.CANCELLED.withDescription(failure.text()));
         return;
       }

@@ -74,10 +74,10 @@ final class PeerRegistry {
   }
 
   /**
-   * Dials the unconnected members whose address the group has announced, instead of waiting for
-   * them to dial. They may not know this replica even if it is in their configuration: S3 replicas
-   * forget a member that shuts down, so after a restart that member would get no heartbeats and
-   * depose a healthy leader.
+   * Immediately connects to disconnected members whose address is included in the membership,
+   * instead of waiting for them to connect. This is needed because S3 replicas remove a member that
+   * shuts down and stop dialing it. After a restart, that member would otherwise receive no
+   * heartbeats and depose a healthy leader.
    */
   private void dialAnnouncedMembers() {
     for (Member member : latest) {

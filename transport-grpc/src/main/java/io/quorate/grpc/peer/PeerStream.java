@@ -20,11 +20,12 @@ import org.jspecify.annotations.Nullable;
  * loop, so that the output of several replica steps can be batched.
  *
  * <p>The queue is bounded in bytes. When it is full, the newest message is dropped. A stalled peer
- * then resumes with a prefix of the messages, which every protocol can use, rather than with a gap.
+ * therefore receives the oldest messages first and can process them, whereas dropping those would
+ * leave a gap.
  *
- * <p>Priority messages, which may overtake others, bypass the regular queue. If the peer supports a
- * priority stream, they also overtake on the connection and wait only for data already in the
- * socket buffer.
+ * <p>Priority messages, such as heartbeats, are sent ahead of queued regular messages. If the main
+ * stream is congested and the peer supports it, they use a separate stream and wait only for data
+ * that is already in the socket buffer.
  */
 final class PeerStream {
   /** The number of bytes that gRPC may buffer before the stream is no longer ready. */
@@ -97,9 +98,11 @@ final class PeerStream {
   }
 
   /**
-   * Queues or drops a message. Call {@link #flush} to send it.
+   * Queues a message, or drops it if it is too large, the queue is full or the stream has ended.
+   * Call {@link #flush} to send it.
    *
-   * @param overtakes whether the message may overtake earlier ones
+   * @param overtakes whether this is a priority message, which is sent ahead of queued regular
+   *     messages
    */
   void offer(WireMessage message, boolean overtakes) {
     long size = message.sizeBytes();
@@ -191,8 +194,8 @@ final class PeerStream {
   }
 
   /**
-   * Builds the next frame: priority messages first, then only as much regular data as will not
-   * delay them.
+   * Builds the next frame, starting with any priority messages. A frame that contains priority
+   * messages is kept small, so that regular messages do not delay them.
    */
   private List<WireMessage> next() {
     List<WireMessage> messages = new ArrayList<>();
@@ -204,8 +207,9 @@ final class PeerStream {
   }
 
   /**
-   * Moves up to {@code bytesMax} bytes of messages, but at least one message if {@code to} is
-   * empty.
+   * Moves up to {@code bytesMax} bytes of messages from a queue to {@code to}, and returns the
+   * number of bytes moved. If {@code to} is empty, the first message is moved regardless of its
+   * size.
    */
   private static long take(
       Queue<WireMessage> from, AtomicLong waiting, long bytesMax, List<WireMessage> to) {

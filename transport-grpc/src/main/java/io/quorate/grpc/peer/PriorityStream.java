@@ -16,10 +16,10 @@ import io.quorate.grpc.codec.PeerFrame;
 import io.quorate.grpc.codec.QuorateMethods;
 
 /**
- * A second stream on a peer connection, for priority messages that may overtake others. HTTP/2
- * interleaves streams, so a heartbeat need not wait behind a multi-megabyte entry. The dialer opens
- * the stream after the handshake, and it ends with the connection. Earlier releases reject it, in
- * which case all messages use the main stream.
+ * A second stream on a peer connection, for priority messages that are sent ahead of queued data.
+ * HTTP/2 interleaves streams, so a heartbeat need not wait behind a multi-megabyte entry. The
+ * dialer opens the stream after the handshake, and it ends with the connection. Earlier releases
+ * reject it, in which case all messages use the main stream.
  */
 final class PriorityStream {
   private PriorityStream() {}

@@ -55,12 +55,15 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private static final Logger log = LoggerFactory.getLogger(ClientConnection.class);
   private static final int READY_BELOW_BYTES = 256 << 10;
 
-  /** The size from which a command counts toward the limit on pending bytes. */
+  /**
+   * The minimum size of a large command. Only large commands count toward the limit on pending
+   * bytes.
+   */
   private static final int LARGE_BYTES = 16 << 10;
 
   /**
-   * Reading pauses when pending large commands exceed this size, because the replica would soon
-   * reject more.
+   * The maximum total size of pending large commands. Above it, the connection stops reading, so
+   * that the client is slowed down before the replica starts rejecting commands.
    */
   static final long LARGE_BYTES_MAX = 48L << 20;
 
@@ -195,7 +198,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       fail("a malformed handshake: " + e.getMessage());
       return;
     }
-    // Reply even on a mismatch, so that the client can report both values.
+    // Reply even if the version or group does not match, so that the client can report both the
+    // expected and the actual value.
     pump.sendHandshake(
         new CallFrame.Hello(
             ServerHello.newBuilder()

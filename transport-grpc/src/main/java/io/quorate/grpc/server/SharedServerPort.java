@@ -34,14 +34,17 @@ import org.jspecify.annotations.Nullable;
 /**
  * A listening port. Replicas of different groups that are configured with the same address share
  * the port and its connections. Calls are routed by their group header, and a call without one goes
- * to the first group by name.
+ * to the group whose name sorts first.
  */
 final class SharedServerPort {
   private static final int KEEP_ALIVE_SECONDS = 2;
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
   private static final long CLOSE_GRACE_MILLIS = 500;
 
-  /** The open ports of this process, which other groups may join. Guarded by itself. */
+  /**
+   * The ports that this process has bound, so that other groups can share them. Guarded by the
+   * map's monitor.
+   */
   private static final Map<Endpoint, SharedServerPort> OPEN = new HashMap<>();
 
   private final Endpoint listen;
@@ -242,7 +245,8 @@ final class SharedServerPort {
           return groups.size() == 1 ? method : routed(name, method);
         }
       }
-      // UNIMPLEMENTED would make the caller report a wrong address and back off for seconds.
+      // The replica is starting or closing, so respond with UNAVAILABLE. gRPC's default,
+      // UNIMPLEMENTED, would make the caller report a wrong address and back off for seconds.
       if (groups.isEmpty() || name.equals(QuorateMethods.EXCHANGE.getFullMethodName())) {
         return ServerMethodDefinition.create(
             QuorateMethods.EXCHANGE.toBuilder().setFullMethodName(name).build(),
@@ -252,8 +256,8 @@ final class SharedServerPort {
     }
 
     /**
-     * Wraps a method with routing. All groups have the same methods, so any group's descriptor
-     * works.
+     * Returns a method definition that dispatches each call to its target group. All groups have
+     * the same methods, so the descriptor can be taken from any of them.
      */
     private <Q, R> ServerMethodDefinition<Q, R> routed(
         String name, ServerMethodDefinition<Q, R> any) {

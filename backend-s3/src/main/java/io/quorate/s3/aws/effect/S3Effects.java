@@ -22,8 +22,8 @@ import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /**
- * Executes each effect by creating one object. The object is created exactly once if the store
- * supports {@code If-None-Match}.
+ * An effect handler that creates one S3 object for each side effect. The object is created exactly
+ * once if the store supports {@code If-None-Match}.
  *
  * <pre>{@code
  * builder.effects(
@@ -71,7 +71,10 @@ public final class S3Effects implements EffectHandler {
     return new S3Effects(client, objects, payload -> null);
   }
 
-  /** Returns a copy that notifies the state machine with a command built from the payload. */
+  /**
+   * Returns a copy of this handler that submits a command to the state machine once the object has
+   * been created. The given function builds the command from the effect's payload.
+   */
   public S3Effects onDone(Function<byte[], byte @Nullable []> command) {
     return new S3Effects(client, objects, command);
   }

@@ -22,7 +22,7 @@ import java.util.Arrays;
 import java.util.UUID;
 
 /**
- * Writes the slots of one epoch to the bucket, several at a time.
+ * Writes the log entries of one epoch to the bucket, with several PUT requests in flight.
  *
  * <p>Rule: Send the same bytes again. Rule: Read back a write with an unknown outcome. Rule:
  * Acknowledge without gaps. Invariants: slots are consecutive; no slot at or above a seal is ever
@@ -139,7 +139,10 @@ public final class AppendPipeline {
     send(slot, now, out);
   }
 
-  /** Returns when the next batch may be sent; see {@link BatchScheduler#nextAt}. */
+  /**
+   * Returns the earliest time at which the next batch may be sent; see {@link
+   * BatchScheduler#nextAt}.
+   */
   public long nextSendNanos(boolean full, Now now) {
     return scheduler.nextAt(full, inFlight.size(), bytesInFlight, now.monotonicNanos());
   }
@@ -203,8 +206,8 @@ public final class AppendPipeline {
   }
 
   /**
-   * Returns true if the store is full and has definitely rejected every attempt for the oldest
-   * slot, so that no in-flight slot can be part of the log yet.
+   * Returns true if every attempt to write the oldest in-flight slot was rejected and the store is
+   * out of space. In that case none of the in-flight entries can have been committed.
    */
   public boolean isDefinitelyUnwritten() {
     InFlightSlot oldest = inFlight.peekFirst();
@@ -214,8 +217,8 @@ public final class AppendPipeline {
   private void send(InFlightSlot slot, Now now, Effects out) {
     S3Config.Requests config = context.config().requests();
     boolean hedged = config.hedge() && latency.hedgeDelayNanos() != Long.MAX_VALUE;
-    // A hedged request recovers from a lost response, so the timeout can be long enough to allow
-    // for slow responses.
+    // Use the maximum timeout if hedging is enabled. The hedged request already handles a lost
+    // response, so a short timeout would only abort slow requests.
     long most = config.attemptTimeoutMax().toNanos();
     long least = hedged ? most : config.attemptTimeoutMin().toNanos();
     slot.attempts++;
@@ -371,8 +374,9 @@ public final class AppendPipeline {
   }
 
   /**
-   * Resends the oldest slot if its write is slower than almost all recent writes, and again after
-   * four times that delay. This avoids waiting for a timeout when a response is lost.
+   * Sends a duplicate (hedged) PUT for the oldest slot if its write has exceeded the hedge delay.
+   * The delay quadruples with each unanswered attempt. This avoids waiting for a timeout when a
+   * response is lost.
    */
   private void hedge(InFlightSlot slot, Now now, Effects out) {
     boolean due =

@@ -104,7 +104,8 @@ final class GarbageCollector {
     }
     SealedEpoch sealed = root.endOf(at.epoch());
     if (sealed != null && at.slot() > sealed.end()) {
-      // This is an uncommitted entry, or a surplus seal from a takeover.
+      // The object is beyond the end of its epoch, so it is either an uncommitted entry or a
+      // redundant seal written during a takeover.
       deletions.add(key, now, out);
     } else if (at.slot() < root.truncateSlot() && (sealed == null || at.slot() < sealed.end())) {
       deleteIfData(key, root, at, now, out);

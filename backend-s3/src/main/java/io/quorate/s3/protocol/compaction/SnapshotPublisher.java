@@ -68,7 +68,10 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
     this.sweeper = new GarbageCollector(context, view, requests, deletions);
   }
 
-  /** Offers a complete local snapshot for publication. */
+  /**
+   * Schedules a local snapshot for upload to the bucket, unless an equally recent one has already
+   * been published.
+   */
   public void offer(SnapshotRef snapshot, Effects out) {
     newest = snapshot;
     begin(out);
@@ -236,7 +239,8 @@ public final class SnapshotPublisher implements RootUpdate.Listener {
 
   @Override
   public void onSuperseded(Now now, Effects out) {
-    // A later epoch has begun. The root listener will end this leader's epoch.
+    // Another replica has taken over. No action is needed here, because the leader steps down when
+    // it is notified of the new root manifest.
     replacement = null;
   }
 }

@@ -19,9 +19,10 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the end of a segment by sealing it. It tries to write seals to the next N + 1 slots, where
- * N is the leader's limit on in-flight slots. The end is the lowest slot that holds a seal and is
- * preceded only by entries. Every replica finds the same end, because each key is written once.
+ * Fences the old leader by sealing its log segment, and finds the slot at which the segment ends.
+ * It tries to write seals to the next N + 1 slots, where N is the leader's limit on in-flight
+ * slots. The end is the lowest slot that holds a seal and is preceded only by entries. Every
+ * replica finds the same end, because each key is written once.
  */
 final class EpochSealer {
   private static final long CONFLICT_NANOS = 50_000_000;
@@ -163,7 +164,10 @@ final class EpochSealer {
     }
   }
 
-  /** Processes the available results in slot order. */
+  /**
+   * Processes the completed seal attempts in slot order, committing the entries that they found
+   * until the first seal is reached.
+   */
   private void scan(Now now, Effects out) {
     while (!stopped) {
       SealAttempt next = targets.get(log.committed().slot() + 1);

@@ -31,7 +31,8 @@ public final class GroupBootstrap {
   private boolean ended;
 
   /**
-   * Generates the first root of a new group.
+   * Prepares the initial root manifest of a new group. Nothing is written until {@code send} is
+   * called.
    *
    * @param onCreated called once the cache holds a root manifest, created by this or another
    *     replica
@@ -53,7 +54,7 @@ public final class GroupBootstrap {
             now.wallNanos());
   }
 
-  /** Sends one attempt to create the root. */
+  /** Tries to create the root manifest with a conditional write. */
   public void send(Now now, Effects out) {
     attempts++;
     requests.attempt(

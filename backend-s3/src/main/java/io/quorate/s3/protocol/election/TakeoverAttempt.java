@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An attempt to become the leader. It first seals the current epoch, so that no more entries can be
- * committed in it. It then replaces the root, conditional on the ETag that was read before anything
- * else. Any concurrent change to the root, in particular a new watermark, therefore makes the
- * attempt fail.
+ * committed in it. It then updates the root manifest with a compare-and-set, using the ETag that it
+ * read before scanning the log. Any concurrent change to the manifest, in particular a log
+ * truncation, therefore makes the attempt fail.
  *
  * <p>Rule: Seal before taking over. Rule: Replace the root that you read first.
  */
@@ -58,8 +58,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
   private @Nullable RootUpdate replacement;
 
   /**
-   * Creates a takeover attempt based on the latest known root. Everything else that the attempt
-   * depends on must be read after that root.
+   * Creates a takeover attempt based on the latest known root manifest. The log must be read after
+   * that manifest, so that the final compare-and-set detects any concurrent truncation.
    */
   public TakeoverAttempt(StoreContext store, S3Log log, Listener candidate) {
     this.store = store;
@@ -114,7 +114,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
     }
   }
 
-  /** Fails the takeover attempt if another writer has changed the root. */
+  /** Fails the takeover attempt if another writer has changed the root manifest. */
   public void onNewRoot(Now now, Effects out) {
     if (!ended && !view.isCurrent(baseRoot) && !isMine()) {
       lose(now, out);
@@ -163,8 +163,8 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
 
   @Override
   public void onMismatch(String what, Now now, Effects out) {
-    // If the truncation watermark has passed this slot, its content is meaningless. Otherwise the
-    // mismatch indicates corruption.
+    // Reread the root manifest. If it has changed, the slot may have been truncated and the
+    // takeover simply fails. If it is unchanged, the log is corrupt.
     reader.read(
         (sentNanos, then, effects) -> {
           if (ended) {

@@ -11,9 +11,10 @@ import io.quorate.core.log.Checksums;
 import java.util.UUID;
 
 /**
- * The identity of the latest root that a replica has seen. Apart from snapshots, this is all that
- * an S3 replica stores locally. It lets the replica reject, with a specific error, a bucket that
- * was restored from a copy or belongs to another group. Losing it does not affect correctness.
+ * The identity of the latest root manifest that a replica has seen. Apart from snapshots, this is
+ * all that an S3 replica stores locally. It lets the replica reject, with a specific error, a
+ * bucket that was restored from a copy or belongs to another group. Losing it does not affect
+ * correctness.
  *
  * <pre>
  * encoded: 1 byte format (1), 16 bytes group, 8 bytes version, 16 bytes nonce, 8 bytes epoch,
@@ -26,7 +27,7 @@ public record HardState(UUID group, long version, UUID nonce, long epoch) {
   private static final byte FORMAT = 1;
   private static final int BYTES = 53;
 
-  /** The state of a replica that has not seen a root. */
+  /** The initial state of a replica that has never read a root manifest. */
   public static final HardState NONE = new HardState(new UUID(0, 0), 0, new UUID(0, 0), 0);
 
   /** Encodes this record. */

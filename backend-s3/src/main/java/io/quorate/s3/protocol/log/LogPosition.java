@@ -37,7 +37,10 @@ public record LogPosition(
         snapshot.timeFloorNanos());
   }
 
-  /** Returns this position as the base of an in-memory log tail. */
+  /**
+   * Converts this position to a {@code LogBase}, which identifies the slot just before the first
+   * entry held in memory.
+   */
   public LogBase base() {
     return new LogBase(slot, epoch, hash);
   }

@@ -77,7 +77,7 @@ public final class S3Log {
     return unappliedBytes;
   }
 
-  /** Adds the entry that follows the head. */
+  /** Appends an uncommitted entry, which must directly follow the last entry of the log. */
   public void append(Entry entry) {
     Check.that(head.linksTo(entry), "%s does not follow slot %s", entry, head.slot());
     tail.append(entry);

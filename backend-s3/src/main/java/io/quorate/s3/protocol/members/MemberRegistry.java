@@ -24,11 +24,14 @@ import org.jspecify.annotations.Nullable;
  * Keeps this replica registered in the bucket and the {@link MembershipView} up to date. A refresh
  * reads all registrations. The leader refreshes periodically, and followers mainly when their
  * member list differs from the leader's. A replica that finds its registration missing writes it
- * again. It is therefore harmless if the leader, using its own clock, wrongly expires a live
- * replica.
+ * again. It is therefore harmless if the leader wrongly removes the registration of a replica that
+ * is still running.
  */
 public final class MemberRegistry {
-  /** A follower's periodic refresh interval, as a multiple of the leader's. */
+  /**
+   * How many times longer a follower waits between periodic member list refreshes than the leader
+   * does.
+   */
   private static final int FOLLOWER_INTERVAL_FACTOR = 10;
 
   private static final UUID NO_INCARNATION = new UUID(0, 0);
@@ -64,7 +67,7 @@ public final class MemberRegistry {
   private long deletedNanos;
   private long settledNanos = Long.MAX_VALUE;
 
-  /** Creates a registry that is idle until the root is known. */
+  /** Creates a registry, which stays idle until the root manifest has been read. */
   public MemberRegistry(
       ReplicaContext context,
       RootCache view,
@@ -82,7 +85,10 @@ public final class MemberRegistry {
     this.gapNanos = gapMinNanos;
   }
 
-  /** Registers this replica and starts the first refresh, once the root is known. */
+  /**
+   * Registers this replica in the bucket and starts reading the member list. Does nothing if it has
+   * already started or the root manifest has not been read yet.
+   */
   public void begin(Now now, Effects out) {
     if (registers && !started && view.root() != null) {
       started = true;
@@ -94,8 +100,9 @@ public final class MemberRegistry {
   }
 
   /**
-   * Returns when the initial member discovery ended, or {@link Long#MAX_VALUE} if it has not. Until
-   * a new replica knows the leader's address, silence is no evidence that the leader has failed.
+   * Returns the time at which the initial member discovery finished, or {@link Long#MAX_VALUE} if
+   * it is still running. The failure timeout starts no earlier, because a new replica cannot expect
+   * heartbeats until it knows the leader's address.
    */
   public long settledNanos() {
     return registers ? settledNanos : Long.MIN_VALUE / 2;
@@ -117,7 +124,8 @@ public final class MemberRegistry {
     }
     memberView.update(now, out);
     if (leads && memberView.fellSilent(refreshedNanos, now)) {
-      // The silent member may have deregistered.
+      // A member has stopped responding. Refresh the member list to check whether it has shut down
+      // and deregistered.
       requestRefresh(true, now, out);
     }
     refreshIfDue(now, out);
@@ -135,8 +143,8 @@ public final class MemberRegistry {
   }
 
   /**
-   * Records a message from a peer. A ping triggers a refresh, because a replica that is looking for
-   * the leader may be new or have a new address.
+   * Records a message from a peer. A ping triggers a refresh of the member list, because a replica
+   * that is looking for the leader may be new or have a new address.
    */
   public void onMessage(NodeId from, S3Message message, Now now, Effects out) {
     if (started) {
@@ -152,7 +160,8 @@ public final class MemberRegistry {
   }
 
   /**
-   * Requests a refresh if the leader's member list fingerprint differs. A value of 0 means unknown.
+   * Requests a refresh of the member list if its fingerprint differs from the leader's. A
+   * fingerprint of 0 means that the leader did not provide one.
    */
   public void compare(long fingerprint, Now now, Effects out) {
     if (fingerprint == 0 || fingerprint == memberView.fingerprint()) {
@@ -310,8 +319,8 @@ public final class MemberRegistry {
   }
 
   /**
-   * Writes a registration if the stored one has not changed since it was read. A failed write
-   * triggers a refresh.
+   * Writes a member's registration, on the condition that the stored one has not changed since it
+   * was read. If the write fails, the member list is refreshed.
    */
   private void write(MemberRegistration registration, @Nullable String etag, Now now, Effects out) {
     NodeId node = registration.node();

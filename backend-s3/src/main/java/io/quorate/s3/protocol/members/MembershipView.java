@@ -156,8 +156,9 @@ public final class MembershipView {
   }
 
   /**
-   * Returns the registered members that have been silent long enough to expire. The timer restarts
-   * with each epoch and after this replica has been paused.
+   * Returns the registered members that have been unresponsive for longer than {@code
+   * member-timeout}. The timeout restarts when a new epoch begins and after a pause of this
+   * process.
    */
   List<NodeId> expired(Now now) {
     List<NodeId> silent = new ArrayList<>();
@@ -171,7 +172,8 @@ public final class MembershipView {
   }
 
   /**
-   * Returns true if a registered member has reached the failure timeout since {@code beforeNanos}.
+   * Returns true if the failure timeout of any registered member expired between {@code
+   * beforeNanos} and now.
    */
   boolean fellSilent(long beforeNanos, Now now) {
     for (NodeId node : registered.keySet()) {

@@ -4,12 +4,13 @@ package io.quorate.s3.protocol.pacing;
 
 /**
  * Delays a batch until callers that have just received results have submitted their next commands.
- * Synchronous callers submit again at almost the same time. A batch sent before all have done so
- * splits them permanently into two groups, each of which also waits for the other's PUT.
+ * Synchronous callers submit again at almost the same time. Sending a batch too early would split
+ * the callers across two alternating batches, so that each command would wait for two PUTs instead
+ * of one.
  *
- * <p>The wait ends when as many calls have arrived as were answered. Some callers may not submit
- * again, so the wait also ends after about twice the time it took to deliver the results. It never
- * exceeds one millisecond plus {@value #PER_CALLER_NANOS} ns per caller.
+ * <p>The wait ends when the number of new commands equals the number of results delivered. Some
+ * callers may not submit again, so the wait also ends after about twice the time it took to deliver
+ * the results. It never exceeds one millisecond plus {@value #PER_CALLER_NANOS} ns per caller.
  */
 final class ArrivalEstimator {
   /**

@@ -20,7 +20,7 @@ public final class BatchScheduler {
   private boolean anySent;
   private long lastSentAt;
 
-  /** Creates an instance that allows the first batch immediately. */
+  /** Creates a scheduler that allows the first batch to be sent immediately. */
   public BatchScheduler(S3Config.Append config) {
     this.bytesInFlightMax = config.putBytesInFlightMax();
     this.window = new CongestionWindow(config.putsInFlightMax());
@@ -97,7 +97,8 @@ public final class BatchScheduler {
   }
 
   /**
-   * Slows down after the store has throttled a request.
+   * Reduces the number of concurrent writes and increases the linger time after the store has
+   * throttled a request.
    *
    * @param sentAt when the throttled request was sent
    */

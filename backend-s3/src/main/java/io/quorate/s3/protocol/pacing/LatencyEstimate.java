@@ -11,7 +11,10 @@ public final class LatencyEstimate {
   /** Minimum number of samples needed to estimate tail latency. */
   private static final int SAMPLES_MIN = 20;
 
-  /** Number of samples between recomputations. Tail latency changes slowly. */
+  /**
+   * The number of new samples after which the percentiles are recomputed. Tail latency changes
+   * slowly, so they need not be updated for every sample.
+   */
   private static final int REFRESH = 16;
 
   private static final int TIMEOUT_FACTOR = 4;
@@ -30,8 +33,8 @@ public final class LatencyEstimate {
 
   /**
    * Returns the delay after which a duplicate (hedged) request should be sent, or {@link
-   * Long#MAX_VALUE} if there are too few samples. It is the larger of p97 and twice the median,
-   * because slightly exceeding p97 means little when latencies are uniform. Hedging at this
+   * Long#MAX_VALUE} if there are too few samples. The delay is the p97 latency, but at least twice
+   * the median, which avoids needless duplicates when latencies vary little. Hedging at this
    * threshold adds 3 to 5% more PUTs.
    */
   public long hedgeDelayNanos() {

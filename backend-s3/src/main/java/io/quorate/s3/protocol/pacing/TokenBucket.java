@@ -3,8 +3,8 @@
 package io.quorate.s3.protocol.pacing;
 
 /**
- * A token bucket that limits the PUT rate, and therefore the cost. Its state is the time at which
- * it will be full again.
+ * A token bucket that limits the rate of PUT requests, and therefore the storage bill. Instead of a
+ * token count, it stores the time at which the bucket will be full again.
  */
 public final class TokenBucket {
   private static final long SECOND = 1_000_000_000L;
@@ -24,7 +24,10 @@ public final class TokenBucket {
     this.slackNanos = intervalNanos * (burst - 1);
   }
 
-  /** Returns when a token is available, which is at or before {@code now} if one already is. */
+  /**
+   * Returns the time at which the next token becomes available. A value at or before {@code now}
+   * means that one is available immediately.
+   */
   public long nextAt(long now) {
     return fullAt == Long.MIN_VALUE || intervalNanos == 0 ? now : fullAt - slackNanos;
   }

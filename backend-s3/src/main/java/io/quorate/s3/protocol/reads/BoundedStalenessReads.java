@@ -10,8 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Serves bounded-staleness reads on a follower. A read is served locally if the log in the bucket
- * was read to its end recently enough. Otherwise it waits until that has been done again.
+ * Serves bounded-staleness reads on a follower. A read is served immediately if the follower last
+ * caught up with the log in the bucket within the staleness bound. Otherwise the read waits until
+ * the follower has caught up again.
  */
 public final class BoundedStalenessReads {
   private static final long NEVER = Long.MIN_VALUE / 2;

@@ -63,7 +63,7 @@ public final class ForwardedReads {
     out.send(new Outgoing(leader, new S3Message.ReadIndex(epoch, requestId)));
   }
 
-  /** Completes the reads covered by the outstanding request. */
+  /** Handles the leader's ReadIndex reply and completes the reads that were waiting for it. */
   public void onReply(NodeId from, S3Message.ReadIndexReply reply, Now now, Effects out) {
     if (inFlight.isEmpty() || reply.requestId() != requestId) {
       out.trace(new Trace.Ignored(from, reply.name(), "the request was retried or abandoned"));
@@ -78,7 +78,10 @@ public final class ForwardedReads {
     }
   }
 
-  /** Retries the request if due, and rejects reads that have timed out. */
+  /**
+   * Resends the ReadIndex request if its retry interval has elapsed, and rejects reads that have
+   * timed out.
+   */
   public void tick(@Nullable NodeId leader, long epoch, Now now, Effects out) {
     rejectExpired(inFlight, now, out);
     rejectExpired(queued, now, out);

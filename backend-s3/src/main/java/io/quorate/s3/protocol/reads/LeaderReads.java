@@ -136,7 +136,8 @@ public final class LeaderReads {
     waiting.add(read);
     reader.read(
         (sentNanos, then, effects) -> {
-          // If the root has a later epoch, the root listener has already rejected these reads.
+          // If the root manifest showed that this leader was deposed, the read has already been
+          // rejected and is no longer waiting.
           if (!ended && waiting.remove(read)) {
             confirmLeadership(sentNanos);
             serve(read, effects);

@@ -110,7 +110,10 @@ public final class EntryPusher {
     }
   }
 
-  /** Handles a follower's report of its position and credit. */
+  /**
+   * Updates a follower's last slot and flow control credit, and sends it more entries if the credit
+   * allows.
+   */
   public void onCredit(NodeId from, S3Message.PushCredit credit, Now now, Effects out) {
     for (FollowerProgress feed : feeds) {
       if (feed.node.equals(from)) {

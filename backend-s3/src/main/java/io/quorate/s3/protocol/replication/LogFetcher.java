@@ -334,14 +334,16 @@ public final class LogFetcher {
   }
 
   /**
-   * Verifies that the local snapshot's last entry is part of this log before anything is appended
-   * to it. Returns true if no read is needed.
+   * Verifies that the local snapshot matches the log in the bucket by comparing the hash of its
+   * last slot. Returns true if fetching can continue immediately, or false if it must wait for that
+   * slot to be read.
    */
   private boolean anchor(RootManifest root, Now now, Effects out) {
     LogPosition mark = log.committed();
     EpochSegment segment = root.segmentOf(mark.slot());
     if (mark.slot() < root.truncateSlot() || segment == null) {
-      // The entry may have been deleted. The next entry's parent hash is checked instead.
+      // The snapshot's last entry may have been deleted from the bucket. The parent hash of the
+      // next entry provides the same check.
       anchored = true;
       return true;
     }

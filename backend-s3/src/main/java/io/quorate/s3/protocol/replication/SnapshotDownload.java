@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Downloads the latest published snapshot into the local store, part by part. If a part is missing
- * because a newer snapshot has replaced this one, the download restarts from the new root. After
- * two failures it falls back to the previous snapshot. The log is never truncated past that
+ * because a newer snapshot has replaced this one, the download restarts with the newer snapshot.
+ * After two failures it falls back to the previous snapshot. The log is never truncated past that
  * snapshot.
  */
 public final class SnapshotDownload {

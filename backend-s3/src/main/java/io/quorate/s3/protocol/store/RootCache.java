@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RootCache {
 
-  /** The result of validating a root. */
+  /** The result of validating a root manifest. */
   public sealed interface ValidationResult {
     /** The root manifest is the same as the cached one. */
     record Unchanged() implements ValidationResult {}
@@ -24,7 +24,10 @@ public final class RootCache {
     /** The root manifest is newer and has replaced the cached one. */
     record Newer() implements ValidationResult {}
 
-    /** The response is stale: a newer root arrived while it was in flight. */
+    /**
+     * The response is stale, because a newer root manifest was received while the request was in
+     * flight.
+     */
     record Stale() implements ValidationResult {}
 
     /** The root manifest is invalid, and the replica must halt. */
@@ -47,18 +50,19 @@ public final class RootCache {
   }
 
   /**
-   * Returns the latest root's identity. Requests sent from now on must not return an older root.
+   * Returns the identity of the latest known root manifest. If a request sent after this call
+   * returns an older manifest, the bucket has been rolled back.
    */
   public HardState floor() {
     return floor;
   }
 
-  /** Returns the latest root, or null if this process has not read one yet. */
+  /** Returns the latest known root manifest, or null if this process has not read one yet. */
   public @Nullable RootManifest root() {
     return root;
   }
 
-  /** Returns the latest root, which must already have been read. */
+  /** Returns the latest known root manifest. Throws if none has been read yet. */
   public RootManifest known() {
     RootManifest present = root;
     if (present == null) {
@@ -67,12 +71,12 @@ public final class RootCache {
     return present;
   }
 
-  /** Returns the latest root's ETag, or null if this process has not read a root yet. */
+  /** Returns the ETag of the latest known root manifest, or null if none has been read yet. */
   public @Nullable String etag() {
     return etag;
   }
 
-  /** Returns true if {@code other} is still the latest known root. */
+  /** Returns true if {@code other} is still the latest known root manifest. */
   public boolean isCurrent(RootManifest other) {
     RootManifest present = root;
     return present != null && present.sameAs(other);

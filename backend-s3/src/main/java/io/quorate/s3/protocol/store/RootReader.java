@@ -34,9 +34,9 @@ public final class RootReader {
     void onRoot(long sentNanos, Now now, Effects out);
   }
 
-  /** A listener for root changes. */
+  /** A listener for changes to the root manifest. */
   public interface RootListener {
-    /** Called when a newer root has been read, before any waiting caller is notified. */
+    /** Called when a newer root manifest has been read, before any waiting caller is notified. */
     void onNewRoot(Now now, Effects out);
   }
 
@@ -80,7 +80,10 @@ public final class RootReader {
     return answeredNanos;
   }
 
-  /** Requests a read of the root that starts no earlier than this call. */
+  /**
+   * Reads the root manifest and then invokes the callback. The result always comes from a request
+   * that was sent after this call.
+   */
   public void read(ReadCallback callback, Now now, Effects out) {
     queued.add(callback);
     if (!inFlight) {
@@ -105,7 +108,8 @@ public final class RootReader {
         new ObjectRequest.Get(context.keys().root(), view.etag()),
         timeouts + 1,
         (result, sentNanos, then, effects) -> {
-          // Use the first definite response to any attempt made for the current callers.
+          // Several hedged attempts of this read may be in flight. Accept a conclusive response
+          // from any of them, but handle a failure only if it belongs to the latest attempt.
           boolean last = number == sends;
           if (inFlight && number >= firstSend && (last || StoreRequestTracker.isDefinite(result))) {
             onResponse(result, atSend, sentNanos, then, effects);
@@ -122,7 +126,10 @@ public final class RootReader {
         });
   }
 
-  /** Schedules a retry, which is skipped if a response or another attempt comes first. */
+  /**
+   * Schedules a retry. It is skipped if the read has completed or another attempt has been sent by
+   * then.
+   */
   private void retryAt(long atNanos, long number, Runnable first) {
     timers.at(
         atNanos,
@@ -171,7 +178,10 @@ public final class RootReader {
     }
   }
 
-  /** Processes a root that was read. Returns false if the read must be retried. */
+  /**
+   * Decodes and validates a root manifest returned by the store. Returns false if the read must be
+   * retried.
+   */
   private boolean onFound(
       ObjectResult.Found found, HardState atSend, long sentNanos, Now now, Effects out) {
     RootManifest root;

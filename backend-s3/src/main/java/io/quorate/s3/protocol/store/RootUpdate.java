@@ -42,7 +42,7 @@ public final class RootUpdate {
   private boolean ended;
 
   /**
-   * Prepares a replacement of {@code baseRoot}.
+   * Prepares a compare-and-set that replaces the root manifest {@code baseRoot} with {@code next}.
    *
    * @param etag the ETag of {@code baseRoot}
    * @param next the new root, which must have a fresh nonce
@@ -65,7 +65,7 @@ public final class RootUpdate {
     this.listener = listener;
   }
 
-  /** Returns true if {@code root} is the root that this update writes. */
+  /** Returns true if {@code root} is the root manifest that this update writes. */
   public boolean writes(RootManifest root) {
     return root.sameAs(next);
   }
@@ -75,7 +75,7 @@ public final class RootUpdate {
     ended = true;
   }
 
-  /** Sends one attempt to replace the root. */
+  /** Sends the conditional write that replaces the root manifest. */
   public void send(Now now, Effects out) {
     if (ended) {
       return;
@@ -93,8 +93,9 @@ public final class RootUpdate {
             view.accept(next, stored.etag(), atSend);
             resolve(then, effects);
           } else {
-            // A 412 may be caused by our own earlier attempt. After any other error, the write may
-            // still be executed.
+            // Read the root manifest to determine the outcome. HTTP 412 may mean that an earlier
+            // attempt of this update succeeded, and after any other error the write may still be
+            // executed.
             reader.read((sent, later, more) -> resolve(later, more), then, effects);
           }
         },

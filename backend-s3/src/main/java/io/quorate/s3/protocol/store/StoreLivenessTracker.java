@@ -6,8 +6,9 @@ import io.quorate.core.protocol.ObjectResult;
 
 /**
  * Tracks how long the store has not responded to one type of request. A store that is slow,
- * throttles or loses responses affects all replicas equally. As long as it responds occasionally,
- * another leader would do no better. Rule: Take over only from a silent leader.
+ * throttles or loses responses affects all replicas equally. The leader therefore keeps its role as
+ * long as the store responds occasionally, because a failover would not help. Rule: Take over only
+ * from a silent leader.
  */
 final class StoreLivenessTracker {
   /**
@@ -30,11 +31,11 @@ final class StoreLivenessTracker {
   }
 
   /**
-   * Returns the time since which the store has been silent.
+   * Returns the time at which the store stopped responding.
    *
    * @param sinceNanos when the oldest outstanding operation began, or {@link Long#MAX_VALUE} if
    *     there is none
-   * @param timeoutNanos how long silence is tolerated
+   * @param timeoutNanos how long the store may be unresponsive before the leader steps down
    */
   long silentSince(long sinceNanos, long timeoutNanos) {
     if (sinceNanos == Long.MAX_VALUE) {

@@ -126,7 +126,10 @@ public final class StoreRequestTracker {
     sendWithRetries(request, wanted, (failures, then) -> {}, handler, now, out);
   }
 
-  /** Retries an idempotent request like the other overload, and reports each failure. */
+  /**
+   * Retries an idempotent request until it has a definite result or is no longer needed, and
+   * notifies {@code failure} after each failed attempt.
+   */
   public void sendWithRetries(
       ObjectRequest request,
       BooleanSupplier wanted,
@@ -208,7 +211,10 @@ public final class StoreRequestTracker {
         && now.monotonicNanos() - sentNanos >= timeoutMinNanos / 2;
   }
 
-  /** Returns true if the result is neither a transient failure nor a refusal. */
+  /**
+   * Returns true if the store processed the request and its outcome is known, as opposed to a
+   * transient failure or a rejection such as "access denied".
+   */
   public static boolean isDefinite(ObjectResult result) {
     return !result.isTransient() && !(result instanceof ObjectResult.Refused);
   }

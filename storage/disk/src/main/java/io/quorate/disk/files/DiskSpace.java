@@ -9,8 +9,8 @@ import java.nio.file.Path;
 
 /**
  * Reports the free space on a disk and how much of it is reserved. Commands may not use the
- * reserve. It is kept for snapshots, which allow the log to be compacted, and for the few writes
- * that a group still makes when its disks are full.
+ * reserve. It is kept for snapshots, which allow the log to be compacted, and for essential writes
+ * such as votes.
  *
  * <p>If the file system does not report its size, space is assumed to be available until a write
  * fails.
@@ -23,7 +23,8 @@ public final class DiskSpace {
   private static final long RESERVED_BYTES_MAX = 64L << 20;
 
   /**
-   * Headroom for writes still in flight when commands start to be rejected. Small disks use less.
+   * The maximum disk space kept as headroom for writes that are still in flight when the replica
+   * starts rejecting commands. The headroom is smaller on small disks.
    */
   private static final long MARGIN_BYTES_MAX = 16L << 20;
 
@@ -42,12 +43,15 @@ public final class DiskSpace {
     return directory.getTotalSpace() <= 0 ? Long.MAX_VALUE : directory.getUsableSpace();
   }
 
-  /** Returns the free bytes outside the reserve, or 0 if there are none. */
+  /**
+   * Returns the number of bytes available for new commands, which is the free space minus the
+   * reserved space.
+   */
   public long forCommands() {
     return Math.max(0, free() - reserved());
   }
 
-  /** Returns the size of the reserve in bytes. */
+  /** Returns the number of bytes reserved for snapshots and essential writes. */
   public long reserved() {
     return Math.min(RESERVED_BYTES_MAX, directory.getTotalSpace() / DISK_DIVISOR);
   }

@@ -28,7 +28,7 @@ public final class ErrorHints {
 
   private ErrorHints() {}
 
-  /** Returns the fix for a failed file operation. */
+  /** Returns a suggested fix for a failed file operation, for use in an error message. */
   public static String of(IOException e) {
     @Nullable String remedy = ofText(String.valueOf(e.getMessage()));
     if (remedy != null) {
@@ -37,7 +37,9 @@ public final class ErrorHints {
     return e instanceof AccessDeniedException ? writable() : "check the disk";
   }
 
-  /** Returns the fix for an operating system error message, or null if it is not recognized. */
+  /**
+   * Returns a suggested fix for an operating system error message, or null if it is not recognized.
+   */
   public static @Nullable String ofText(String message) {
     if (OperatingSystem.isDiskFull(message) || message.contains("File too large")) {
       return SPACE;

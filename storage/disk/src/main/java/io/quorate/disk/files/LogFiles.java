@@ -22,14 +22,17 @@ public interface LogFiles extends AutoCloseable {
   }
 
   /**
-   * Visits every slot of a range in ascending order, with either its unverified frame or the reason
-   * why it is unreadable. Returns false to stop.
+   * A callback that receives every slot of a range in ascending order. It gets either the encoded
+   * entry, which has not been verified, or the reason why the slot is unreadable. It returns false
+   * to stop the iteration.
    */
   interface SlotVisitor {
     boolean visit(long slot, byte @Nullable [] frame, @Nullable String damage);
   }
 
-  /** Assembles a write group. Returns false to skip the write. */
+  /**
+   * A callback that adds changes to a write batch. It returns false if there is nothing to write.
+   */
   interface BatchBuilder {
     boolean fill(LogWriteBatch changes);
   }
@@ -40,22 +43,37 @@ public interface LogFiles extends AutoCloseable {
   /** Returns the log directory. */
   Path path();
 
-  /** Returns a metadata record, unverified, or null if it was never written. */
+  /**
+   * Returns the raw bytes of a metadata record, or null if it was never written. The checksum is
+   * not verified.
+   */
   byte @Nullable [] record(MetadataRecord record);
 
-  /** Returns an entry's frame, unverified, or null if there is none. */
+  /**
+   * Returns the encoded entry in the given slot, or null if there is none. The checksums are not
+   * verified.
+   */
   byte @Nullable [] entry(long slot);
 
-  /** Returns a header copy, unverified, or null if it is missing or unreadable. */
+  /**
+   * Returns the redundant copy of an entry's header, or null if it is missing or unreadable. The
+   * checksum is not verified.
+   */
   byte @Nullable [] header(long slot);
 
   /** Returns true if the slot has a repaired entry or header copy. */
   boolean isRepaired(long slot);
 
-  /** Returns a repaired entry's frame, unverified, or null if there is none. */
+  /**
+   * Returns the encoded entry that was stored to replace a corrupt one, or null if the slot has not
+   * been repaired. The checksums are not verified.
+   */
   byte @Nullable [] repaired(long slot);
 
-  /** Returns a repaired header copy, unverified, or null if there is none. */
+  /**
+   * Returns the header copy that was stored to replace a corrupt one, or null if there is none. The
+   * checksum is not verified.
+   */
   byte @Nullable [] repairedHeader(long slot);
 
   /**
@@ -94,8 +112,8 @@ public interface LogFiles extends AutoCloseable {
   long sequence();
 
   /**
-   * Returns the highest sequence number that the contents of the files prove to have been synced,
-   * even if that change has since been lost.
+   * Returns the highest sequence number that is known from the files to have been synced. It
+   * exceeds {@code sequence()} if synced data has been lost.
    */
   long syncedSequence();
 

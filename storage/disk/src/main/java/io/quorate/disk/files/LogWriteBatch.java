@@ -10,7 +10,10 @@ public interface LogWriteBatch {
   /** Replaces a metadata record. */
   void putRecord(MetadataRecord record, byte[] value);
 
-  /** Appends an entry after the last one, or after the base if that is beyond the last entry. */
+  /**
+   * Appends an entry. Its slot must directly follow the last entry, or the log's base if the log
+   * has been compacted past the last entry.
+   */
   void putEntry(long slot, byte[] frame);
 
   /** Stores a copy of an entry's header separately from the entry. */
@@ -22,11 +25,15 @@ public interface LogWriteBatch {
   /** Stores a repaired header copy separately from the corrupt original. */
   void putRepairedHeader(long slot, byte[] copy);
 
-  /** Deletes a suffix of the log, including its header copies and repairs. */
+  /**
+   * Deletes the entries in the given range at the end of the log, together with their header copies
+   * and repaired versions.
+   */
   void truncate(long from, long through);
 
   /**
-   * Records that the log now starts after {@code slot}. Repairs up to that slot may be discarded.
+   * Records that the log now starts after {@code slot}. Repaired entries and header copies up to
+   * that slot may be discarded.
    */
   void forgetThrough(long slot);
 }

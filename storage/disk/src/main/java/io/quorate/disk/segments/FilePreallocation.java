@@ -16,7 +16,7 @@ import java.nio.file.StandardOpenOption;
 final class FilePreallocation {
   private static final int CHUNK_BYTES = 1 << 20;
 
-  /** A shared read-only buffer. Each user duplicates it to get an independent position. */
+  /** A shared read-only buffer of zeros. Each user duplicates it to get an independent position. */
   private static final ByteBuffer ZEROS = ByteBuffer.allocateDirect(CHUNK_BYTES).asReadOnlyBuffer();
 
   private final Path path;
@@ -85,7 +85,8 @@ final class FilePreallocation {
     try (channel) {
       Files.deleteIfExists(path);
     } catch (IOException ignored) {
-      // A file with this suffix is never read as part of the log.
+      // The leftover file is harmless, because ".allocating" files are never read as part of the
+      // log.
     }
   }
 }

@@ -89,7 +89,10 @@ final class SegmentAllocator {
   private @Nullable FilePreallocation ahead;
   private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
 
-  /** Set if preallocation failed. It is not retried until the file is needed. */
+  /**
+   * Whether background preallocation of the next segment failed. The allocation is then retried
+   * only when the segment is needed.
+   */
   private volatile boolean aheadFailed;
 
   SegmentAllocator(Path path, SegmentOptions options, Segment.ChannelOpener files) {
@@ -127,8 +130,8 @@ final class SegmentAllocator {
   /** A parsed segment file name. */
   private record SegmentFileName(Path file, long serial, long salt) {
     /**
-     * Parses a file name. Fails if it is malformed, because skipping the segment would change the
-     * log.
+     * Parses a segment file name. Throws if it is malformed, because ignoring the file could
+     * silently drop log entries.
      */
     static SegmentFileName of(Path file) {
       Matcher name = SEGMENT.matcher(String.valueOf(file.getFileName()));
@@ -176,7 +179,10 @@ final class SegmentAllocator {
     DurableFiles.syncDirectory(path);
   }
 
-  /** Allocates the reserve file, unless it exists or the disk is already full. */
+  /**
+   * Allocates a small emergency segment file for use when the disk is full. Does nothing if it
+   * already exists or there is not enough space.
+   */
   private void reserve() throws IOException {
     if (reserved || space.forCommands() < RESERVE_BYTES) {
       return;
@@ -193,7 +199,10 @@ final class SegmentAllocator {
     }
   }
 
-  /** Returns the preallocated bytes, which stay usable if the disk fills up. */
+  /**
+   * Returns the total size of the preallocated files that are not yet in use. This space remains
+   * available even if the disk fills up.
+   */
   private long preallocatedBytes() {
     @Nullable FilePreallocation next = ahead;
     return (next == null ? 0 : next.written()) + spares.stream().mapToLong(SpareFile::bytes).sum();
@@ -230,7 +239,10 @@ final class SegmentAllocator {
     }
   }
 
-  /** Returns the next segment to write. Its directory entry is durable. */
+  /**
+   * Creates the next segment, with a capacity of at least {@code bytes}. Its directory entry is
+   * synced before this method returns.
+   */
   Segment next(long bytes) throws IOException {
     SpareFile spare = spareOf(bytes);
     lastSerial++;

@@ -399,8 +399,8 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /**
-   * Returns the metadata records to store with a write group. The first group of a segment repeats
-   * all of them.
+   * Returns the metadata records to store with a write group. The first group of a segment includes
+   * all records, so that older segments can be deleted. Later groups include only the changed ones.
    */
   private Map<MetadataRecord, byte[]> recordsOf(SegmentWriteBatch group) {
     return position == 0 ? allRecords(group) : group.records();
@@ -531,7 +531,7 @@ public final class SegmentFiles implements LogFiles {
       try {
         segment.close();
       } catch (IOException ignored) {
-        // All acknowledged writes have already been synced.
+        // A failed close loses no data, because all acknowledged writes have already been synced.
       }
     }
   }

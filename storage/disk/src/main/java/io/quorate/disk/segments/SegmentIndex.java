@@ -51,7 +51,10 @@ final class SegmentIndex {
     segments.add(segment);
   }
 
-  /** Resets the index after a gap in the write groups, but keeps the list of segments. */
+  /**
+   * Clears all indexed entries and metadata records, but keeps the list of segments. Called during
+   * recovery when a write group is missing and indexing restarts at the next segment.
+   */
   synchronized void clear() {
     records.clear();
     repaired.clear();
@@ -129,7 +132,8 @@ final class SegmentIndex {
       if (slot <= last && slot >= first) {
         truncate(slot);
       } else {
-        // The base moved past the end of the log, which discarded all earlier entries.
+        // The log was compacted past its last entry, for example by installing a snapshot, so all
+        // earlier entries are obsolete.
         clearEntries(slot);
       }
     }
@@ -206,7 +210,10 @@ final class SegmentIndex {
     return pin(locationOf(slot, copy));
   }
 
-  /** Returns the locations for a prefix of the range, covering at least one slot. */
+  /**
+   * Returns the file locations of the slots from {@code from} to {@code through}, stopping early at
+   * the slot or byte limit. At least one slot is returned.
+   */
   synchronized LocationRange locations(
       long from, long through, boolean copies, int slots, long bytesMax) {
     List<@Nullable Location> found = new ArrayList<>();

@@ -130,7 +130,10 @@ final class SegmentRecovery {
     highestSeen = block.number;
   }
 
-  /** Applies the pending group to the index, once it is known not to be torn. */
+  /**
+   * Adds the last scanned write group to the index. Call this only once the group is known to have
+   * been written completely.
+   */
   private void applyPending() {
     WriteGroupHeader group = last;
     Segment segment = active;
@@ -177,7 +180,10 @@ final class SegmentRecovery {
     return (int) crc.getValue() == group.bodyCrc;
   }
 
-  /** Returns the number of the last write group before any gap. */
+  /**
+   * Returns the number of the last recovered write group. If a group is missing from the middle of
+   * the log, returns the number of the group just before it.
+   */
   long number() {
     return lostAfter >= 0 ? lostAfter : number;
   }

@@ -14,8 +14,9 @@ import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
 /**
- * A write group under construction. Changes that cancel out are dropped, which leaves at most one
- * truncation, then repairs, then consecutive entries.
+ * Collects the changes of one write group. Changes that a later truncation undoes are dropped, so
+ * the result consists of at most one truncation, followed by repaired entries and consecutive new
+ * entries.
  */
 final class SegmentWriteBatch implements LogWriteBatch {
   private final long lastStored;
@@ -41,7 +42,8 @@ final class SegmentWriteBatch implements LogWriteBatch {
   @Override
   public void putEntry(long slot, byte[] frame) {
     if (frames.isEmpty() || slot != firstSlot + frames.size()) {
-      // A gap means that the base moved past the end, so earlier entries are no longer in the log.
+      // A gap in the slots means that the log was compacted past its last entry, so the entries
+      // collected so far are obsolete.
       Check.that(
           frames.isEmpty() || slot > firstSlot + frames.size(), "slot %s was added twice", slot);
       frames.clear();
@@ -149,7 +151,10 @@ final class SegmentWriteBatch implements LogWriteBatch {
         WriteGroupHeader.blockBytes(frames.size(), repaired, with), bodyBytes());
   }
 
-  /** Visits the parts of the body in on-disk order. */
+  /**
+   * Passes the entries, repaired records and header copies to the visitor, in the order in which
+   * they are stored on disk.
+   */
   void forEachBody(Consumer<byte[]> visitor) {
     frames.forEach(visitor);
     repairedFrames.values().forEach(visitor);

@@ -14,9 +14,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The metadata block of a write group: the locations of its parts, and its small records. The block
- * is stored at both ends of the group, so that one bad sector cannot hide the group. A group has
- * this layout:
+ * The metadata block of a write group: the locations of its entries, and metadata records such as
+ * the hard state. The block is stored at both ends of the group, so that the group can still be
+ * found if one copy is corrupt. A group has this layout:
  *
  * <pre>
  * block      this block, padded to 8 bytes
@@ -159,9 +159,9 @@ final class WriteGroupHeader {
   }
 
   /**
-   * Returns the offset of a group whose predecessor ends at {@code position}. The group moves to
-   * the next page boundary if it then spans fewer pages, because a sync writes every dirty page in
-   * full.
+   * Returns the offset at which to write a write group, given that the previous one ends at {@code
+   * position}. The offset is rounded up to a page boundary if the group then spans fewer pages,
+   * because a sync writes every dirty page in full.
    */
   static long begin(long position, int groupBytes) {
     long pages = (position % PAGE_BYTES + groupBytes + PAGE_BYTES - 1) / PAGE_BYTES;
@@ -219,8 +219,8 @@ final class WriteGroupHeader {
   }
 
   /**
-   * Reads the block at a position. Returns null unless it is valid and matches both the incarnation
-   * and the position.
+   * Reads the metadata block at the given position. Returns null if it is corrupt, is left over
+   * from before the file was recycled, or records a different position.
    */
   static @Nullable WriteGroupHeader at(
       BufferedSegmentReader window, long position, long incarnation) throws IOException {
