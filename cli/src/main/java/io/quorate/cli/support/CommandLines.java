@@ -32,15 +32,12 @@ public final class CommandLines {
 
   /**
    * Retries the command if it failed because of an {@code @file} argument. Such an argument is
-   * replaced with the file's content only where no value is expected, so a value like {@code @bob}
-   * stays text.
+   * replaced with the file's content only if the command is otherwise invalid, so a value like
+   * {@code @bob} stays text.
    */
   private static int handleUsageError(ParameterException failure, String[] args) {
     CommandLine root = failure.getCommandLine().getCommandSpec().root().commandLine();
-    List<String> files =
-        failure.getCommandLine().getUnmatchedArguments().stream()
-            .filter(CommandLines::isArgumentFile)
-            .toList();
+    List<String> files = argumentFiles(failure.getCommandLine(), args);
     if (files.isEmpty() || root.isExpandAtFiles()) {
       return ErrorHandler.handleUsageError(failure, args);
     }
@@ -49,6 +46,15 @@ public final class CommandLines {
             .map(arg -> arg.startsWith("@") && !files.contains(arg) ? "@" + arg : arg)
             .toArray(String[]::new);
     return root.setExpandAtFiles(true).execute(escaped);
+  }
+
+  private static List<String> argumentFiles(CommandLine command, String[] args) {
+    List<String> unmatched =
+        command.getUnmatchedArguments().stream().filter(CommandLines::isArgumentFile).toList();
+    // In "kv get @options key", the file was mistaken for the key, so it is not unmatched.
+    return unmatched.isEmpty()
+        ? Arrays.stream(args).filter(CommandLines::isArgumentFile).limit(1).toList()
+        : unmatched;
   }
 
   private static boolean isArgumentFile(String arg) {

@@ -90,6 +90,18 @@ class GroupCommandsTest {
   }
 
   @Test
+  void expandsArgumentFileBeforeParameters() throws IOException {
+    String options =
+        "@"
+            + Files.writeString(
+                tempDir.resolve("options"), "--timeout 60s --config \"" + group.config() + '"');
+
+    assertThat(CommandResult.of("kv", "put", options, "city", "Oslo").err()).isEmpty();
+    assertThat(CommandResult.of("kv", "get", options, "city").out()).isEqualTo("Oslo\n");
+    assertThat(CommandResult.of("kv", "scan", options, "city").out()).contains("Oslo");
+  }
+
+  @Test
   void putsGetsAndDeletes() throws JsonProcessingException {
     CommandResult put = run("kv", "put", "greeting", "hello world");
 
