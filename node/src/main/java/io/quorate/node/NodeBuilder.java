@@ -17,10 +17,13 @@ import io.quorate.core.runtime.callback.ThreadPoolEffectHost;
 import io.quorate.core.runtime.callback.ThreadPoolEffectHost.Registration;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StorageEngine;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,11 +79,40 @@ public final class NodeBuilder {
     Effect unused = Effect.of(type, new byte[0]); // Throws if the effect type is invalid.
     Registration registered =
         new Registration(
-            Objects.requireNonNull(handler, "handler"), Objects.requireNonNull(options, "options"));
+            Objects.requireNonNull(handler, "handler"),
+            Objects.requireNonNull(options, "options"),
+            Optional.empty());
     if (effects.putIfAbsent(type, registered) != null) {
       throw new IllegalArgumentException("effects of type " + type + " already have a handler");
     }
     return this;
+  }
+
+  /**
+   * Sets a maximum age for effects of a type. Use this if the external system retains idempotency
+   * keys only for a limited time. An effect that exceeds the age becomes a dead letter instead of
+   * being attempted, because it might otherwise be executed twice. An operator can allow one more
+   * attempt by retrying the dead letter. There is no limit by default.
+   *
+   * @param maxAge the consensus time since the effect was emitted. It should be less than the time
+   *     for which the receiver retains keys, minus {@link EffectOptions#timeout}
+   * @throws IllegalArgumentException if the type has no handler yet, or the age is not positive
+   */
+  public NodeBuilder effectMaxAge(String type, Duration maxAge) {
+    checkMaxAge(type, maxAge, effects.keySet());
+    Registration current = Objects.requireNonNull(effects.get(type));
+    effects.put(type, new Registration(current.handler(), current.options(), Optional.of(maxAge)));
+    return this;
+  }
+
+  static void checkMaxAge(String type, Duration maxAge, Set<String> registeredTypes) {
+    if (!registeredTypes.contains(type)) {
+      throw new IllegalArgumentException(
+          "effects of type " + type + " have no handler. Register it before setting a maximum age");
+    }
+    if (!maxAge.isPositive()) {
+      throw new IllegalArgumentException("maxAge must be positive, was " + maxAge);
+    }
   }
 
   /**

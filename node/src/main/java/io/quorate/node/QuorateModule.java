@@ -24,6 +24,7 @@ import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StorageEngine;
 import java.lang.annotation.Annotation;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -191,6 +192,20 @@ public final class QuorateModule implements Module {
     /** Adds an existing handler. Guice does not inject its fields or methods. */
     public Builder effect(String type, EffectHandler handler, EffectOptions options) {
       return addEffect(type, InjectableComponent.ofInstance(handler), options);
+    }
+
+    /**
+     * Sets a maximum age for effects of a type; see {@link NodeBuilder#effectMaxAge}.
+     *
+     * @throws IllegalArgumentException if the type has no handler yet, or the age is not positive
+     */
+    public Builder effectMaxAge(String type, Duration maxAge) {
+      NodeBuilder.checkMaxAge(type, maxAge, effectTypes);
+      extensions.add(
+          new Extension<>(
+              InjectableComponent.ofInstance(maxAge),
+              (builder, age, node) -> builder.effectMaxAge(type, age)));
+      return this;
     }
 
     /** Adds a listener for role changes; see {@link NodeBuilder#onRole}. */

@@ -3,7 +3,6 @@
 package io.quorate.api.effect;
 
 import java.time.Duration;
-import java.util.Optional;
 
 /**
  * Concurrency, timeout and retry options for one effect type.
@@ -13,20 +12,13 @@ import java.util.Optional;
  * @param attempts the number of failed attempts after which an effect becomes a dead letter
  * @param firstPause the backoff after the first failure, which doubles with each further failure
  * @param longestPause the maximum backoff
- * @param maxAge the age after which an effect is attempted only with an operator's approval, or
- *     empty for no limit; see {@link #withMaxAge}
  */
 public record EffectOptions(
-    int atOnce,
-    Duration timeout,
-    int attempts,
-    Duration firstPause,
-    Duration longestPause,
-    Optional<Duration> maxAge) {
+    int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
 
   /**
    * The defaults: 8 concurrent attempts, a 30 s timeout, and 25 attempts with a backoff from 200 ms
-   * to 5 minutes (about 70 minutes in total). There is no maximum age.
+   * to 5 minutes (about 70 minutes in total).
    */
   public static final EffectOptions DEFAULT =
       new EffectOptions(
@@ -41,41 +33,21 @@ public record EffectOptions(
     positive(timeout, "timeout");
     positive(firstPause, "firstPause");
     positive(longestPause, "longestPause");
-    maxAge.ifPresent(age -> positive(age, "maxAge"));
-  }
-
-  /** Creates options without a maximum age. */
-  public EffectOptions(
-      int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
-    this(atOnce, timeout, attempts, firstPause, longestPause, Optional.empty());
   }
 
   /** Returns a copy with the given maximum number of concurrent attempts. */
   public EffectOptions withAtOnce(int limit) {
-    return new EffectOptions(limit, timeout, attempts, firstPause, longestPause, maxAge);
+    return new EffectOptions(limit, timeout, attempts, firstPause, longestPause);
   }
 
   /** Returns a copy with the given timeout per attempt. */
   public EffectOptions withTimeout(Duration time) {
-    return new EffectOptions(atOnce, time, attempts, firstPause, longestPause, maxAge);
+    return new EffectOptions(atOnce, time, attempts, firstPause, longestPause);
   }
 
   /** Returns a copy with the given attempt limit, initial backoff and maximum backoff. */
   public EffectOptions withAttempts(int limit, Duration first, Duration longest) {
-    return new EffectOptions(atOnce, timeout, limit, first, longest, maxAge);
-  }
-
-  /**
-   * Returns a copy with a maximum effect age. Use this if the external system retains idempotency
-   * keys only for a limited time. An effect that exceeds the age becomes a dead letter instead of
-   * being attempted, because it might otherwise be executed twice. An operator can allow one more
-   * attempt by retrying the dead letter.
-   *
-   * @param age the consensus time since the effect was emitted. It should be less than the time for
-   *     which the receiver retains keys, minus {@link #timeout}
-   */
-  public EffectOptions withMaxAge(Duration age) {
-    return new EffectOptions(atOnce, timeout, attempts, firstPause, longestPause, Optional.of(age));
+    return new EffectOptions(atOnce, timeout, limit, first, longest);
   }
 
   /** Returns the backoff after the given attempt fails. Attempts are numbered from 1. */

@@ -265,7 +265,8 @@ public final class OutboxRunner implements Actor {
       if (attempted.merge(type, 1, Integer::sum) > options.atOnce()) {
         continue;
       }
-      if (RetryPolicy.isExpired(effect, options, answer.timeNanos)) {
+      Duration maxAge = host.maxAge(type).orElse(null);
+      if (maxAge != null && RetryPolicy.isExpired(effect, maxAge, answer.timeNanos)) {
         expire(effect);
       } else {
         begin(effect, options);

@@ -20,11 +20,7 @@ final class RetryPolicy {
   private RetryPolicy() {}
 
   /** Returns true if the effect is too old to be attempted at the given consensus time. */
-  static boolean isExpired(WaitingEffect effect, EffectOptions options, long timeNanos) {
-    Duration maxAge = options.maxAge().orElse(null);
-    if (maxAge == null) {
-      return false;
-    }
+  static boolean isExpired(WaitingEffect effect, Duration maxAge, long timeNanos) {
     // If an operator retried the expired effect, measure its age from that retry. The limit still
     // applies, because the effect may have been executed just before a long outage.
     long sinceNanos = isApproved(effect) ? effect.notBeforeNanos() : effect.emittedNanos();

@@ -6,6 +6,7 @@ import io.quorate.api.effect.Attempt;
 import io.quorate.api.effect.EffectOptions;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a replica's side effect handlers. Its methods never block. */
@@ -54,6 +55,11 @@ public interface EffectHost {
 
   /** Returns the options of each effect type that has a handler. The result never changes. */
   Map<String, EffectOptions> types();
+
+  /** Returns the age after which effects of a type need an operator's approval, if there is one. */
+  default Optional<Duration> maxAge(String type) {
+    return Optional.empty();
+  }
 
   /** Starts an attempt to execute a side effect, and reports its outcome to the listener. */
   Running begin(String type, byte[] payload, Attempt attempt, Listener listener);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,12 +37,12 @@ class OutboxRunnerTest {
 
   private final Outbox outbox = new Outbox();
   private final List<EffectHost.Listener> attempts = new ArrayList<>();
-  private EffectOptions options =
+  private final EffectOptions options =
       EffectOptions.DEFAULT
-          .withMaxAge(MAX_AGE)
           .withAtOnce(1)
           .withTimeout(Duration.ofSeconds(5))
           .withAttempts(10, Duration.ofSeconds(2), Duration.ofMinutes(5));
+  private Optional<Duration> maxAge = Optional.of(MAX_AGE);
   private long epoch = 1;
   private long timeNanos;
   private final OutboxRunner runner =
@@ -69,7 +70,7 @@ class OutboxRunnerTest {
 
   @Test
   void effectsDoNotExpireByDefault() {
-    options = EffectOptions.DEFAULT;
+    maxAge = Optional.empty();
     failOverAfter(Duration.ofDays(1000));
     assertThat(attempts).hasSize(2);
   }
@@ -152,6 +153,11 @@ class OutboxRunnerTest {
     @Override
     public Map<String, EffectOptions> types() {
       return Map.of("payments", options);
+    }
+
+    @Override
+    public Optional<Duration> maxAge(String type) {
+      return maxAge;
     }
 
     @Override

@@ -41,9 +41,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The key is quoted, as the IETF draft specifies. If the receiver expects another format, derive
  * it from {@link Attempt#key} and set the header yourself. If its keys expire, set a {@linkplain
- * io.quorate.api.effect.EffectOptions#withMaxAge maximum age}. The fencing token, {@link
- * Attempt#epoch}, is sent in the {@value #FENCE} header. It lets a receiver reject a stale leader,
- * but does not prevent duplicates.
+ * io.quorate.node.NodeBuilder#effectMaxAge maximum age}. The fencing token, {@link Attempt#epoch},
+ * is sent in the {@value #FENCE} header. It lets a receiver reject a stale leader, but does not
+ * prevent duplicates.
  *
  * <p>The response status determines the outcome:
  *

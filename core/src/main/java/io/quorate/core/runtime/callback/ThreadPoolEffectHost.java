@@ -11,6 +11,7 @@ import io.quorate.core.port.EffectHost;
 import io.quorate.core.runtime.ThreadPools;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -34,8 +35,9 @@ public final class ThreadPoolEffectHost implements EffectHost {
   /** The number of extra threads per effect type for calls that keep running after an interrupt. */
   static final int STUCK_CALLS_MAX = 64;
 
-  /** A handler and its options. */
-  public record Registration(EffectHandler handler, EffectOptions options) {}
+  /** A handler, its options and the maximum age of its effects. */
+  public record Registration(
+      EffectHandler handler, EffectOptions options, Optional<Duration> maxAge) {}
 
   /** A handler, its threads and the number of calls that have not returned. */
   private record HandlerPool(Registration registration, Executor threads, AtomicInteger running) {
@@ -59,6 +61,11 @@ public final class ThreadPoolEffectHost implements EffectHost {
   @Override
   public Map<String, EffectOptions> types() {
     return types;
+  }
+
+  @Override
+  public Optional<Duration> maxAge(String type) {
+    return Optional.ofNullable(pools.get(type)).flatMap(pool -> pool.registration().maxAge());
   }
 
   @Override

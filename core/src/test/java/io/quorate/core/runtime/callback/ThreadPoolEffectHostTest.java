@@ -11,6 +11,7 @@ import io.quorate.api.effect.RetryLater;
 import io.quorate.core.port.EffectHost;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
@@ -88,7 +89,10 @@ class ThreadPoolEffectHostTest {
 
   private static EffectHost host(EffectHandler handler) {
     return new ThreadPoolEffectHost(
-        Map.of("mail", new ThreadPoolEffectHost.Registration(handler, EffectOptions.DEFAULT)));
+        Map.of(
+            "mail",
+            new ThreadPoolEffectHost.Registration(
+                handler, EffectOptions.DEFAULT, Optional.empty())));
   }
 
   private EffectHost.Running begin(EffectHost host, Duration timeout) {

@@ -47,8 +47,8 @@ public final class OutboxStories {
 
   /** Checks that an outage of the whole group counts toward the maximum age of an effect. */
   public static void effectExpiresDuringOutage(SimBackend backend) {
-    Scenario s =
-        Scenario.of(backend).effects(FIXED_BACKOFF.withMaxAge(Duration.ofMinutes(1))).start();
+    Scenario s = Scenario.of(backend).effects(FIXED_BACKOFF).start();
+    s.receiver().setMaxAge(Duration.ofMinutes(1));
     s.receiver().refuse();
     s.await(s.client(1).emit(1));
     s.until(() -> s.count("effect.failed") == 1, TIMEOUT, "an attempt fails");

@@ -5,6 +5,7 @@ package io.quorate.it.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.lang.reflect.RecordComponent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,6 +55,23 @@ class ReleasedApiTest {
             "io.quorate.sim.cluster.SimNode");
     broken.removeAll(ACCEPTED);
     assertThat(broken).as("incompatible changes since " + api).isEmpty();
+  }
+
+  /** Adding a component breaks record patterns, even if the old constructor is kept. */
+  @Test
+  void apiRecordsKeepTheirComponents() throws Exception {
+    Map<String, List<String>> types =
+        read(ReleaseArtifacts.directory("5ac6dd71").resolve("api.txt"));
+    for (Map.Entry<String, List<String>> released : types.entrySet()) {
+      Class<?> type = Signatures.load(released.getKey());
+      if (type.isRecord() && type.getName().startsWith("io.quorate.api.")) {
+        for (RecordComponent component : type.getRecordComponents()) {
+          assertThat(released.getValue())
+              .as("the released members of %s include %s", type, component.getName())
+              .anyMatch(line -> line.endsWith(" " + component.getName() + "()"));
+        }
+      }
+    }
   }
 
   private static Map<String, List<String>> read(Path api) throws IOException {

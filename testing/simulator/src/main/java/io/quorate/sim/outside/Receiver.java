@@ -15,6 +15,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -84,6 +85,7 @@ public final class Receiver {
   private final long meanNanos;
   private double trouble;
   private boolean refuses;
+  private Optional<Duration> maxAge = Optional.empty();
 
   /** Creates a receiver whose behaviour and retry options are derived from the seed. */
   public Receiver(World world, Watcher watcher) {
@@ -122,6 +124,15 @@ public final class Receiver {
   /** Returns the supported effect types and their options. */
   public Map<String, EffectOptions> types() {
     return types;
+  }
+
+  /** Sets the maximum age of effects of all types. There is no limit by default. */
+  public void setMaxAge(Duration age) {
+    maxAge = Optional.of(age);
+  }
+
+  Optional<Duration> maxAge() {
+    return maxAge;
   }
 
   /** Makes all further calls succeed promptly. */

@@ -9,7 +9,9 @@ import io.quorate.core.port.EffectHost;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.world.CrashSwitch;
 import io.quorate.sim.world.World;
+import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -46,6 +48,11 @@ public final class SimEffectHost implements EffectHost {
   @Override
   public Map<String, EffectOptions> types() {
     return receiver.types();
+  }
+
+  @Override
+  public Optional<Duration> maxAge(String type) {
+    return receiver.maxAge();
   }
 
   @Override

@@ -1,0 +1,65 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.effect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.inject.Guice;
+import io.quorate.api.NodeId;
+import io.quorate.node.QuorateClient;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateModule;
+import io.quorate.node.QuorateNode;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class EffectMaxAgeTest {
+  @TempDir private Path directory;
+
+  private QuorateModule.Builder withFailingHandler() {
+    String hocon =
+        "quorate { group = orders, backend = raft, data-dir = \"%s\", members.n1 = \"%s\" }"
+            .formatted(directory, FreePorts.address());
+    return QuorateModule.builder(QuorateConfig.parse(hocon, NodeId.of("n1")))
+        .stateMachine(new OrderEffectMachine())
+        .effect(
+            "orders",
+            (order, attempt) -> {
+              throw new IOException("the receiver is down");
+            });
+  }
+
+  /** The maximum age is less than the backoff, so the effect expires before its second attempt. */
+  @Test
+  void oldEffectExpires() {
+    QuorateModule module =
+        withFailingHandler().effectMaxAge("orders", Duration.ofMillis(1)).build();
+    try (QuorateNode node = Guice.createInjector(module).getInstance(QuorateNode.class)) {
+      node.start();
+      Await.until("the replica is ready", node::isReady);
+      Await.value(node.log().submitIdempotent(OrderEffectMachine.bytes("o1")));
+
+      try (QuorateClient client = QuorateClient.connect(node.config().groupConfig())) {
+        Await.untilAsserted(() ->
+            assertThat(Await.value(client.admin().effects()))
+                .anyMatch(effect -> effect.lastFailure().startsWith("maximum age exceeded")));
+      }
+    }
+  }
+
+  @Test
+  void rejectsUnknownTypeAndZeroAge() {
+    QuorateModule.Builder builder = withFailingHandler();
+
+    assertThatThrownBy(() -> builder.effectMaxAge("order", Duration.ofHours(1)))
+        .hasMessageStartingWith("effects of type order have no handler");
+    assertThatThrownBy(() -> builder.effectMaxAge("orders", Duration.ZERO))
+        .hasMessageStartingWith("maxAge must be positive");
+  }
+}
