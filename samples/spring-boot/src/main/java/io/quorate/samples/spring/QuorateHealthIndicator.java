@@ -21,7 +21,7 @@ final class QuorateHealthIndicator implements HealthIndicator {
   @Override
   public Health health() {
     ReplicaSummary status = node.status();
-    return Health.status(status.healthy() && status.isServed() ? "UP" : "DOWN")
+    return Health.status(status.healthy() && node.isReady() ? "UP" : "DOWN")
         .withDetail("health", status.health())
         .withDetail("role", status.role())
         .withDetail("leader", status.leader().map(NodeId::value).orElse("none"))
