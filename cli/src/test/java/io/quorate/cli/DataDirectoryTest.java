@@ -28,7 +28,7 @@ class DataDirectoryTest {
 
   @TempDir private Path tempDir;
   private String kind = "auto";
-  private final int port = FreePorts.one();
+  private final int port = FreePorts.nextPort();
 
   @Test
   void filesOfAnotherGroupAreRefused() throws IOException {

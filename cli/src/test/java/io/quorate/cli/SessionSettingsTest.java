@@ -30,7 +30,7 @@ class SessionSettingsTest {
   @TempDir private Path tempDir;
 
   private Path config(String sessions) throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     return Files.writeString(
         tempDir.resolve("quorate.conf"),
         """

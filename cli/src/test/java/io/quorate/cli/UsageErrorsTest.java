@@ -173,7 +173,7 @@ class UsageErrorsTest {
   void rejectsFileAsDataDirectory() throws IOException {
     Files.writeString(tempDir.resolve("data"), "in the way");
 
-    CommandResult run = serve(config(FreePorts.one()));
+    CommandResult run = serve(config(FreePorts.nextPort()));
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains(tempDir.resolve("data").toString()).hasLineCount(1);
@@ -228,7 +228,7 @@ class UsageErrorsTest {
   void reportsUnreachableGroup() throws IOException {
     CommandResult run =
         CommandResult.of(
-            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.one(), "--timeout", "1s", "a");
+            "kv", "get", "--connect", "127.0.0.1:" + FreePorts.nextPort(), "--timeout", "1s", "a");
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).startsWith("quorate: no replica can be reached: ");

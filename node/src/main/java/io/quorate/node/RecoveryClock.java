@@ -8,8 +8,8 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Assigns each recovery a distinct timestamp in seconds, as {@link
- * io.quorate.core.log.RecoveryNumbering} requires. A recovery uses the next whole second, and does
- * not finish before that second has begun.
+ * io.quorate.core.log.PostRecoveryIndexes} requires. A recovery uses the next whole second, and
+ * does not finish before that second has begun.
  */
 final class RecoveryClock {
   private static final Duration WAIT_MAX = Duration.ofSeconds(1);

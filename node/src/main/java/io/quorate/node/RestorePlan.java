@@ -5,7 +5,7 @@ package io.quorate.node;
 import com.typesafe.config.Config;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.SmallFile;
@@ -76,7 +76,7 @@ public final class RestorePlan {
     this.from = from;
     this.manifest = manifest;
     long floor =
-        RecoveryNumbering.floor(
+        PostRecoveryIndexes.floor(
             restore, manifest.taken().getEpochSecond(), manifest.epoch(), manifest.index());
     this.start = new RestoreBootstrap(group.group(), restore, floor);
     this.localMembers = localMembers;
@@ -98,7 +98,7 @@ public final class RestorePlan {
       OptionalLong restore)
       throws IOException {
     long given = restore.orElse(0);
-    if (given < 0 || given > RecoveryNumbering.SECOND_MAX) {
+    if (given < 0 || given > PostRecoveryIndexes.SECOND_MAX) {
       throw new ConfigurationException(
           "the restore number must be a time in seconds since 1970, was "
               + given

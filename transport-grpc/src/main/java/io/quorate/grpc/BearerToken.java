@@ -54,7 +54,7 @@ public record BearerToken(Path file, boolean plainText) {
    */
   Metadata headers(Endpoint to, boolean tls) {
     if (!tls && !plainText && !to.isLoopback()) {
-      throw new TokenException("quorate.grpc.token-file " + exposed(to), null);
+      throw new TokenException("quorate.grpc.token-file " + plaintextError(to), null);
     }
     Metadata headers = new Metadata();
     headers.put(HEADER, SCHEME + read());
@@ -62,7 +62,7 @@ public record BearerToken(Path file, boolean plainText) {
   }
 
   /** Returns the error text for a setting that would send tokens in plaintext. */
-  public static String exposed(Endpoint to) {
+  public static String plaintextError(Endpoint to) {
     return "would send tokens to "
         + to
         + " in plain text. Configure quorate.tls, or set quorate.grpc.plain-tokens = true on a"
@@ -92,7 +92,7 @@ public record BearerToken(Path file, boolean plainText) {
   }
 
   /** Returns the bearer token in the headers, or null if there is none. */
-  public static @Nullable String in(Metadata headers) {
+  public static @Nullable String fromHeaders(Metadata headers) {
     String sent = headers.get(HEADER);
     return sent != null && sent.regionMatches(true, 0, SCHEME, 0, SCHEME.length())
         ? sent.substring(SCHEME.length()).strip()

@@ -24,7 +24,7 @@ final class BearerTokenTest {
   @Test
   void stripsTrailingNewline() throws IOException {
     Endpoint here = new Endpoint("127.0.0.1", 7101);
-    assertThat(BearerToken.in(token("s3cret\n").headers(here, false))).isEqualTo("s3cret");
+    assertThat(BearerToken.fromHeaders(token("s3cret\n").headers(here, false))).isEqualTo("s3cret");
     assertThat(BearerToken.hashes("s3cret"))
         .as("sha256sum output without and with a trailing newline")
         .containsExactly(
@@ -70,7 +70,7 @@ final class BearerTokenTest {
       Path file = Files.writeString(directory.resolve("shop.token"), "\uFEFFs3cret\r\n", charset);
       BearerToken token = new BearerToken(file, false);
 
-      assertThat(BearerToken.in(token.headers(new Endpoint("127.0.0.1", 7101), false)))
+      assertThat(BearerToken.fromHeaders(token.headers(new Endpoint("127.0.0.1", 7101), false)))
           .isEqualTo("s3cret");
     }
   }

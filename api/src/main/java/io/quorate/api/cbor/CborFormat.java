@@ -29,11 +29,11 @@ abstract class CborFormat {
   }
 
   /** Returns the default value for a record component that is missing from the input. */
-  @Nullable Object absent() {
+  @Nullable Object defaultValue() {
     return null;
   }
 
-  final boolean isAbsent(@Nullable Object value) {
-    return Objects.equals(value, absent());
+  final boolean isDefaultValue(@Nullable Object value) {
+    return Objects.equals(value, defaultValue());
   }
 }

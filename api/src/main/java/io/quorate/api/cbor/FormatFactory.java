@@ -82,7 +82,7 @@ final class FormatFactory {
   }
 
   private CborFormat sealed(ResolvedType use) {
-    SealedFormat format = new SealedFormat(use.type());
+    SealedInterfaceFormat format = new SealedInterfaceFormat(use.type());
     cache.put(use, format);
     for (Class<?> kind : subtypes(use.type())) {
       if (!kind.isRecord() || kind.getTypeParameters().length > 0) {

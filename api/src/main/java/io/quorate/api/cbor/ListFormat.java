@@ -39,7 +39,7 @@ final class ListFormat extends CborFormat {
   }
 
   @Override
-  Object absent() {
+  Object defaultValue() {
     return List.of();
   }
 }

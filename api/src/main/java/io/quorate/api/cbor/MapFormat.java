@@ -46,7 +46,7 @@ final class MapFormat extends CborFormat {
   }
 
   @Override
-  Object absent() {
+  Object defaultValue() {
     return Map.of();
   }
 }

@@ -40,7 +40,7 @@ final class OptionalFormat extends CborFormat {
   }
 
   @Override
-  Object absent() {
+  Object defaultValue() {
     return Optional.empty();
   }
 }

@@ -94,7 +94,7 @@ final class RecordFormat extends CborFormat {
     int used = 0;
     for (int i = 0; i < parts.length; i++) {
       values[i] = get(parts[i], value);
-      if (!parts[i].format().isAbsent(values[i])) {
+      if (!parts[i].format().isDefaultValue(values[i])) {
         used = i + 1;
       }
     }
@@ -140,7 +140,8 @@ final class RecordFormat extends CborFormat {
     @Nullable Object[] values = new @Nullable Object[parts.length];
     for (int i = 0; i < parts.length; i++) {
       try {
-        values[i] = i < written ? parts[i].format().readOrNull(in) : parts[i].format().absent();
+        values[i] =
+            i < written ? parts[i].format().readOrNull(in) : parts[i].format().defaultValue();
       } catch (RecordComponentException e) {
         throw e;
       } catch (IllegalArgumentException e) {

@@ -106,7 +106,7 @@ final class ScalarFormats {
           }
 
           @Override
-          Object absent() {
+          Object defaultValue() {
             return zero;
           }
         });

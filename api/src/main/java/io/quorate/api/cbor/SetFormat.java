@@ -40,7 +40,7 @@ final class SetFormat extends CborFormat {
   }
 
   @Override
-  Object absent() {
+  Object defaultValue() {
     return Set.of();
   }
 }

@@ -94,6 +94,7 @@ final class Acceptor {
   }
 
   private Accepted accepted(long ballot, long round) {
-    return new Accepted(ballot, log.through(ballot), log.beyond(ballot), round, state.diskFull());
+    return new Accepted(
+        ballot, log.acceptedThrough(ballot), log.outOfOrderSlots(ballot), round, state.diskFull());
   }
 }

@@ -29,7 +29,7 @@ final class AcceptorProgress extends Follower {
 
   void accepted(Accepted response) {
     through = Math.max(through, response.through());
-    echoed(response.round());
+    recordHeartbeatAck(response.round());
     beyond.addAll(response.beyond());
     beyond.headSet(through, true).clear();
   }

@@ -71,7 +71,7 @@ final class AcceptorRecovery {
    */
   private List<NodeId> pendingPeers() {
     List<NodeId> pendingPeers = new ArrayList<>();
-    for (Member member : log.activeConfigurations().widest().members()) {
+    for (Member member : log.activeConfigurations().largest().members()) {
       if (member.part() != Part.LEARNER) {
         pendingPeers.add(member.node());
       }
@@ -128,11 +128,11 @@ final class AcceptorRecovery {
     if (state.isIntact()
         || goalBallot == 0
         || goalBallot != log.promised()
-        || Math.min(log.through(goalBallot), log.durable()) < goal
+        || Math.min(log.acceptedThrough(goalBallot), log.durable()) < goal
         || !pendingPeers().isEmpty()) {
       return false;
     }
-    log.remember(Memory.WHOLE);
+    log.setDataLossState(Memory.WHOLE);
     state.intact(true);
     out.trace(new Trace.Noted("paxos repair", "recovered the leader's log up to slot " + goal));
     return true;

@@ -41,7 +41,7 @@ final class Leader implements LeaderProtocol {
   private final PaxosLog log;
   private final Quorums quorums;
   private final NodeId self;
-  private final LeaderCoordinator<AcceptorProgress> duties;
+  private final LeaderCoordinator<AcceptorProgress> coordinator;
   private final FollowerTracker<AcceptorProgress> peers;
   private final HeartbeatScheduler heartbeats;
   private final long firstSlot;
@@ -57,10 +57,10 @@ final class Leader implements LeaderProtocol {
     this.log = log;
     this.quorums = quorums;
     this.self = self;
-    this.duties =
+    this.coordinator =
         new LeaderCoordinator<>(this, "paxos transfer", log, self, timeout, settings(config), now);
-    this.peers = duties.followers();
-    this.heartbeats = duties.heartbeats();
+    this.peers = coordinator.followers();
+    this.heartbeats = coordinator.heartbeats();
     this.firstSlot = log.last();
   }
 
@@ -91,7 +91,7 @@ final class Leader implements LeaderProtocol {
    * still decide a slot.
    */
   private void updatePeers(Now now) {
-    peers.update(log.activeConfigurations().widest(), node -> new AcceptorProgress(node, now));
+    peers.update(log.activeConfigurations().largest(), node -> new AcceptorProgress(node, now));
   }
 
   /**
@@ -101,7 +101,7 @@ final class Leader implements LeaderProtocol {
   @Override
   public void propose(Proposal proposal, Now now, Effects out) {
     Entry entry = log.append(proposal, now);
-    duties.onAppended(entry);
+    coordinator.onAppended(entry);
     out.proposed(proposal, entry);
     sendAccept(entry.slot(), out);
   }
@@ -141,7 +141,7 @@ final class Leader implements LeaderProtocol {
     peers.reportDisk(peer.node(), response.diskFull(), now);
     advanceCommit(now, out);
     heartbeats.confirmRounds(now, out);
-    duties.advanceTransfer(out);
+    coordinator.advanceTransfer(out);
   }
 
   /**
@@ -166,7 +166,7 @@ final class Leader implements LeaderProtocol {
     if (decided == log.commit()) {
       return;
     }
-    duties.commitTo(decided, out);
+    coordinator.commitTo(decided, out);
     if (decided >= firstSlot) {
       // Reads can now be served, because the commit slot covers everything that earlier leaders
       // committed.
@@ -175,8 +175,8 @@ final class Leader implements LeaderProtocol {
     if (!singleConfiguration) {
       updatePeers(now);
     }
-    duties.answerMemberChange(out);
-    duties.advanceMembers(now, out);
+    coordinator.answerMemberChange(out);
+    coordinator.advanceMembers(now, out);
   }
 
   /**
@@ -213,17 +213,17 @@ final class Leader implements LeaderProtocol {
 
   /** Sends heartbeats, or steps down if this replica can no longer lead. */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
-    if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
-      duties.resign("the disk is stalled, full or corrupt");
+    if (coordinator.checkTransfer(diskStalled, diskFull, now, out)) {
+      coordinator.resign("the disk is stalled, full or corrupt");
     }
     if (heartbeats.hasLostQuorum(now)) {
-      duties.resign("no quorum responded within the election timeout");
+      coordinator.resign("no quorum responded within the election timeout");
     }
-    if (duties.isHeartbeatDue(now)) {
-      heartbeats.startRound(duties.scheduleHeartbeat(now), now, out);
+    if (coordinator.isHeartbeatDue(now)) {
+      heartbeats.startRound(coordinator.scheduleHeartbeat(now), now, out);
       peers.abandonSnapshots(now);
       peers.retrySnapshots(now, out);
-      duties.advanceMembers(now, out);
+      coordinator.advanceMembers(now, out);
     }
   }
 
@@ -242,7 +242,7 @@ final class Leader implements LeaderProtocol {
   @Override
   public void configure(Configuration next, Now now, Effects out) {
     out.trace(new Trace.Noted("paxos members", "new configuration: " + next));
-    duties.onAppended(log.appendControl(EntryKind.CONFIGURATION, next.encode(), now));
+    coordinator.onAppended(log.appendControl(EntryKind.CONFIGURATION, next.encode(), now));
     updatePeers(now);
     sendAccept(log.last(), out);
   }
@@ -270,8 +270,8 @@ final class Leader implements LeaderProtocol {
     peers.reportDisk(peer.node(), false, now);
   }
 
-  LeaderCoordinator<AcceptorProgress> duties() {
-    return duties;
+  LeaderCoordinator<AcceptorProgress> coordinator() {
+    return coordinator;
   }
 
   FollowerTracker<AcceptorProgress> peers() {

@@ -59,7 +59,7 @@ final class Learner {
    * accepted in the given ballot.
    */
   void learn(long inBallot, long commit, Effects out) {
-    long known = Math.min(commit, log.through(inBallot));
+    long known = Math.min(commit, log.acceptedThrough(inBallot));
     if (known > log.commit()) {
       log.commitTo(known);
       out.commit(known);
@@ -75,13 +75,13 @@ final class Learner {
       long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }
-    echoes.echo(message.ballot(), message.round(), now.monotonicNanos());
+    echoes.recordAck(message.ballot(), message.round(), now.monotonicNanos());
     if (ballot != message.ballot()) {
       ballot = message.ballot();
       expected = 0;
       fetchFromSlot = 0;
     }
-    if (log.through(ballot) < expected
+    if (log.acceptedThrough(ballot) < expected
         && (fetchFromSlot == 0 || now.monotonicNanos() - requestedNanos >= retryNanos)) {
       fetchMissing(leader, now, out);
     }
@@ -89,7 +89,7 @@ final class Learner {
   }
 
   private void fetchMissing(NodeId leader, Now now, Effects out) {
-    fetchFromSlot = log.through(ballot) + 1;
+    fetchFromSlot = log.acceptedThrough(ballot) + 1;
     requestedNanos = now.monotonicNanos();
     out.send(new Outgoing(leader, new Fetch(ballot, fetchFromSlot, expected)));
   }
@@ -99,11 +99,13 @@ final class Learner {
    * replica is still catching up.
    */
   void onAccepted(NodeId leader, Now now, Effects out) {
-    if (fetchFromSlot == 0 || ballot != log.promised() || log.through(ballot) < fetchFromSlot) {
+    if (fetchFromSlot == 0
+        || ballot != log.promised()
+        || log.acceptedThrough(ballot) < fetchFromSlot) {
       return;
     }
     fetchFromSlot = 0;
-    if (log.through(ballot) < expected) {
+    if (log.acceptedThrough(ballot) < expected) {
       fetchMissing(leader, now, out);
     }
   }

@@ -69,7 +69,7 @@ public final class PaxosReplica implements ReplicaCore {
   private final Acceptor acceptor;
   private final Learner learner;
   private final EntrySender sender;
-  private final Compaction compaction;
+  private final PaxosLogCompactor compaction;
   private final AcceptorRecovery recovery;
   private final LogRepair repair;
   private final RequestRouter router;
@@ -100,7 +100,7 @@ public final class PaxosReplica implements ReplicaCore {
     long nonce = seat.random().nextLong();
     this.proposer = new Proposer(config, log, state, quorums, timeout, seat.random(), nonce);
     this.acceptor = new Acceptor(log, state);
-    this.compaction = new Compaction(log);
+    this.compaction = new PaxosLogCompactor(log);
     this.learner = new Learner(log, state, heartbeatNanos);
     this.sender = new EntrySender(config, log);
     this.recovery = new AcceptorRecovery(log, state, nonce, heartbeatNanos);
@@ -150,7 +150,7 @@ public final class PaxosReplica implements ReplicaCore {
       case Event.ReadRequested read -> router.onRead(read, now, out);
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Loaded loaded when loaded.loadId() == Proposer.PREDECESSOR_LOAD ->
-          loaded.entries().forEach(log::readBack);
+          loaded.entries().forEach(log::recordLoadedEntry);
       case Event.Loaded loaded -> sender.onLoaded(loaded, leader != null, out);
       case Event.Applied done -> {
         Check.that(done.slot() <= log.commit(), "applied slot %s is not decided", done.slot());
@@ -219,7 +219,7 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     NodeId successor = repair.takeSuccessor();
     if (leading != null && successor != null) {
-      leading.duties().yieldTo(successor, now, out);
+      leading.coordinator().yieldTo(successor, now, out);
     }
   }
 
@@ -227,7 +227,7 @@ public final class PaxosReplica implements ReplicaCore {
    * Returns the slot up to which log entries are no longer needed, because they have been applied
    * and, if this replica is the leader, replicated to every live acceptor.
    */
-  private long unneeded(Now now) {
+  private long lastUnneededSlot(Now now) {
     Leader leading = leader;
     return leading == null ? applied : Math.min(applied, leading.peers().commonSlot(now));
   }
@@ -237,7 +237,7 @@ public final class PaxosReplica implements ReplicaCore {
    * configuration entry adds or removes.
    */
   private void announceMembers(Effects out) {
-    router.announceMembers(log.activeConfigurations().widest(), out);
+    router.announceMembers(log.activeConfigurations().largest(), out);
   }
 
   private void onTick(Now now, Effects out) {
@@ -270,7 +270,7 @@ public final class PaxosReplica implements ReplicaCore {
             || message instanceof Fetch
             || message instanceof FetchResponse;
     if (from.equals(self)
-        || !(allowedFromUnknownPeer || log.activeConfigurations().widest().has(from))) {
+        || !(allowedFromUnknownPeer || log.activeConfigurations().largest().has(from))) {
       out.trace(new Trace.Ignored(from, message.name(), "the sender is not a known peer"));
       return;
     }
@@ -283,7 +283,8 @@ public final class PaxosReplica implements ReplicaCore {
       case FromLeader routed -> onLeader(from, routed, now, out);
       case ToLeader routed -> toLeader(from, routed, now, out);
       case RepairRequest request -> sender.onRepairRequest(from, request, out);
-      case RepairResponse response -> onRepairReply(from, response, unneeded(now), now, out);
+      case RepairResponse response ->
+          onRepairReply(from, response, lastUnneededSlot(now), now, out);
       case RecoveryRequest request -> onRecoveryRequest(from, request, now, out);
       case RecoveryResponse response -> recovery.onRecoveryResponse(from, response, out);
     }
@@ -357,7 +358,7 @@ public final class PaxosReplica implements ReplicaCore {
     if (request.ballot() != log.promised()) {
       out.trace(new Trace.Ignored(from, request.name(), "unexpected ballot " + request.ballot()));
     } else if (leading != null && peer != null) {
-      peer.heard(now);
+      peer.recordContact(now);
       if (!leading.peers().isPaused(peer)) {
         sender.propose(peer, request, now, out);
       }
@@ -406,14 +407,14 @@ public final class PaxosReplica implements ReplicaCore {
       out.trace(new Trace.Ignored(from, message.name(), "not the leader of this ballot"));
       return;
     }
-    peer.heard(now);
+    peer.recordContact(now);
     switch (message) {
       case Accepted response -> leading.onAccepted(peer, response, now, out);
       case SnapshotAck ack ->
           peer.onSnapshotAck(ack.name(), ack.snapshotId(), ack.nextOffset(), now, out);
       case SnapshotWanted wanted -> sender.onSnapshotWanted(peer, wanted.slot(), now, out);
       case ReadIndex request ->
-          leading.duties().heartbeats().onForwardedRead(from, request.requestId(), now, out);
+          leading.coordinator().heartbeats().onForwardedRead(from, request.requestId(), now, out);
     }
   }
 
@@ -447,7 +448,7 @@ public final class PaxosReplica implements ReplicaCore {
   private void lead(Now now, Effects out) {
     proposer.lead(out);
     leader = new Leader(config, log, quorums, self, timeout, now);
-    router.lead(leader.duties(), out);
+    router.lead(leader.coordinator(), out);
     leader.start(now, out);
   }
 
@@ -458,7 +459,7 @@ public final class PaxosReplica implements ReplicaCore {
 
   private void resignIfDue(Now now, Effects out) {
     Leader leading = leader;
-    String why = leading == null ? null : leading.duties().resignation();
+    String why = leading == null ? null : leading.coordinator().resignation();
     if (why != null) {
       endLeadership(out);
       proposer.follow(null, why, now, out);
@@ -470,7 +471,7 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     long role =
         leading != null
-            ? leading.duties().heartbeats().deadlineNanos()
+            ? leading.coordinator().heartbeats().deadlineNanos()
             : Math.min(proposer.deadlineNanos(), router.deadlineNanos());
     return Math.min(role, repair.deadlineNanos());
   }
@@ -493,7 +494,7 @@ public final class PaxosReplica implements ReplicaCore {
   @Override
   public ReplicaStatus status() {
     TreeMap<String, String> details = new TreeMap<>();
-    details.put("accepted_ahead", Integer.toString(log.beyond(log.promised()).size()));
+    details.put("accepted_ahead", Integer.toString(log.outOfOrderSlots(log.promised()).size()));
     String reason = state.isIntact() ? state.reason() : recovery.reason();
     return router.status(state.phase(), reason, details, timeout, lastNow);
   }

@@ -301,7 +301,7 @@ final class Proposer {
 
   /** Phase 1a: sends Prepare with a ballot higher than any promised or seen. */
   void startPhase1(boolean transfer, Now now, Effects out) {
-    long decided = log.activeConfigurations().endedJoint();
+    long decided = log.activeConfigurations().finalizedJointSlot();
     if (decided > log.commit()) { // Rule: End a change without the old voters.
       log.commitTo(decided);
       out.commit(decided);
@@ -486,7 +486,7 @@ final class Proposer {
   }
 
   /** Returns the promise with the highest commit slot, or null if there is none. */
-  private static Map.@Nullable Entry<NodeId, Promise> furthest(Campaign current) {
+  private static Map.@Nullable Entry<NodeId, Promise> promiseWithHighestCommit(Campaign current) {
     Map.Entry<NodeId, Promise> furthest = null;
     for (Map.Entry<NodeId, Promise> each : current.promises.entrySet()) {
       furthest = furthest == null || commitOf(each) > commitOf(furthest) ? each : furthest;
@@ -503,7 +503,7 @@ final class Proposer {
    * them all and still has a quorum of promises.
    */
   private boolean catchUpWithDecided(Campaign current, Effects out) {
-    Map.Entry<NodeId, Promise> furthest = furthest(current);
+    Map.Entry<NodeId, Promise> furthest = promiseWithHighestCommit(current);
     if (furthest == null || commitOf(furthest) <= log.commit()) {
       return true;
     }
@@ -652,7 +652,7 @@ final class Proposer {
         return;
       }
     }
-    log.renewAll();
+    log.acceptEntireLog();
     log.appendControl(EntryKind.TAKEOVER, new byte[0], now);
     if (!log.configurations().isRecorded()) {
       byte[] members = log.configurations().current().encode();
@@ -675,7 +675,7 @@ final class Proposer {
   /** Returns true if phase 1 has succeeded and this replica's log and promise are durable. */
   boolean isElected() {
     Campaign current = campaign;
-    return current != null && current.valuesWritten && log.settled();
+    return current != null && current.valuesWritten && log.isFullyDurable();
   }
 
   /** Ends phase 1 and becomes the leader. */

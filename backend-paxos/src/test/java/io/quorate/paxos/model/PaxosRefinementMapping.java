@@ -48,7 +48,7 @@ final class PaxosRefinementMapping extends LogRefinementChecker<PaxosSpecificati
   }
 
   @Override
-  public void stepped(
+  public void onStep(
       NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
     if (event != null) {
       onInput(node, event);

@@ -57,7 +57,7 @@ final class PaxosMutants {
     return mutant(
         "forget votes at a restart (rule: Persist before responding)",
         LOG,
-        "hard.ahead().forEach(each -> ahead.put(each.entry().slot(), each));",
+        "hard.ahead().forEach(each -> outOfOrderEntries.put(each.entry().slot(), each));",
         "");
   }
 
@@ -112,7 +112,7 @@ final class PaxosMutants {
         "commit a value from another ballot (rule: Learn only what was accepted in the leader's"
             + " ballot)",
         PROTOCOL + "Learner",
-        "Math.min(commit, log.through(inBallot))",
+        "Math.min(commit, log.acceptedThrough(inBallot))",
         "Math.min(commit, log.last())");
   }
 
@@ -159,7 +159,7 @@ final class PaxosMutants {
         "keep the lease after a leadership transfer (rule: Drop the lease on a leadership"
             + " transfer)",
         "io.quorate.core.quorum.LeaderCoordinator",
-        "rounds.forfeitLease();",
+        "rounds.disableLease();",
         "");
   }
 
@@ -212,7 +212,7 @@ final class PaxosMutants {
         "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot be"
             + " repaired)",
         REPLICA,
-        "unneeded(now), now",
+        "lastUnneededSlot(now), now",
         "applied, now");
   }
 
@@ -225,7 +225,7 @@ final class PaxosMutants {
         "commit fetched votes (rule: Learn only what the sender knows to be decided)",
         PROPOSER,
         "promise == null ? 0 : Math.min(promise.commit(), response.commit())",
-        "commitOf(furthest(current))");
+        "commitOf(promiseWithHighestCommit(current))");
   }
 
   /**
@@ -341,7 +341,7 @@ final class PaxosMutants {
         "drop renewals at a commit (rule: Report every vote in the ballot that counted it)",
         LOG,
         "entries.commitTo(slot);",
-        "entries.commitTo(slot); renewals.headMap(slot, true).clear();");
+        "entries.commitTo(slot); acceptedPrefixes.headMap(slot, true).clear();");
   }
 
   /**

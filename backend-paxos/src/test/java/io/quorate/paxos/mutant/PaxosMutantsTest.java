@@ -5,10 +5,10 @@ package io.quorate.paxos.mutant;
 import static io.quorate.sim.mutant.MutantCase.story;
 
 import io.quorate.paxos.protocol.AcceptTest;
-import io.quorate.paxos.protocol.CompactionTest;
 import io.quorate.paxos.protocol.LeaderTest;
 import io.quorate.paxos.protocol.LeaseTest;
 import io.quorate.paxos.protocol.LostTruncationTest;
+import io.quorate.paxos.protocol.PaxosLogCompactorTest;
 import io.quorate.paxos.protocol.PromiseTest;
 import io.quorate.paxos.protocol.ProposerTest;
 import io.quorate.paxos.scenario.DamagedLogScenariosTest;
@@ -40,7 +40,7 @@ final class PaxosMutantsTest implements MutantSuite {
             "lag of the slower follower"),
         story(
             MemberMutants.compactPastSentSnapshot(),
-            CompactionTest.class,
+            PaxosLogCompactorTest.class,
             "retainsLogAfterSentSnapshot",
             "first retained slot"),
         story(

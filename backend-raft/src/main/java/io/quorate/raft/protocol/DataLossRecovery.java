@@ -91,7 +91,7 @@ final class DataLossRecovery {
    * @param through the slot up to which the logs match, or −1 if the message was rejected
    */
   void onLeader(NodeId leader, long through, Now now, Effects out) {
-    if (state.headCertain()) {
+    if (state.logIntact()) {
       return;
     }
     queryTerms(now, out);
@@ -155,7 +155,7 @@ final class DataLossRecovery {
    * Records the leader's last slot. This replica must catch up to that slot before it votes again.
    */
   void onGoal(NodeId from, RepairGoal response, Effects out) {
-    if (state.headCertain() || response.nonce() != nonce || goalTerm == log.term()) {
+    if (state.logIntact() || response.nonce() != nonce || goalTerm == log.term()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
       return;
     }
@@ -172,7 +172,7 @@ final class DataLossRecovery {
     // The nonce encodes the request round, which is the number of peers that had replied when the
     // request was sent.
     long round = response.nonce() - nonce;
-    if (state.headCertain() || round < 0 || round > answered.size()) {
+    if (state.logIntact() || round < 0 || round > answered.size()) {
       out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
       return;
     }
@@ -192,7 +192,7 @@ final class DataLossRecovery {
    */
   boolean tryComplete(Effects out) {
     NodeId leader = state.leader();
-    if (state.headCertain()
+    if (state.logIntact()
         || leader == null
         || goalTerm != log.term()
         || Math.min(agreed, log.durable()) < goal
@@ -203,8 +203,8 @@ final class DataLossRecovery {
     if (log.memory() == Memory.PROMISES_LOST && log.votedFor() == null) {
       log.vote(leader); // prevents a second vote in this term
     }
-    log.remember(Memory.WHOLE);
-    state.headCertain(true);
+    log.setDataLossState(Memory.WHOLE);
+    state.logIntact(true);
     out.trace(new Trace.Noted("raft repair", "recovered the leader's log up to slot " + goal));
     return true;
   }

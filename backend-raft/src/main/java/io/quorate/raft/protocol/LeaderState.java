@@ -46,7 +46,7 @@ import java.util.function.ToLongFunction;
 final class LeaderState implements LeaderProtocol {
   private final RaftConfig config;
   private final RaftLog log;
-  private final LeaderCoordinator<Progress> duties;
+  private final LeaderCoordinator<Progress> coordinator;
   private final FollowerTracker<Progress> followers;
   private final HeartbeatScheduler heartbeats;
   private final Replicator replicator;
@@ -56,7 +56,7 @@ final class LeaderState implements LeaderProtocol {
    * The last slot that was traced as replicated on a majority but not yet committable. Used to
    * avoid duplicate trace events.
    */
-  private long uncounted;
+  private long lastTracedSlot;
 
   LeaderState(
       RaftConfig config,
@@ -67,12 +67,12 @@ final class LeaderState implements LeaderProtocol {
       Now now) {
     this.config = config;
     this.log = log;
-    this.duties =
+    this.coordinator =
         new LeaderCoordinator<>(
             this, "raft §3.10 transfer", log, self, timeout, settings(config), now);
-    this.followers = duties.followers();
-    this.heartbeats = duties.heartbeats();
-    this.replicator = new Replicator(config, log, duties, loads);
+    this.followers = coordinator.followers();
+    this.heartbeats = coordinator.heartbeats();
+    this.replicator = new Replicator(config, log, coordinator, loads);
     this.firstSlotOfTerm = log.last() + 1;
   }
 
@@ -89,8 +89,8 @@ final class LeaderState implements LeaderProtocol {
 
   /** Starts the term by appending a no-op entry and sending it to the followers (§8). */
   void start(List<NodeId> voted, Now now, Effects out) {
-    replicator.follow(configuration(), now);
-    replicator.expectAgreement(voted);
+    replicator.updateFollowers(configuration(), now);
+    replicator.skipProbing(voted);
     append(log.seal(EntryKind.TAKEOVER, new byte[0], consensusTime(now)));
     if (!log.configurations().isRecorded()) {
       append(log.seal(EntryKind.CONFIGURATION, configuration().encode(), consensusTime(now)));
@@ -112,7 +112,7 @@ final class LeaderState implements LeaderProtocol {
 
   private void append(Entry entry) {
     log.append(entry);
-    duties.onAppended(entry);
+    coordinator.onAppended(entry);
   }
 
   private long consensusTime(Now now) {
@@ -127,7 +127,7 @@ final class LeaderState implements LeaderProtocol {
         replicator.onAppendOk(follower, ok, now, out);
         advanceCommit(now, out);
         heartbeats.confirmRounds(now, out);
-        duties.advanceTransfer(out);
+        coordinator.advanceTransfer(out);
       }
       case AppendReject reject -> {
         replicator.onAppendReject(follower, reject, now, out);
@@ -151,15 +151,15 @@ final class LeaderState implements LeaderProtocol {
       traceUncounted(reached, out);
       return;
     }
-    duties.commitTo(reached, out);
+    coordinator.commitTo(reached, out);
     if (reached >= firstSlotOfTerm) {
       // Reads can now be served, because the commit slot covers everything that earlier leaders
       // committed.
       // Rule: Commit an entry of your term before reading.
       heartbeats.startServing(now, out);
     }
-    duties.answerMemberChange(out);
-    duties.advanceMembers(now, out);
+    coordinator.answerMemberChange(out);
+    coordinator.advanceMembers(now, out);
   }
 
   private long durableOn(NodeId voter) {
@@ -168,10 +168,10 @@ final class LeaderState implements LeaderProtocol {
   }
 
   private void traceUncounted(long reached, Effects out) {
-    if (reached <= log.commit() || reached <= uncounted) {
+    if (reached <= log.commit() || reached <= lastTracedSlot) {
       return;
     }
-    uncounted = reached;
+    lastTracedSlot = reached;
     out.trace(
         new Trace.Noted(
             "raft §5.4.2 commit",
@@ -197,16 +197,16 @@ final class LeaderState implements LeaderProtocol {
    * Sends heartbeats (§5.2), or steps down if this replica can no longer lead (dissertation §6.2).
    */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
-    if (duties.checkTransfer(diskStalled, diskFull, now, out)) {
-      duties.resign("the disk is stalled, full or corrupt");
+    if (coordinator.checkTransfer(diskStalled, diskFull, now, out)) {
+      coordinator.resign("the disk is stalled, full or corrupt");
     }
     if (config.safeguards().checkQuorum() && heartbeats.hasLostQuorum(now)) {
-      duties.resign("no majority responded within the election timeout");
+      coordinator.resign("no majority responded within the election timeout");
     }
-    if (duties.isHeartbeatDue(now)) {
-      heartbeats.startRound(duties.scheduleHeartbeat(now), now, out);
+    if (coordinator.isHeartbeatDue(now)) {
+      heartbeats.startRound(coordinator.scheduleHeartbeat(now), now, out);
       followers.retrySnapshots(now, out);
-      duties.advanceMembers(now, out);
+      coordinator.advanceMembers(now, out);
     }
   }
 
@@ -219,7 +219,7 @@ final class LeaderState implements LeaderProtocol {
   public void configure(Configuration next, Now now, Effects out) {
     out.trace(new Trace.Noted("raft §4.3 members", "new configuration: " + next));
     append(log.seal(EntryKind.CONFIGURATION, next.encode(), consensusTime(now)));
-    replicator.follow(next, now);
+    replicator.updateFollowers(next, now);
     replicator.replicate(now, out);
   }
 
@@ -243,7 +243,7 @@ final class LeaderState implements LeaderProtocol {
    * to which it must catch up before it votes again.
    */
   private void onRepairQuery(Progress follower, RepairQuery query, Effects out) {
-    follower.forgetMatch();
+    follower.resetMatch();
     out.trace(
         new Trace.Noted(
             "raft repair",
@@ -256,12 +256,12 @@ final class LeaderState implements LeaderProtocol {
    * set of followers may have changed.
    */
   void onRepaired(Now now, Effects out) {
-    replicator.follow(configuration(), now);
+    replicator.updateFollowers(configuration(), now);
     replicator.replicate(now, out);
   }
 
-  LeaderCoordinator<Progress> duties() {
-    return duties;
+  LeaderCoordinator<Progress> coordinator() {
+    return coordinator;
   }
 
   Replicator replicator() {

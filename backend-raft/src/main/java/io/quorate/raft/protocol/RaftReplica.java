@@ -140,7 +140,7 @@ public final class RaftReplica implements ReplicaCore {
     }
     applied = log.commit();
     if (!log.memory().isWhole()) {
-      state.headCertain(false);
+      state.logIntact(false);
       out.trace(new Trace.Noted("raft repair", recovery.reason()));
     }
     elections.start(now);
@@ -211,7 +211,7 @@ public final class RaftReplica implements ReplicaCore {
       log.flush(now, out); // Flush first, because a truncation needs a write of its own.
       entryRepair.discard(out);
     } else if (leading != null && successor != null) {
-      leading.duties().yieldTo(successor, now, out);
+      leading.coordinator().yieldTo(successor, now, out);
     }
   }
 
@@ -219,7 +219,7 @@ public final class RaftReplica implements ReplicaCore {
    * Returns the slot up to which log entries are no longer needed, because they have been applied
    * and, if this replica is the leader, replicated to every live follower.
    */
-  private long unneeded(Now now) {
+  private long lastUnneededSlot(Now now) {
     LeaderState leading = leadership;
     return leading == null
         ? applied
@@ -267,7 +267,7 @@ public final class RaftReplica implements ReplicaCore {
       out.send(new Outgoing(from, new TermReply(log.term(), request.nonce())));
       return;
     }
-    if (message.term() < log.term() && !countsInAnyTerm(message)) {
+    if (message.term() < log.term() && !isValidInAnyTerm(message)) {
       onEarlierTerm(from, message, out);
       return;
     }
@@ -301,7 +301,7 @@ public final class RaftReplica implements ReplicaCore {
    * term queries do not update the receiver's term, so their replies may carry an older term
    * indefinitely.
    */
-  private static boolean countsInAnyTerm(RaftMessage message) {
+  private static boolean isValidInAnyTerm(RaftMessage message) {
     return message instanceof TermReply || message instanceof PreVoteReply;
   }
 
@@ -356,7 +356,7 @@ public final class RaftReplica implements ReplicaCore {
           out.trace(new Trace.Ignored(from, notice.name(), "the term is already up to date"));
       case ToLeader routed -> toLeader(from, routed, now, out);
       case FetchEntries ask -> sender.onFetch(from, ask, loads.next(), out);
-      case FetchReply reply -> entryRepair.onReply(from, reply, unneeded(now), now, out);
+      case FetchReply reply -> entryRepair.onReply(from, reply, lastUnneededSlot(now), now, out);
       case TermQuery request -> throw new AssertionError("must be handled before the term check");
       case TermReply reply -> {
         recovery.onTerm(from, reply, out);
@@ -384,7 +384,7 @@ public final class RaftReplica implements ReplicaCore {
       long left = echoes.notBeforeNanos(log.term(), append.echoedRound());
       state.freshAt(left - append.quorumAgeNanos());
     }
-    echoes.echo(log.term(), append.round(), now.monotonicNanos());
+    echoes.recordAck(log.term(), append.round(), now.monotonicNanos());
     recovery.onLeader(from, through, now, out);
     completeRecovery(now, out);
   }
@@ -469,7 +469,7 @@ public final class RaftReplica implements ReplicaCore {
   private void lead(Now now, Effects out) {
     List<NodeId> voted = elections.lead(out);
     leadership = new LeaderState(config, log, self, timeout, loads, now);
-    router.lead(leadership.duties(), out);
+    router.lead(leadership.coordinator(), out);
     leadership.start(voted, now, out);
   }
 
@@ -480,7 +480,7 @@ public final class RaftReplica implements ReplicaCore {
 
   private void resignIfDue(Now now, Effects out) {
     LeaderState leading = leadership;
-    String why = leading == null ? null : leading.duties().resignation();
+    String why = leading == null ? null : leading.coordinator().resignation();
     if (why != null) {
       out.trace(new Trace.Noted("raft §6.2 check quorum", "steps down: " + why));
       endLeadership(out);
@@ -493,7 +493,7 @@ public final class RaftReplica implements ReplicaCore {
     LeaderState leading = leadership;
     long role =
         leading != null
-            ? leading.duties().heartbeats().deadlineNanos()
+            ? leading.coordinator().heartbeats().deadlineNanos()
             : Math.min(elections.deadlineNanos(), router.deadlineNanos());
     return Math.min(role, repair.deadlineNanos());
   }
@@ -515,7 +515,7 @@ public final class RaftReplica implements ReplicaCore {
 
   @Override
   public ReplicaStatus status() {
-    String reason = state.headCertain() ? state.reason() : recovery.reason();
+    String reason = state.logIntact() ? state.reason() : recovery.reason();
     return router.status(state.phaseLabel(), reason, new TreeMap<>(), timeout, lastNow);
   }
 }

@@ -39,14 +39,14 @@ final class RaftRefinementMapping extends LogRefinementChecker<RaftSpecification
   }
 
   @Override
-  public void stepped(
+  public void onStep(
       NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
     if (event != null) {
       onInput(node, event);
     }
     elect(node, seen);
     Replica replica = specification.replica(node);
-    if (seen.led() > 0 && seen.led() == replica.term && !replica.leads) {
+    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.term && !replica.leads) {
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {

@@ -280,14 +280,14 @@ final class RaftMutants {
   /** A leader with a full disk stays leader although its followers have free space. */
   static SourceMutant fullLeaderStays() {
     return SourceMutant.named("keep leading with a full disk")
-        .replace(FULL_DISKS, "return enough && full.contains(self);", "return false;");
+        .replace(FULL_DISKS, "return quorumHasSpace && full.contains(self);", "return false;");
   }
 
   /** The old leader serves lease reads until it learns that its successor was elected. */
   static SourceMutant leaseKeptAcrossTransfer() {
     return SourceMutant.named(
             "keep a lease across transfer (rule: Drop the lease on a leadership transfer)")
-        .replace("io.quorate.core.quorum.LeaderCoordinator", "rounds.forfeitLease();", "");
+        .replace("io.quorate.core.quorum.LeaderCoordinator", "rounds.disableLease();", "");
   }
 
   /**
@@ -455,6 +455,6 @@ final class RaftMutants {
     return SourceMutant.named(
             "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot"
                 + " be repaired)")
-        .replace(REPLICA, "unneeded(now), now", "applied, now");
+        .replace(REPLICA, "lastUnneededSlot(now), now", "applied, now");
   }
 }

@@ -103,7 +103,7 @@ final class RaftMutantsTest implements MutantSuite {
             "removedReplicaCannotRaiseTerm",
             ""),
         story(
-            OutboxMutants.beforeBarrier(),
+            OutboxMutants.effectsRunBeforeCatchUp(),
             RaftScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
@@ -112,9 +112,9 @@ final class RaftMutantsTest implements MutantSuite {
             RaftScenariosTest.class,
             "aTimerFiresInAnIdleGroupWhereverClocksAreSet",
             "expected: 1L"),
-        swarm(OutboxMutants.onFollower(), 2),
+        swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.acknowledgedFirst(), 1),
-        swarm(OutboxMutants.keyOfAttempt(), 2),
+        swarm(OutboxMutants.newKeyPerRetry(), 2),
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 2),
         story(

@@ -212,12 +212,12 @@ public final class AwsObjectStore implements ObjectStore {
             .ifNoneMatch(get.unlessEtag())
             .build();
     var sent = client.getObject(request, AsyncResponseTransformer.toBytes());
-    return linked(
+    return withCancellation(
         sent,
         sent.thenApply(found -> {
           String etag = found.response().eTag();
           return etag == null
-              ? without(found.response(), "an ETag")
+              ? incompleteResponse(found.response(), "an ETag")
               : unlessHtml(
                   found.response(), new ObjectResult.Found(found.asByteArrayUnsafe(), etag));
         }));
@@ -235,18 +235,19 @@ public final class AwsObjectStore implements ObjectStore {
 
   private CompletableFuture<ObjectResult> put(PutObjectRequest request, byte[] bytes) {
     var sent = client.putObject(request, AsyncRequestBody.fromBytesUnsafe(bytes));
-    return linked(
+    return withCancellation(
         sent,
         sent.thenApply(stored ->
             stored.eTag() == null
-                ? without(stored, "an ETag")
+                ? incompleteResponse(stored, "an ETag")
                 : unlessHtml(stored, new ObjectResult.Stored(stored.eTag()))));
   }
 
   private CompletableFuture<ObjectResult> delete(String key) {
     var sent =
         client.deleteObject(DeleteObjectRequest.builder().bucket(access.bucket()).key(key).build());
-    return linked(sent, sent.thenApply(deleted -> unlessHtml(deleted, new ObjectResult.Deleted())));
+    return withCancellation(
+        sent, sent.thenApply(deleted -> unlessHtml(deleted, new ObjectResult.Deleted())));
   }
 
   private CompletableFuture<ObjectResult> list(String prefix, @Nullable String continuation) {
@@ -257,12 +258,13 @@ public final class AwsObjectStore implements ObjectStore {
                 .prefix(prefix)
                 .continuationToken(continuation)
                 .build());
-    return linked(sent, sent.thenApply(this::listed));
+    return withCancellation(sent, sent.thenApply(this::listed));
   }
 
   private ObjectResult listed(ListObjectsV2Response page) {
     if (page.isTruncated() == null && page.name() == null) {
-      return without(page, "an object listing"); // the SDK parses any other body as an empty list
+      return incompleteResponse(
+          page, "an object listing"); // the SDK parses any other body as an empty list
     }
     List<ObjectResult.Item> items =
         page.contents().stream()
@@ -274,7 +276,7 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   /** Returns a future of {@code result} whose cancellation also cancels {@code sent}. */
-  private static CompletableFuture<ObjectResult> linked(
+  private static CompletableFuture<ObjectResult> withCancellation(
       CompletableFuture<?> sent, CompletableFuture<? extends ObjectResult> result) {
     CompletableFuture<ObjectResult> linked = new CompletableFuture<>();
     var unusedCompletion =
@@ -302,7 +304,7 @@ public final class AwsObjectStore implements ObjectStore {
         : result;
   }
 
-  private ObjectResult without(SdkResponse response, String what) {
+  private ObjectResult incompleteResponse(SdkResponse response, String what) {
     return unlessHtml(
         response,
         new ObjectResult.Unclear(access.location() + ": received a response without " + what));

@@ -34,7 +34,7 @@ public final class S3Plugin implements BackendPlugin {
    * The default failure timeout of earlier releases. It is still used if the configured heartbeat
    * interval is too long for the current default.
    */
-  private static final Duration FAILURE_TIMEOUT_BEFORE = Duration.ofSeconds(3);
+  private static final Duration LEGACY_FAILURE_TIMEOUT = Duration.ofSeconds(3);
 
   private static final long GIBIBYTE = 1L << 30;
 
@@ -85,11 +85,12 @@ public final class S3Plugin implements BackendPlugin {
     boolean fits = heartbeat.multipliedBy(3).compareTo(defaults.failureTimeout()) <= 0;
     Duration failure =
         duration(
-            section, "failure-timeout", fits ? defaults.failureTimeout() : FAILURE_TIMEOUT_BEFORE);
+            section, "failure-timeout", fits ? defaults.failureTimeout() : LEGACY_FAILURE_TIMEOUT);
     Duration stagger =
         duration(section.renamedFrom("rank-stagger"), "takeover-stagger", defaults.rankStagger());
     Duration quiet =
-        orNone(section.renamedFrom("tail-quiet"), "log-idle-timeout", defaults.tailQuiet());
+        nonNegativeDuration(
+            section.renamedFrom("tail-quiet"), "log-idle-timeout", defaults.tailQuiet());
     Duration stepDown = duration(section, "step-down-after", defaults.stepDownAfter());
     Duration poll = duration(section, "root-poll-interval", defaults.rootPollInterval());
     return () -> new Timing(heartbeat, failure, stagger, quiet, stepDown, poll);
@@ -110,8 +111,8 @@ public final class S3Plugin implements BackendPlugin {
         (int) bytes(section, "batch-size-max", defaults.batchBytesMax(), GIBIBYTE / 16);
     int batchCommands =
         section.number("batch-commands-max", defaults.batchCommandsMax(), 1, 1_000_000);
-    Duration linger = orNone(section, "linger", defaults.linger());
-    Duration lingerMax = orNone(section, "linger-max", defaults.lingerMax());
+    Duration linger = nonNegativeDuration(section, "linger", defaults.linger());
+    Duration lingerMax = nonNegativeDuration(section, "linger-max", defaults.lingerMax());
     int perSecond = section.number("max-puts-per-second", perSecondByDefault, 0, 100_000);
     int burst = section.number("put-burst", defaults.putBurst(), 1, 100_000);
     return () ->
@@ -126,7 +127,7 @@ public final class S3Plugin implements BackendPlugin {
   private static Supplier<Reads> reads(ConfigSection section) {
     Reads defaults = Reads.defaults();
     ConfigSection clusterWide = section.clusterWide();
-    Duration lease = orNone(clusterWide, "lease", defaults.lease());
+    Duration lease = nonNegativeDuration(clusterWide, "lease", defaults.lease());
     double drift = clockDrift(clusterWide, defaults.clockDriftMax());
     ReadBarrier barrier = clusterWide.choice("read-barrier", defaults.barrier());
     return () -> new Reads(lease, drift, barrier);
@@ -170,7 +171,8 @@ public final class S3Plugin implements BackendPlugin {
     return () -> new Members(interval, forget);
   }
 
-  private static Duration orNone(ConfigSection section, String key, Duration defaults) {
+  private static Duration nonNegativeDuration(
+      ConfigSection section, String key, Duration defaults) {
     return section.duration(key, defaults, Duration.ZERO, LONGEST);
   }
 }

@@ -74,7 +74,7 @@ public final class BucketInspector {
       if (root == null) {
         inspector.noRoot(findings);
       } else {
-        new BucketLogVerifier(root, keys, inspector.reader, findings, 0, entries).walk();
+        new BucketLogVerifier(root, keys, inspector.reader, findings, 0, entries).verify();
       }
     } catch (CorruptObjectException e) {
       findings.damage(String.valueOf(e.getMessage()));
@@ -117,7 +117,7 @@ public final class BucketInspector {
       return findings.report(0);
     }
     describe(root, findings);
-    new BucketLogVerifier(root, keys, reader, findings, nowNanos, entry -> {}).walk();
+    new BucketLogVerifier(root, keys, reader, findings, nowNanos, entry -> {}).verify();
     new SnapshotVerifier(root, keys, reader, findings).check();
     return findings.report(root.version());
   }

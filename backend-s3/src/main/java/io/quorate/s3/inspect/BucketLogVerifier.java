@@ -58,10 +58,10 @@ final class BucketLogVerifier {
     this.hourAgoNanos = nowNanos - HOUR_NANOS;
   }
 
-  void walk() throws IOException {
+  void verify() throws IOException {
     last = hashBelow(root.truncateSlot());
     for (EpochSegment segment : root.segments()) {
-      walk(segment);
+      verify(segment);
     }
     findings.fact("entries", entries + " (" + bytes + " bytes)");
     findings.fact("last slot", end - 1);
@@ -95,7 +95,7 @@ final class BucketLogVerifier {
     return locations;
   }
 
-  private void walk(EpochSegment segment) throws IOException {
+  private void verify(EpochSegment segment) throws IOException {
     long slot = Math.max(segment.start(), root.truncateSlot());
     if (slot == segment.start()) {
       ChainHash reached = last;
@@ -140,7 +140,7 @@ final class BucketLogVerifier {
       LogObject stored = LogObject.decode(key, root.group(), segment.epoch(), slot, object);
       return switch (stored) {
         case LogObject.Data data -> {
-          link(key, data.entry());
+          verifyEntry(key, data.entry());
           yield true;
         }
         case LogObject.Seal seal -> atSeal(segment, key, seal);
@@ -167,7 +167,7 @@ final class BucketLogVerifier {
     return true;
   }
 
-  private void link(String key, Entry entry) {
+  private void verifyEntry(String key, Entry entry) {
     visitor.accept(entry);
     entries++;
     count(entry.timeNanos());

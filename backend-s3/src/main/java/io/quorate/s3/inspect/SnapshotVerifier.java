@@ -72,7 +72,7 @@ final class SnapshotVerifier {
     MessageDigest sum = Checksums.sha256();
     long size = 0;
     List<ObjectResult.Item> parts = reader.list(keys.parts(location));
-    char zero = parts.isEmpty() ? '0' : ObjectKeys.zeroIn(parts.getFirst().key());
+    char zero = parts.isEmpty() ? '0' : ObjectKeys.zeroDigitOf(parts.getFirst().key());
     for (int part = 0; part < manifest.parts(); part++) {
       String partKey = keys.part(location, part, zero);
       byte[] bytes = SnapshotPart.decode(partKey, root.group(), location, part, present(partKey));

@@ -130,7 +130,7 @@ public final class ObjectKeys {
    * Returns the key of a snapshot part written by an older release, which formatted the part number
    * with the digits of the default locale.
    *
-   * @param zero that locale's zero digit; see {@link #zeroIn}
+   * @param zero that locale's zero digit; see {@link #zeroDigitOf}
    */
   public String part(SnapshotLocation location, int part, char zero) {
     StringBuilder key = new StringBuilder(parts(location));
@@ -146,7 +146,7 @@ public final class ObjectKeys {
   }
 
   /** Returns the character for zero in the locale that was used to format a part's key. */
-  public static char zeroIn(String partKey) {
+  public static char zeroDigitOf(String partKey) {
     char last = partKey.charAt(partKey.length() - 1);
     return Character.isDigit(last) ? (char) (last - Character.digit(last, 10)) : '0';
   }

@@ -125,7 +125,7 @@ final class ConcurrencyChecks {
         byte[] content = new byte[0];
         if (after.get(i) instanceof ObjectResult.Absent
             && results.get(i).stream().noneMatch(Stored.class::isInstance)) {
-          refuseIfRefused(results.get(i));
+          throwIfRefused(results.get(i));
         } else {
           content = ProbeClient.requireFound(after.get(i)).bytes();
         }
@@ -136,7 +136,7 @@ final class ConcurrencyChecks {
   }
 
   String atomicReplace() throws CheckFailedException, InconclusiveException {
-    List<String> keys = written("race-replace-");
+    List<String> keys = createObjects("race-replace-");
     RaceResults tally = new RaceResults();
     while (tally.more()) {
       List<Found> before = calls.readAll(keys);
@@ -145,7 +145,7 @@ final class ConcurrencyChecks {
         String key = keys.get(i);
         String etag = before.get(i).etag();
         results.add(race(tally.rounds + i, body -> new Replace(key, body, etag)));
-        refuseIfRefused(results.getLast());
+        throwIfRefused(results.getLast());
       }
       List<Found> after = calls.readAll(keys);
       for (int i = 0; i < results.size(); i++) {
@@ -161,9 +161,9 @@ final class ConcurrencyChecks {
   }
 
   /** Checks that a read during a write returns the complete old or new content and its ETag. */
-  String wholeReads() throws CheckFailedException, InconclusiveException {
+  String atomicReads() throws CheckFailedException, InconclusiveException {
     RaceResults tally = new RaceResults();
-    List<String> keys = written("race-read-");
+    List<String> keys = createObjects("race-read-");
     int readers = options.writers() / 2;
     int writeIndex = readers / 2;
     while (tally.more()) {
@@ -175,14 +175,14 @@ final class ConcurrencyChecks {
             new ArrayList<>(Collections.nCopies(readers, new Get(keys.get(i), null)));
         requests.add(writeIndex, new Put(keys.get(i), body(round, 1 + round)));
         results.add(calls.attempts(requests));
-        refuseIfRefused(results.getLast());
+        throwIfRefused(results.getLast());
       }
       List<Found> after = calls.readAll(keys);
       for (int i = 0; i < results.size(); i++) {
         int round = tally.rounds++;
         Found written = new Found(body(round, 1 + round), after.get(i).etag());
         for (ObjectResult result : results.get(i)) {
-          requireWhole(result, before.get(i), written);
+          requireAtomicRead(result, before.get(i), written);
         }
         if (results.get(i).get(writeIndex).isTransient()) {
           // The write may still be executed, so later rounds use a new key.
@@ -195,7 +195,7 @@ final class ConcurrencyChecks {
   }
 
   /** Creates the objects that concurrent requests will compete for, and returns their keys. */
-  private List<String> written(String name) throws InconclusiveException {
+  private List<String> createObjects(String name) throws InconclusiveException {
     // Use initial content that no racing writer uses. Otherwise a write could leave the ETag
     // unchanged, and two writers could both legitimately succeed.
     byte[] before = ProbeClient.bytes("before");
@@ -209,7 +209,7 @@ final class ConcurrencyChecks {
     return keys;
   }
 
-  private static void requireWhole(ObjectResult result, Found before, Found after)
+  private static void requireAtomicRead(ObjectResult result, Found before, Found after)
       throws CheckFailedException {
     if (result instanceof ObjectResult.Absent) {
       throw new CheckFailedException("an object was missing while it was being overwritten");
@@ -229,7 +229,7 @@ final class ConcurrencyChecks {
     }
   }
 
-  private static void refuseIfRefused(List<ObjectResult> results) throws InconclusiveException {
+  private static void throwIfRefused(List<ObjectResult> results) throws InconclusiveException {
     for (ObjectResult result : results) {
       if (result instanceof ObjectResult.Refused refused) {
         throw new InconclusiveException(refused);

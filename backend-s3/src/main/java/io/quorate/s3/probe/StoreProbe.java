@@ -80,7 +80,7 @@ public final class StoreProbe {
             case CONDITIONAL_READ -> sequential::conditionalRead;
             case ATOMIC_CREATE -> races::atomicCreate;
             case ATOMIC_REPLACE -> races::atomicReplace;
-            case WHOLE_READS -> races::wholeReads;
+            case WHOLE_READS -> races::atomicReads;
             case LIST -> sequential::list;
           };
       onStart.accept(requirement);

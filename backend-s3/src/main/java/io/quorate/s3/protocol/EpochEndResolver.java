@@ -22,7 +22,7 @@ import io.quorate.s3.protocol.store.TimerQueue;
  */
 final class EpochEndResolver {
   private static final long UNKNOWN = 0;
-  private static final long FORGOTTEN = -1;
+  private static final long NOT_IN_HISTORY = -1;
 
   private final RootCache view;
   private final RootReader reader;
@@ -35,7 +35,7 @@ final class EpochEndResolver {
   private boolean stopped;
 
   /**
-   * Creates an instance that is idle until {@code seek} is called.
+   * Creates an instance that is idle until {@code tryResolve} is called.
    *
    * @param found called once the end of the epoch has been found or can no longer be determined
    */
@@ -79,7 +79,7 @@ final class EpochEndResolver {
    * Tries to determine the slot at which the epoch ended, either from a newer root manifest or from
    * a seal found in an in-flight slot.
    */
-  void seek(Now now, Effects out) {
+  void tryResolve(Now now, Effects out) {
     if (isKnown() || stopped) {
       return;
     }
@@ -87,7 +87,7 @@ final class EpochEndResolver {
     if (root.epoch() > epoch) {
       SealedEpoch ended = root.endOf(epoch);
       if (ended == null) {
-        forget(now, out);
+        abandonAsUnknown(now, out);
       } else {
         end(ended.end(), now, out);
       }
@@ -108,7 +108,7 @@ final class EpochEndResolver {
           if (open && view.known().epoch() == epoch) {
             end(sealedAt, then, effects);
           } else if (open) {
-            seek(then, effects);
+            tryResolve(then, effects);
           }
         },
         now,
@@ -139,8 +139,8 @@ final class EpochEndResolver {
   }
 
   /** Abandons the search because the epoch is too old to appear in the root manifest's history. */
-  private void forget(Now now, Effects out) {
-    slot = FORGOTTEN;
+  private void abandonAsUnknown(Now now, Effects out) {
+    slot = NOT_IN_HISTORY;
     pipeline.close();
     log.dropUncommitted();
     found.run(now, out);

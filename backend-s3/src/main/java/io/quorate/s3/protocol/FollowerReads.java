@@ -24,7 +24,7 @@ final class FollowerReads {
   private final RootCache view;
   private final SoftState state;
   private final ForwardedReads forwarded;
-  private final BoundedStalenessReads fresh;
+  private final BoundedStalenessReads boundedReads;
 
   FollowerReads(ReplicaContext context, RootCache view, SoftState state) {
     this.context = context;
@@ -34,7 +34,7 @@ final class FollowerReads {
     long timeoutNanos = timing.failureTimeout().toNanos();
     long repeat = timing.heartbeatInterval().toNanos();
     this.forwarded = new ForwardedReads(timeoutNanos, repeat, context.random().nextLong() >>> 2);
-    this.fresh = new BoundedStalenessReads(timeoutNanos);
+    this.boundedReads = new BoundedStalenessReads(timeoutNanos);
   }
 
   /**
@@ -48,7 +48,7 @@ final class FollowerReads {
         out.rejectRead(readId, Refusal.of(RefusalCode.NOT_READY, "the root has not been read yet"));
         return false;
       }
-      return fresh.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);
+      return boundedReads.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);
     }
     if (leader == null || context.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
       // Entries fetched from the bucket may be ahead of what the leader knows to be stored. A read
@@ -70,24 +70,24 @@ final class FollowerReads {
    * bucket.
    */
   void onEnd(long sentNanos, long committedSlot, Now now, Effects out) {
-    fresh.onEnd(sentNanos, committedSlot, now, out);
+    boundedReads.onEnd(sentNanos, committedSlot, now, out);
   }
 
   void tick(Now now, Effects out) {
     forwarded.tick(state.leader(), state.epoch(), now, out);
-    fresh.tick(now, out);
+    boundedReads.tick(now, out);
   }
 
   /**
    * Returns true if any bounded-staleness read is waiting for this replica to catch up with the log
    * in the bucket.
    */
-  boolean waitForEnd() {
-    return fresh.any();
+  boolean hasReadsAwaitingCatchUp() {
+    return boundedReads.any();
   }
 
   void rejectAll(Refusal reason, Effects out) {
     forwarded.rejectAll(reason, out);
-    fresh.rejectAll(reason, out);
+    boundedReads.rejectAll(reason, out);
   }
 }

@@ -48,11 +48,11 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private final LeaderFailureDetector detector;
   private final LogReceiver receiver;
   private final FollowerReads reads;
-  private final TransferNotifier notice;
+  private final TransferNotifier transferNotifier;
   private final PushFlowControl credit;
   private long round;
-  private @Nullable LeaderLivenessCheck suspicion;
-  private @Nullable TakeoverAttempt claim;
+  private @Nullable LeaderLivenessCheck livenessCheck;
+  private @Nullable TakeoverAttempt takeover;
   private boolean readingRoot;
 
   FollowerState(
@@ -75,7 +75,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     this.detector = new LeaderFailureDetector(context, memberView, registry, log);
     this.receiver = new LogReceiver(store, log, state, detector, roles, this::onEnd);
     this.reads = new FollowerReads(context, view, state);
-    this.notice = new TransferNotifier(timers);
+    this.transferNotifier = new TransferNotifier(timers);
     this.credit = new PushFlowControl(context.config().requests().getBytesInFlightMax());
   }
 
@@ -114,7 +114,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
       // Requests still in flight from this node's previous process must be treated as those of
       // another writer.
       // Rule: Take a new epoch at each start.
-      claim("epoch " + root.epoch() + " was previously led by this node", now, out);
+      startTakeover("epoch " + root.epoch() + " was previously led by this node", now, out);
     } else {
       follow(reason, now, out);
     }
@@ -122,7 +122,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void follow(String reason, Now now, Effects out) {
     cancelPending();
-    claim = null;
+    takeover = null;
     RootManifest root = view.known();
     NodeId node = root.leader().node();
     detector.begin(now);
@@ -142,33 +142,34 @@ final class FollowerState implements TakeoverAttempt.Listener {
       long end = log.committed().slot() + 1;
       follow("transferred leadership to " + handover.successor(), now, out);
       long timeoutNanos = context.config().timing().failureTimeout().toNanos();
-      notice.begin(handover, epoch, end, timeoutNanos, now);
+      transferNotifier.begin(handover, epoch, end, timeoutNanos, now);
     } else if (root.epoch() > epoch) {
       followOrTakeOver(reason, now, out);
     } else {
       follow(reason, now, out);
       // Schedule a takeover, because the sealed epoch accepts no more writes and the replica that
       // wrote the seal may have crashed.
-      later(
+      scheduleWhileFollowing(
           context.jitterNanos(context.config().timing().rankStagger().toNanos()),
           now,
           (then, more) ->
-              claim("epoch " + epoch + " is sealed and no replica has taken over", then, more));
+              startTakeover(
+                  "epoch " + epoch + " is sealed and no replica has taken over", then, more));
     }
   }
 
   /** Invalidates the pending callbacks and ends any leader liveness check in progress. */
   private void cancelPending() {
     round++;
-    LeaderLivenessCheck running = suspicion;
+    LeaderLivenessCheck running = livenessCheck;
     if (running != null) {
       running.end();
-      suspicion = null;
+      livenessCheck = null;
     }
   }
 
   /** Schedules an action that runs only if this replica still follows the same leader. */
-  private void later(long nanos, Now now, TimerQueue.Action what) {
+  private void scheduleWhileFollowing(long nanos, Now now, TimerQueue.Action what) {
     long expectedRound = round;
     timers.at(
         now.monotonicNanos() + nanos,
@@ -193,12 +194,12 @@ final class FollowerState implements TakeoverAttempt.Listener {
       S3Config.Timing timing = context.config().timing();
       long rank = memberView.rank(root.leader().node());
       long wait = timing.heartbeatInterval().toNanos() + rank * timing.rankStagger().toNanos();
-      later(wait, now, this::suspectMissing);
+      scheduleWhileFollowing(wait, now, this::suspectIfDisconnected);
     }
   }
 
-  private void suspectMissing(Now now, Effects out) {
-    if (detector.isMissing()) {
+  private void suspectIfDisconnected(Now now, Effects out) {
+    if (detector.isDisconnected()) {
       suspect("lost the connection to the leader and received no heartbeat", now, out);
     }
   }
@@ -208,7 +209,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     receiver.stop();
     state.enter(ReplicaPhase.SUSPECT, reason);
     LeaderLivenessCheck begun = new LeaderLivenessCheck(store, log, receiver);
-    suspicion = begun;
+    livenessCheck = begun;
     begun.begin(memberView, now, out);
   }
 
@@ -229,11 +230,11 @@ final class FollowerState implements TakeoverAttempt.Listener {
     onLeaderAlive(reason, now);
   }
 
-  private void claim(String reason, Now now, Effects out) {
+  private void startTakeover(String reason, Now now, Effects out) {
     cancelPending();
     long expectedRound = round;
     long epoch = view.known().epoch();
-    claim = null;
+    takeover = null;
     receiver.stop();
     state.become(ReplicaPhase.SEALING, epoch, null, reason, out);
     reader.read(
@@ -245,7 +246,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
             followOrTakeOver("epoch " + view.known().epoch() + " has started", then, effects);
             return;
           }
-          claim = new TakeoverAttempt(store, log, this);
+          takeover = new TakeoverAttempt(store, log, this);
           receiver.readToEnd(then, effects);
         },
         now,
@@ -264,10 +265,10 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   private void win(long leaseMillis, Now now, Effects out) {
     cancelPending();
-    claim = null;
+    takeover = null;
     receiver.stop();
     reads.rejectAll(Refusal.notLeader(null), out);
-    notice.end(
+    transferNotifier.end(
         Refusal.of(
             RefusalCode.NOT_READY,
             "leadership transfer failed: this replica became the leader again"),
@@ -277,7 +278,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
 
   @Override
   public void onLost(String reason, Now now, Effects out) {
-    claim = null;
+    takeover = null;
     receiver.stop();
     followOrTakeOver(reason, now, out);
   }
@@ -288,8 +289,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
    */
   void onNewRoot(Now now, Effects out) {
     RootManifest root = view.known();
-    notice.onEpoch(root.epoch(), out);
-    TakeoverAttempt running = claim;
+    transferNotifier.onEpoch(root.epoch(), out);
+    TakeoverAttempt running = takeover;
     if (running != null) {
       running.onNewRoot(now, out);
       return;
@@ -305,8 +306,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   /** Called when the log has been read to its end; see {@link LogFetcher.Listener#onEnd}. */
   private void onEnd(boolean sealed, long sentNanos, Now now, Effects out) {
     reads.onEnd(sentNanos, log.committed().slot(), now, out);
-    TakeoverAttempt running = claim;
-    LeaderLivenessCheck check = suspicion;
+    TakeoverAttempt running = takeover;
+    LeaderLivenessCheck check = livenessCheck;
     if (running != null) {
       running.onEnd(sealed, now, out);
     } else if (check == null) {
@@ -317,19 +318,19 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   private void decide(LeaderLivenessCheck check, Now now, Effects out) {
-    boolean quiet = detector.isMissing() || detector.isQuiet(now);
+    boolean quiet = detector.isDisconnected() || detector.isLogIdle(now);
     if (quiet && !check.logHasGrown()) {
-      claim(state.reason(), now, out);
+      startTakeover(state.reason(), now, out);
       return;
     }
     cancelPending();
     state.enter(ReplicaPhase.FOLLOWER, "no heartbeat from the leader, but the log is growing");
     out.trace(new Trace.Noted("s3 no takeover", state.reason()));
-    if (detector.isMissing()) {
+    if (detector.isDisconnected()) {
       // The leader may have died just after its last write. Check again soon whether the log is
       // still growing.
       long soon = context.config().timing().heartbeatInterval().toNanos() / 5;
-      later(soon, now, this::suspectMissing);
+      scheduleWhileFollowing(soon, now, this::suspectIfDisconnected);
     }
   }
 
@@ -358,8 +359,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
         boolean heard =
             ping.epoch() == epoch
                 && state.phase() == ReplicaPhase.FOLLOWER
-                && !detector.isMissing()
-                && detector.isHeard(now);
+                && !detector.isDisconnected()
+                && detector.hasRecentDirectContact(now);
         out.send(new Outgoing(from, new S3Message.Pong(epoch, heard)));
       }
       case S3Message.Pong pong -> {
@@ -393,8 +394,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
     if (isLeader(from, push.epoch())) {
       onLeaderMessage("received a message from the leader", now);
     }
-    if (receiver.take(from, push, now, out)) {
-      if (credit.take(push.entry().sizeBytes())) {
+    if (receiver.appendPushed(from, push, now, out)) {
+      if (credit.recordReceived(push.entry().sizeBytes())) {
         sendCredit(from, out);
       }
       receiver.onLogMoved(now, out);
@@ -421,7 +422,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     }
     onLeaderMessage("the leader is transferring leadership", now);
     if (order.successor().equals(context.self()) && state.phase() == ReplicaPhase.FOLLOWER) {
-      claim("leadership transfer from " + from, now, out);
+      startTakeover("leadership transfer from " + from, now, out);
     }
   }
 
@@ -446,15 +447,16 @@ final class FollowerState implements TakeoverAttempt.Listener {
     if (state.phase() != ReplicaPhase.FOLLOWER) {
       return;
     }
-    if (receiver.isIdle() && (detector.isSilent(now) || reads.waitForEnd())) {
+    if (receiver.isIdle()
+        && (detector.hasMissedHeartbeats(now) || reads.hasReadsAwaitingCatchUp())) {
       receiver.readToEnd(now, out);
     }
     RootManifest root = view.known();
-    boolean unheard = !detector.isHeard(now);
+    boolean unheard = !detector.hasRecentDirectContact(now);
     if (unheard) {
       registry.onLeaderSilent(now, out);
     }
-    if (!context.address().isEmpty() && (unheard || registry.leaderLags())) {
+    if (!context.address().isEmpty() && (unheard || registry.isLeaderViewStale())) {
       out.send(new Outgoing(root.leader().node(), new S3Message.Ping(root.epoch())));
     }
     checkLeaderTimeout(now, out);
@@ -466,7 +468,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     if (left <= 0) {
       suspect("no heartbeat from the leader within the failure timeout", now, out);
     } else if (left < context.config().timing().heartbeatInterval().toNanos()) {
-      later(left, now, this::checkLeaderTimeout);
+      scheduleWhileFollowing(left, now, this::checkLeaderTimeout);
     }
   }
 }

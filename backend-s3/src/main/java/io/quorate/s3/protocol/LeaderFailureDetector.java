@@ -26,8 +26,8 @@ final class LeaderFailureDetector {
   private long sinceNanos;
   private long lastContactNanos;
   private long directContactNanos = NEVER;
-  private long grownNanos;
-  private boolean missing;
+  private long lastLogGrowthNanos;
+  private boolean disconnected;
 
   LeaderFailureDetector(
       ReplicaContext context, MembershipView memberView, MemberRegistry registry, S3Log log) {
@@ -43,8 +43,8 @@ final class LeaderFailureDetector {
     sinceNanos = now.monotonicNanos();
     lastContactNanos = now.monotonicNanos();
     directContactNanos = NEVER;
-    grownNanos = now.monotonicNanos();
-    missing = false;
+    lastLogGrowthNanos = now.monotonicNanos();
+    disconnected = false;
   }
 
   /**
@@ -53,7 +53,7 @@ final class LeaderFailureDetector {
    */
   void markAlive(Now now) {
     lastContactNanos = now.monotonicNanos();
-    missing = false;
+    disconnected = false;
   }
 
   /**
@@ -66,7 +66,7 @@ final class LeaderFailureDetector {
 
   /** Records that the log has grown. */
   void onLogGrowth(Now now) {
-    grownNanos = now.monotonicNanos();
+    lastLogGrowthNanos = now.monotonicNanos();
   }
 
   /**
@@ -78,7 +78,7 @@ final class LeaderFailureDetector {
    */
   boolean onDisconnect(Now now) {
     boolean counts = now.monotonicNanos() - sinceNanos >= timing.failureTimeout().toNanos();
-    missing |= counts;
+    disconnected |= counts;
     return counts;
   }
 
@@ -86,12 +86,12 @@ final class LeaderFailureDetector {
    * Returns true if the connection to the leader was lost and there has been no evidence since that
    * the leader is alive.
    */
-  boolean isMissing() {
-    return missing;
+  boolean isDisconnected() {
+    return disconnected;
   }
 
   /** Returns true if this replica heard directly from the leader within the failure timeout. */
-  boolean isHeard(Now now) {
+  boolean hasRecentDirectContact(Now now) {
     return now.monotonicNanos() - directContactNanos < timing.failureTimeout().toNanos();
   }
 
@@ -99,13 +99,13 @@ final class LeaderFailureDetector {
    * Returns true if there has been no contact with the leader for more than two heartbeat
    * intervals.
    */
-  boolean isSilent(Now now) {
+  boolean hasMissedHeartbeats(Now now) {
     return now.monotonicNanos() - lastContactNanos > 2 * timing.heartbeatInterval().toNanos();
   }
 
   /** Returns true if the log has not grown for {@code log-idle-timeout}. */
-  boolean isQuiet(Now now) {
-    return now.monotonicNanos() - grownNanos >= timing.tailQuiet().toNanos();
+  boolean isLogIdle(Now now) {
+    return now.monotonicNanos() - lastLogGrowthNanos >= timing.tailQuiet().toNanos();
   }
 
   /**
@@ -118,7 +118,7 @@ final class LeaderFailureDetector {
     if (listensSince > now.monotonicNanos()) {
       return Long.MAX_VALUE;
     }
-    long quietAt = grownNanos + timing.tailQuiet().toNanos();
+    long quietAt = lastLogGrowthNanos + timing.tailQuiet().toNanos();
     return Math.max(listensSince + timeoutNanos(root), quietAt) - now.monotonicNanos();
   }
 
@@ -126,7 +126,7 @@ final class LeaderFailureDetector {
     NodeId leader = root.leader().node();
     long rank = memberView.rank(leader); // the number of replicas that time out before this one
     long timeoutNanos = timing.failureTimeout().toNanos() + rank * timing.rankStagger().toNanos();
-    if (directContactNanos == NEVER && registry.knows(leader)) {
+    if (directContactNanos == NEVER && registry.isRegistered(leader)) {
       // Extend the timeout if the leader is registered but has never contacted this replica. It may
       // have crashed, but it may also still be connecting because this process has only just
       // started.

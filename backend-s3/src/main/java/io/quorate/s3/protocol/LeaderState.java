@@ -100,7 +100,7 @@ final class LeaderState implements AppendPipeline.Listener {
             this::sentSlot,
             pipeline::oldestNanos);
     this.publisher = new SnapshotPublisher(store, epoch);
-    this.end = new EpochEndResolver(store, log, epoch, pipeline, this::leaveWhenApplied);
+    this.end = new EpochEndResolver(store, log, epoch, pipeline, this::stepDownWhenApplied);
     this.outage = new StoreOutageDetector(store, pipeline);
     this.transfer = new LeadershipTransfer(store, this::onOwnSeal);
     this.stepDownNanos = context.config().timing().stepDownAfter().toNanos();
@@ -219,7 +219,7 @@ final class LeaderState implements AppendPipeline.Listener {
     pushes.onCommitted(out);
     sealWhenDrained(now, out);
     if (state.phase() == ReplicaPhase.RESOLVING) {
-      end.seek(now, out);
+      end.tryResolve(now, out);
     }
   }
 
@@ -281,7 +281,7 @@ final class LeaderState implements AppendPipeline.Listener {
     switch (state.phase()) {
       case WAIT_LEASE -> pushes.heartbeat(out);
       case LEADING, DRAINING -> {
-        if (transfer.isLate(now)) {
+        if (transfer.hasTimedOut(now)) {
           transfer.fail(
               Refusal.of(RefusalCode.OVERLOADED, "timed out waiting for in-flight commands"), out);
           state.enter(ReplicaPhase.LEADING, "leadership transfer aborted");
@@ -407,7 +407,7 @@ final class LeaderState implements AppendPipeline.Listener {
   private void onOwnSeal(Now now, Effects out) {
     if (state.phase() == ReplicaPhase.DRAINING) {
       end.sealedAt(log.head().slot() + 1);
-      leaveWhenApplied(now, out);
+      stepDownWhenApplied(now, out);
     }
   }
 
@@ -439,14 +439,14 @@ final class LeaderState implements AppendPipeline.Listener {
       state.enter(ReplicaPhase.RESOLVING, reason);
       out.trace(new Trace.Noted("s3 rule: Ask the root about seals and gaps", reason));
     }
-    end.seek(now, out);
+    end.tryResolve(now, out);
   }
 
   /** Called when the state machine has applied more entries. */
   void onApplied(Now now, Effects out) {
     pipeline.onApplied(log.applied(), now);
     if (end.isKnown()) {
-      leaveWhenApplied(now, out);
+      stepDownWhenApplied(now, out);
     }
   }
 
@@ -455,14 +455,14 @@ final class LeaderState implements AppendPipeline.Listener {
    * results when their entries are applied, so stepping down earlier would fail commands that have
    * succeeded.
    */
-  private void leaveWhenApplied(Now now, Effects out) {
+  private void stepDownWhenApplied(Now now, Effects out) {
     boolean answered = log.applied() >= end.slot() - 1 || state.role() != Role.LEADER;
     if (!ended && answered) {
-      leave(now, out);
+      stepDown(now, out);
     }
   }
 
-  private void leave(Now now, Effects out) {
+  private void stepDown(Now now, Effects out) {
     ended = true;
     end.stop();
     pipeline.close();

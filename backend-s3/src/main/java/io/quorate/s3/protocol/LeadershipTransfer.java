@@ -63,7 +63,7 @@ final class LeadershipTransfer {
   }
 
   /** Returns true if the wait for in-flight commands has timed out. */
-  boolean isLate(Now now) {
+  boolean hasTimedOut(Now now) {
     PendingTransfer running = handover;
     return running != null
         && running.seal() == null

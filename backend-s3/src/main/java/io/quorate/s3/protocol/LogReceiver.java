@@ -34,7 +34,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   private final LeaderFailureDetector detector;
   private final RoleTransitions roles;
   private final EndOfLogListener endListener;
-  private final LogFetcher puller;
+  private final LogFetcher fetcher;
   private final SnapshotDownload download;
   private long slotAtHeartbeat = -1;
   private long pollNanos;
@@ -54,7 +54,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
     this.detector = detector;
     this.roles = roles;
     this.endListener = endListener;
-    this.puller = new LogFetcher(store, log, this);
+    this.fetcher = new LogFetcher(store, log, this);
     this.download = new SnapshotDownload(store, log, this);
     this.pollNanos = limits.tailPollMin().toNanos();
   }
@@ -67,16 +67,16 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
 
   /** Reads the log from the bucket to its end. */
   void readToEnd(Now now, Effects out) {
-    puller.pullToEnd(now, out);
+    fetcher.pullToEnd(now, out);
   }
 
   void stop() {
-    puller.stop();
+    fetcher.stop();
   }
 
   /** Returns true if no read or download is in progress or scheduled. */
   boolean isIdle() {
-    return !puller.running() && !download.active() && !pollDue;
+    return !fetcher.running() && !download.active() && !pollDue;
   }
 
   SnapshotDownload download() {
@@ -89,7 +89,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
    *
    * @return true if the entry was appended
    */
-  boolean take(NodeId from, S3Message.Push push, Now now, Effects out) {
+  boolean appendPushed(NodeId from, S3Message.Push push, Now now, Effects out) {
     Entry entry = push.entry();
     if (!log.committed().linksTo(entry)) {
       out.trace(
@@ -114,7 +114,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
     slotAtHeartbeat = log.committed().slot();
     boolean pulls = behind > 0 && (!fed || behind > limits.getsInFlightMax());
     if (pulls && state.phase() == ReplicaPhase.FOLLOWER && !download.active()) {
-      puller.pullTo(committed, now, out);
+      fetcher.pullTo(committed, now, out);
     }
   }
 
@@ -123,7 +123,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
    * space.
    */
   void onLogMoved(Now now, Effects out) {
-    puller.onLogMoved(now, out);
+    fetcher.onLogMoved(now, out);
   }
 
   @Override
@@ -142,7 +142,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
    * entries can then be found only by reading the bucket.
    */
   void pollLater(Now now) {
-    if (pollDue || !detector.isSilent(now)) {
+    if (pollDue || !detector.hasMissedHeartbeats(now)) {
       return;
     }
     pollDue = true;
@@ -152,7 +152,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
             now.monotonicNanos() + pollNanos / 2 + store.context().jitterNanos(pollNanos / 2),
             (then, out) -> {
               pollDue = false;
-              if (state.phase() == ReplicaPhase.FOLLOWER && detector.isSilent(then)) {
+              if (state.phase() == ReplicaPhase.FOLLOWER && detector.hasMissedHeartbeats(then)) {
                 readToEnd(then, out);
               }
             });
@@ -178,7 +178,7 @@ final class LogReceiver implements LogFetcher.Listener, SnapshotDownload.Receive
   }
 
   @Override
-  public void onOvertaken(Now now, Effects out) {
+  public void onObsolete(Now now, Effects out) {
     if (!state.phase().ownsEpoch()) {
       readToEnd(now, out);
     }

@@ -8,7 +8,7 @@ import io.quorate.s3.protocol.log.S3Log;
 /** Flow control that limits how many bytes the leader may push to this replica. */
 final class PushFlowControl {
   private final long maxBytes;
-  private long takenBytes;
+  private long receivedBytes;
 
   PushFlowControl(long maxBytes) {
     this.maxBytes = maxBytes;
@@ -18,14 +18,14 @@ final class PushFlowControl {
    * Records the size of an entry received from the leader, and returns true if the leader should
    * now be granted more flow control credit.
    */
-  boolean take(int bytes) {
-    takenBytes += bytes;
-    return takenBytes > maxBytes / 4;
+  boolean recordReceived(int bytes) {
+    receivedBytes += bytes;
+    return receivedBytes > maxBytes / 4;
   }
 
   /** Resets the count of pushed bytes and returns the credit message for the leader. */
   S3Message.PushCredit renew(long epoch, S3Log log, boolean registers) {
-    takenBytes = 0;
+    receivedBytes = 0;
     long bytes = Math.max(0, maxBytes - log.unappliedBytes());
     return new S3Message.PushCredit(epoch, log.committed().slot(), bytes, registers);
   }

@@ -9,6 +9,6 @@ import io.quorate.sim.cluster.SimPlugin;
 public final class S3SimPlugin implements SimPlugin {
   @Override
   public SimBackend backend() {
-    return S3Worlds.swarm();
+    return S3SimBackends.randomized();
   }
 }

@@ -7,7 +7,7 @@
  * <p>This package requires {@code quorate-testkit}, which is not a dependency of the backend's
  * users, so no other package refers to it.
  *
- * <p>Starting points: {@link io.quorate.s3.world.S3Worlds}, {@link
+ * <p>Starting points: {@link io.quorate.s3.world.S3SimBackends}, {@link
  * io.quorate.s3.world.S3BucketInvariant}.
  */
 @NullMarked

@@ -183,7 +183,7 @@ final class CredentialsTest {
 
   @Test
   void errorNamesTheProxy() throws Exception {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     environment.put("http_proxy", "http://127.0.0.1:" + port);
     environment.put("AWS_ACCESS_KEY_ID", "KEY");
     environment.put("AWS_SECRET_ACCESS_KEY", "secret");

@@ -265,14 +265,15 @@ final class S3Mutants {
             "        new UUID(0, seat.self().value().hashCode()),\n")
         .replace(
             FOLLOWING,
-            "claim(\"epoch \" + root.epoch() + \" was previously led by this node\", now, out);",
+            "startTakeover(\"epoch \" + root.epoch() + \" was previously led by this node\", now,"
+                + " out);",
             "follow(reason, now, out);")
         .replace(
             FOLLOWING,
             "    reads.onEnd(sentNanos, log.committed().slot(), now, out);\n",
             """
                 if (view.known().leader().incarnation().equals(context.incarnation())
-                    && claim == null
+                    && takeover == null
                     && !sealed) {
                   win(0, now, out);
                   return;

@@ -8,7 +8,7 @@ import io.quorate.s3.scenario.ReaderInterleavingsTest;
 import io.quorate.s3.scenario.S3MembersTest;
 import io.quorate.s3.scenario.S3ScenariosTest;
 import io.quorate.s3.scenario.TakeoverInterleavingsTest;
-import io.quorate.s3.world.S3Worlds;
+import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantCase.Worlds;
@@ -28,7 +28,7 @@ final class S3MutantsTest implements MutantSuite {
   /** Runs a simulation whose configuration and faults are derived from the seed. */
   static final class RandomSimulation implements LongFunction<@Nullable String> {
     private final Simulation simulation =
-        Simulation.of(S3Worlds.swarm()).time(Duration.ofSeconds(6));
+        Simulation.of(S3SimBackends.randomized()).time(Duration.ofSeconds(6));
 
     @Override
     public @Nullable String apply(long seed) {
@@ -40,11 +40,11 @@ final class S3MutantsTest implements MutantSuite {
   public List<MutantCase> mutants() {
     return List.of(
         story(
-            OutboxMutants.beforeBarrier(),
+            OutboxMutants.effectsRunBeforeCatchUp(),
             S3ScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
-        swarm(OutboxMutants.onFollower(), 2),
+        swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 2),
         swarm(OutboxMutants.effectsNotSaved(), 3),
         story(

@@ -20,14 +20,14 @@ final class S3RefinementMapping implements Explainer {
   private final Map<NodeId, Long> epochs = new HashMap<>();
 
   @Override
-  public void restoring(NodeId node, Configuration founders, DurableState found) {
+  public void onRestore(NodeId node, Configuration founders, DurableState found) {
     SnapshotRef snapshot = found.snapshot();
     replicas.put(node, new ReplicaObservations(node, snapshot == null ? 0 : snapshot.slot()));
     epochs.put(node, 0L);
   }
 
   @Override
-  public void stepped(
+  public void onStep(
       NodeId node, @Nullable Event event, StepOutputRecorder effects, ReplicaStatus after) {
     ReplicaObservations observations = replicas.get(node);
     if (event != null) {
@@ -38,12 +38,12 @@ final class S3RefinementMapping implements Explainer {
     if (effects.committed() > 0) {
       observations.commit(effects.committed(), epoch);
     }
-    if (effects.denied() != Long.MAX_VALUE) {
-      observations.deny(effects.denied(), epoch);
+    if (effects.notCommittedFrom() != Long.MAX_VALUE) {
+      observations.deny(effects.notCommittedFrom(), epoch);
     }
-    effects.asked().forEach(observations::onRequest);
-    if (effects.led() > 0) {
-      epochs.put(node, effects.led());
+    effects.storeRequests().forEach(observations::onRequest);
+    if (effects.leaderEpoch() > 0) {
+      epochs.put(node, effects.leaderEpoch());
     }
   }
 }

@@ -9,7 +9,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.s3.backup.GroupRestorer;
-import io.quorate.s3.world.S3Worlds;
+import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.contract.DisasterRecoveryScenarios;
 import io.quorate.sim.contract.DisasterRecoverySimulation;
@@ -23,7 +23,7 @@ public final class DisasterRecoveryScenariosTest implements DisasterRecoveryScen
   /** Omits the bucket invariants, which assume that the log starts at slot 1. */
   @Override
   public SimBackend backend() {
-    SimBackend swarm = S3Worlds.swarm();
+    SimBackend swarm = S3SimBackends.randomized();
     return new SimBackend(swarm.name(), swarm.create(), swarm.traits(), List::of);
   }
 

@@ -3,7 +3,7 @@
 package io.quorate.s3.scenario;
 
 import io.quorate.core.protocol.ObjectRequest;
-import io.quorate.s3.world.S3Worlds;
+import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.contract.GoldenTrace;
 import io.quorate.sim.objectstore.Hold;
@@ -14,14 +14,14 @@ import io.quorate.sim.workload.KvClient.Pending;
 final class GoldenTraceTest implements GoldenTrace {
   @Override
   public SimBackend backend() {
-    return S3Worlds.swarm().ordinarily();
+    return S3SimBackends.randomized().ordinarily();
   }
 
   @Override
   public void injectDataLoss(Scenario s, TraceRecorder teller) {
     Hold slot = s.bucket().holdNext(each -> each.request() instanceof ObjectRequest.Create);
     Pending write = s.client(1).put(1, 4);
-    s.until(slot::holds, SOON, "the write to the store is in flight");
+    s.until(slot::holds, ELECTION_TIMEOUT, "the write to the store is in flight");
     slot.releaseSilently();
     s.await(write);
     s.untilEqual();

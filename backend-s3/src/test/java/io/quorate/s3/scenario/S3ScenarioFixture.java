@@ -12,7 +12,7 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.ObjectKeys.ParsedKey;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.world.S3BucketInvariant;
-import io.quorate.s3.world.S3Worlds;
+import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.SimRequest;
@@ -77,7 +77,7 @@ final class S3ScenarioFixture {
   static S3ScenarioFixture start(int nodes, S3Config config, StoreOptions store) {
     S3BucketInvariant rules = new S3BucketInvariant(config.prefix());
     Scenario scenario =
-        Scenario.of(S3Worlds.with(config, rules)).nodes(nodes).seed(7).store(store).start();
+        Scenario.of(S3SimBackends.with(config, rules)).nodes(nodes).seed(7).store(store).start();
     S3ScenarioFixture fixture = new S3ScenarioFixture(scenario, rules);
     scenario.await(scenario.client(1).put(1, 10));
     scenario.await(scenario.client(2).put(2, 10));

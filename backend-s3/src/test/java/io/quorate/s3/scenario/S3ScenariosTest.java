@@ -3,8 +3,8 @@
 package io.quorate.s3.scenario;
 
 import io.quorate.s3.S3Config;
+import io.quorate.s3.world.S3SimBackends;
 import io.quorate.s3.world.S3SimPlugin;
-import io.quorate.s3.world.S3Worlds;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.contract.BackendContract;
@@ -26,12 +26,12 @@ public final class S3ScenariosTest implements BackendContract {
 
   @Override
   public SimBackend withDefaults() {
-    return S3Worlds.with(S3ScenarioFixture.config());
+    return S3SimBackends.with(S3ScenarioFixture.config());
   }
 
   @Override
   public SimBackend withLeases() {
-    return S3Worlds.with(S3ScenarioFixture.leases(Duration.ofSeconds(1)));
+    return S3SimBackends.with(S3ScenarioFixture.leases(Duration.ofSeconds(1)));
   }
 
   @Override

@@ -30,7 +30,7 @@ final class LeaderStabilityTest {
   @ValueSource(longs = {1, 2})
   void leaderIsStableDuringAnHourOfStoreFaults(long seed) {
     SimResult result =
-        Simulation.of(S3Worlds.with(S3Config.defaults())).run(SimScript.parse(hour(seed)));
+        Simulation.of(S3SimBackends.with(S3Config.defaults())).run(SimScript.parse(hour(seed)));
     assertThat(result.failure()).as(result.report()).isNull();
     assertThat(result.counts().elections()).as("leaders in an hour").isEqualTo(1);
   }

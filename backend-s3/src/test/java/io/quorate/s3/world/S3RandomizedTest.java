@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class S3RandomizedTest implements SwarmContract {
   private static final Simulation SWARM =
-      Simulation.of(S3Worlds.swarm()).time(Duration.ofSeconds(10));
+      Simulation.of(S3SimBackends.randomized()).time(Duration.ofSeconds(10));
 
   private static final List<String> RARE =
       List.of(
@@ -70,7 +70,8 @@ final class S3RandomizedTest implements SwarmContract {
 
   @Test
   void followerReadsAreLinearizable() {
-    Simulation barrier = Simulation.of(S3Worlds.swarmWithBarrier()).time(Duration.ofSeconds(10));
+    Simulation barrier =
+        Simulation.of(S3SimBackends.randomizedWithBarrier()).time(Duration.ofSeconds(10));
     assertThat(SwarmContract.staysRight(barrier, 3_000, 15))
         .containsKeys("s3.take-over", "snapshot.installed");
   }
@@ -78,7 +79,8 @@ final class S3RandomizedTest implements SwarmContract {
   @Test
   @Tag("slow")
   void followerReadsAreLinearizableForManySeeds() {
-    Simulation barrier = Simulation.of(S3Worlds.swarmWithBarrier()).time(Duration.ofSeconds(10));
+    Simulation barrier =
+        Simulation.of(S3SimBackends.randomizedWithBarrier()).time(Duration.ofSeconds(10));
     assertThat(SwarmContract.staysRight(barrier, 3_000, 500))
         .containsKeys("s3.take-over", "snapshot.installed");
   }

@@ -57,7 +57,7 @@ record CommitSender(
 
   /** Returns the highest op that is known to be covered by a snapshot on a quorum of replicas. */
   long quorumCheckpoint() {
-    return Math.max(checkpoints.ofQuorum(), group.replicated(this::checkpointOf));
+    return Math.max(checkpoints.quorumCheckpoint(), group.replicated(this::checkpointOf));
   }
 
   private long checkpointOf(NodeId voter) {

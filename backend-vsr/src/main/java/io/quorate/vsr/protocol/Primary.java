@@ -59,12 +59,12 @@ final class Primary implements LeaderProtocol {
   private final ReplicaGroup group;
   private final GroupClock clock;
   private final CheckpointCompactor checkpoints;
-  private final LeaderCoordinator<BackupProgress> duties;
+  private final LeaderCoordinator<BackupProgress> coordinator;
   private final FollowerTracker<BackupProgress> peers;
   private final HeartbeatScheduler heartbeats;
   private final CommitSender commits;
   private final StateTransfer stateTransfer;
-  private final long inherited;
+  private final long lastInheritedOp;
   private final long openAtNanos;
   private boolean open;
 
@@ -82,14 +82,14 @@ final class Primary implements LeaderProtocol {
     this.checkpoints = checkpoints;
     this.clock =
         new GroupClock(group.members().size(), config.safeguards().clockToleranceMax().toNanos());
-    this.duties =
+    this.coordinator =
         new LeaderCoordinator<>(
             this, "vsr §4.2 handover", log, group.self(), timeout, settings(config), now);
-    this.peers = duties.followers();
-    this.heartbeats = duties.heartbeats();
+    this.peers = coordinator.followers();
+    this.heartbeats = coordinator.heartbeats();
     this.commits = new CommitSender(log, group, peers, heartbeats, checkpoints);
     this.stateTransfer = new StateTransfer(log, sender, config.snapshots().chunkBytes());
-    this.inherited = log.last();
+    this.lastInheritedOp = log.last();
     this.openAtNanos = now.monotonicNanos() + config.patienceMaxNanos();
   }
 
@@ -150,7 +150,7 @@ final class Primary implements LeaderProtocol {
         "cannot prepare op %s while a change of voters is pending",
         entry.slot());
     log.append(entry);
-    duties.onAppended(entry);
+    coordinator.onAppended(entry);
     Prepare message = new Prepare(log.view(), log.commit(), entry);
     for (BackupProgress peer : peers.all()) {
       if (!peers.isPaused(peer) && peer.tryTrack(entry)) {
@@ -186,7 +186,7 @@ final class Primary implements LeaderProtocol {
   /** Handles a message from a backup in the current view. */
   void onMessage(NodeId from, ToPrimary message, Now now, Effects out) {
     BackupProgress peer = peer(from);
-    peer.heard(now);
+    peer.recordContact(now);
     switch (message) {
       case PrepareOk ok -> { // VRR §4.1 step 5
         acknowledge(peer, ok.op(), ok.hash(), ok.checkpoint(), now, out);
@@ -195,7 +195,7 @@ final class Primary implements LeaderProtocol {
         }
       }
       case CommitOk ok -> {
-        peer.echoed(ok.round());
+        peer.recordHeartbeatAck(ok.round());
         peers.reportDisk(from, ok.diskFull(), now);
         if (group.isVoter(from)) {
           clock.observe(from, ok.sentNanos(), ok.wallNanos(), now);
@@ -231,7 +231,7 @@ final class Primary implements LeaderProtocol {
       peer.resumePush();
     }
     advanceCommit(now, out);
-    duties.advanceTransfer(out);
+    coordinator.advanceTransfer(out);
   }
 
   /**
@@ -240,7 +240,7 @@ final class Primary implements LeaderProtocol {
    */
   void advanceCommit(Now now, Effects out) {
     commitTo(replicated(), out);
-    if (log.commit() >= inherited) {
+    if (log.commit() >= lastInheritedOp) {
       // Reads can now be served, because the commit-number covers every op that earlier primaries
       // committed.
       // Rule: Commit what was inherited before reading.
@@ -250,8 +250,8 @@ final class Primary implements LeaderProtocol {
 
   private void commitTo(long op, Effects out) {
     if (op > log.commit()) {
-      duties.commitTo(op, out);
-      duties.answerMemberChange(out);
+      coordinator.commitTo(op, out);
+      coordinator.answerMemberChange(out);
     }
   }
 
@@ -338,7 +338,7 @@ final class Primary implements LeaderProtocol {
 
   void onGetState(NodeId from, GetState request, Now now, Effects out) {
     BackupProgress peer = peer(from);
-    peer.heard(now);
+    peer.recordContact(now);
     if (!peers.isPaused(peer)) {
       stateTransfer.onGetState(peer, request, now, out);
     }
@@ -387,7 +387,7 @@ final class Primary implements LeaderProtocol {
   /** Discards the acknowledgements of a backup that has lost its disk. */
   void onRecovery(NodeId from, Now now) {
     BackupProgress peer = peer(from);
-    peer.heard(now);
+    peer.recordContact(now);
     peer.forgetAll();
     peers.reportDisk(from, false, now);
   }
@@ -414,7 +414,7 @@ final class Primary implements LeaderProtocol {
 
   /**
    * Does nothing. The transfer starts at the end of the step, when the replica proposes {@link
-   * #wantedView}.
+   * #transferView}.
    */
   @Override
   public void transferTo(NodeId successor, Effects out) {}
@@ -423,8 +423,8 @@ final class Primary implements LeaderProtocol {
    * Returns the next view in which the transfer target is the primary, or 0 if no leadership
    * transfer is in progress.
    */
-  long wantedView() {
-    NodeId successor = duties.successor();
+  long transferView() {
+    NodeId successor = coordinator.successor();
     return successor == null ? 0 : group.nextViewOf(successor, log.view());
   }
 
@@ -435,26 +435,26 @@ final class Primary implements LeaderProtocol {
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     // Transfer leadership if the disk is full. If the transfer fails, this replica remains primary
     // so that it can serve reads. A stalled disk is handled below by stepping down.
-    duties.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
+    coordinator.checkTransfer(/* diskStalled= */ false, diskFull, now, out);
     openIfReady(now, out);
     if (diskStalled && !peers.all().isEmpty()) {
-      duties.resign("the disk is stalled");
+      coordinator.resign("the disk is stalled");
     } else if (heartbeats.hasLostQuorum(now)) {
-      duties.resign("no quorum responded within the view-change timeout");
+      coordinator.resign("no quorum responded within the view-change timeout");
     }
-    if (!duties.isHeartbeatDue(now)) {
+    if (!coordinator.isHeartbeatDue(now)) {
       return;
     }
-    long pauseNanos = duties.scheduleHeartbeat(now);
+    long pauseNanos = coordinator.scheduleHeartbeat(now);
     peers.abandonSnapshots(now);
     long pinned = peers.pinnedSlot(log.checkpoint(), diskFull, peer -> true);
     checkpoints.compact(commits.quorumCheckpoint(), pinned, out);
     // Send no heartbeats during a leadership transfer, because they would make the backups withdraw
     // their votes for the next view.
-    if (wantedView() == 0) {
+    if (transferView() == 0) {
       heartbeats.startRound(pauseNanos, now, out);
       peers.retrySnapshots(now, out);
-      duties.advanceMembers(now, out);
+      coordinator.advanceMembers(now, out);
     }
   }
 
@@ -463,8 +463,8 @@ final class Primary implements LeaderProtocol {
     return clock.synchronised(now);
   }
 
-  LeaderCoordinator<BackupProgress> duties() {
-    return duties;
+  LeaderCoordinator<BackupProgress> coordinator() {
+    return coordinator;
   }
 
   private BackupProgress peer(NodeId node) {

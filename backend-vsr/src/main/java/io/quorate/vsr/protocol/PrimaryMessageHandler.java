@@ -86,7 +86,7 @@ final class PrimaryMessageHandler {
     return log.lastNormalView() == log.view()
         && state.status() != ViewStatus.PRIMARY
         && state.primary() != null
-        && (!log.muted() || recovery.hasInstalledLog());
+        && (!log.isRecovering() || recovery.hasInstalledLog());
   }
 
   /** Handles a message from the primary of the current view. */
@@ -119,7 +119,7 @@ final class PrimaryMessageHandler {
 
   private boolean hasViewLog(NodeId from, FromPrimary message, Effects out) {
     boolean knows =
-        log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());
+        log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
     if (!knows) {
       out.trace(new Trace.Ignored(from, message.name(), "the view's log is not installed yet"));
     }
@@ -129,7 +129,7 @@ final class PrimaryMessageHandler {
   /** Handles StartView by replacing the local log with the new primary's log (VRR §4.2 step 5). */
   private void onStartView(NodeId from, StartView start, Now now, Effects out) {
     boolean installed = log.lastNormalView() == log.view();
-    if (log.muted()
+    if (log.isRecovering()
         ? !recovery.matchesNonce(start.nonce()) || recovery.hasInstalledLog()
         : installed) {
       fetcher.expectThrough(start.log().op(), now);
@@ -152,7 +152,7 @@ final class PrimaryMessageHandler {
     fetcher.reset();
     fetcher.expectThrough(op, now);
     fetcher.requestNow(now);
-    if (log.muted()) {
+    if (log.isRecovering()) {
       recovery.setTarget(op);
     } else {
       viewChange.follow(primary, "installed the log of view " + log.view(), now, out);
@@ -172,7 +172,7 @@ final class PrimaryMessageHandler {
   /** Handles ops requested for a repair, a view change or state transfer. */
   void onNewState(NodeId from, NewState prepares, Now now, Effects out) {
     boolean repaired = repair.onEntries(prepares.entries(), now);
-    if (viewChange.completing()) {
+    if (viewChange.isCompletingLog()) {
       if (fetcher.appendMatching(prepares.entries())) {
         fetcher.onReply(now);
         fetcher.requestNow(now);
@@ -200,7 +200,7 @@ final class PrimaryMessageHandler {
     // A recovering replica may trust only the log that the primary sent in reply to its request.
     // Rule: Do not vote with an uncertain log.
     boolean follows =
-        log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());
+        log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
     SnapshotRef complete = snapshots.onWritten(received, primary, out);
     if (complete == null) {
       return;
@@ -225,7 +225,7 @@ final class PrimaryMessageHandler {
       log.commitTo(complete.slot()); // Keep later ops until the new view's log is installed.
     }
     if (complete.slot() > log.commit()) {
-      log.beginBehind(complete, known);
+      log.resetToSnapshot(complete, known);
       followWithLog(primary, log.op(), now, out);
     } else {
       log.offer(complete);

@@ -143,7 +143,7 @@ public final class VsrReplica implements ReplicaCore {
     }
     log.restore(durable);
     group.become(log.members().configuration());
-    if (repair.haltsAlone(durable.faulty(), out)) {
+    if (repair.haltIfUnrepairable(durable.faulty(), out)) {
       return;
     }
     out.members(group.configuration());
@@ -167,7 +167,7 @@ public final class VsrReplica implements ReplicaCore {
       case Event.Persisted persisted -> onPersisted(persisted.token(), now, out);
       case Event.Loaded loaded -> onLoaded(loaded, now, out);
       case Event.Damaged damaged -> {
-        if (!repair.haltsAlone(damaged.slots(), out)) {
+        if (!repair.haltIfUnrepairable(damaged.slots(), out)) {
           repair.start(damaged.slots(), now, out);
         }
       }
@@ -190,7 +190,7 @@ public final class VsrReplica implements ReplicaCore {
       case Event.Admin admin -> router.onAdmin(admin, now, out);
       case Event.Disconnected gone -> viewChange.onDisconnected(gone.peer(), now);
     }
-    settle(now, out);
+    runPendingActions(now, out);
     log.flush(now, out);
     log.evict();
     Check.that(
@@ -203,24 +203,25 @@ public final class VsrReplica implements ReplicaCore {
   }
 
   /** Runs after every input: applies pending role changes and requests missing or damaged ops. */
-  private void settle(Now now, Effects out) {
+  private void runPendingActions(Now now, Effects out) {
     checkViewChanged();
     checkMembersChanged(now, out);
     Primary leading = primary;
     if (leading != null) {
       String why =
           !log.faulty().isEmpty()
-                  && repair.stuck(Math.min(applied, leading.duties().followers().commonSlot(now)))
+                  && repair.stuck(
+                      Math.min(applied, leading.coordinator().followers().commonSlot(now)))
               ? "an op is corrupt locally and the peers have compacted it"
-              : leading.duties().resignation();
+              : leading.coordinator().resignation();
       if (why != null) {
         out.trace(new Trace.Noted("vsr §4.1 resigns", why));
         stepDown(out);
         viewChange.stepDown(why, now, out);
-      } else if (leading.wantedView() > log.view() && !viewChange.campaigns()) {
-        viewChange.propose(leading.wantedView(), now, out);
-        stepDownIfMoved(out);
-      } else if (leading.wantedView() == 0 && viewChange.campaigns()) {
+      } else if (leading.transferView() > log.view() && !viewChange.isProposingView()) {
+        viewChange.propose(leading.transferView(), now, out);
+        stepDownIfNotPrimary(out);
+      } else if (leading.transferView() == 0 && viewChange.isProposingView()) {
         viewChange.withdraw();
       }
     }
@@ -229,7 +230,7 @@ public final class VsrReplica implements ReplicaCore {
     }
     checkViewChanged();
     repair.tick(now, out);
-    if (viewChange.completing()) {
+    if (viewChange.isCompletingLog()) {
       fetcher.requestIfIdle(now);
       NodeId holder = viewChange.holderOf(log.last() + 1, askedLast);
       if (now.monotonicNanos() >= fetcher.deadlineNanos()) {
@@ -265,7 +266,7 @@ public final class VsrReplica implements ReplicaCore {
     }
   }
 
-  private void stepDownIfMoved(Effects out) {
+  private void stepDownIfNotPrimary(Effects out) {
     if (state.status() != ViewStatus.PRIMARY) {
       stepDown(out);
     }
@@ -281,7 +282,7 @@ public final class VsrReplica implements ReplicaCore {
     router.tick(now, out);
     if (nowNanos >= viewChange.deadlineNanos()) {
       viewChange.onTick(now, out);
-      stepDownIfMoved(out);
+      stepDownIfNotPrimary(out);
     }
   }
 
@@ -313,20 +314,20 @@ public final class VsrReplica implements ReplicaCore {
       }
       enterView(message.view(), from + " is in view " + message.view(), now, out);
     }
-    if (viewChange.isLeaving()
+    if (viewChange.hasPostponedView()
         && from.equals(state.primary())
         && !(message instanceof StartViewChange)) {
       out.trace(new Trace.Ignored(from, message.name(), "about to enter a later view"));
       return;
     }
     dispatch(from, message, now, out);
-    stepDownIfMoved(out);
+    stepDownIfNotPrimary(out);
   }
 
   private void enterView(long view, String why, Now now, Effects out) {
     viewChange.enter(view, why, now, out);
     checkViewChanged();
-    stepDownIfMoved(out);
+    stepDownIfNotPrimary(out);
   }
 
   /**
@@ -388,7 +389,7 @@ public final class VsrReplica implements ReplicaCore {
 
   private void onRecoveryResponse(NodeId from, RecoveryResponse response, Now now, Effects out) {
     if (diskLossRecovery.onResponse(from, response, out)) {
-      viewChange.explain("the disk was lost; fetching the primary's log", out);
+      viewChange.updateRecoveryStatus("the disk was lost; fetching the primary's log", out);
       recovery.onPrimary(group.primaryOf(log.view()), now, out);
     } else {
       reportDiskLoss(out);
@@ -402,7 +403,7 @@ public final class VsrReplica implements ReplicaCore {
 
   private void reportDiskLoss(Effects out) {
     if (log.incarnations().diskLost()) {
-      viewChange.explain(diskLossRecovery.reason(), out);
+      viewChange.updateRecoveryStatus(diskLossRecovery.reason(), out);
     }
   }
 
@@ -419,7 +420,7 @@ public final class VsrReplica implements ReplicaCore {
     Primary leading = primary;
     if (leading != null) {
       leading.onGetState(from, request, now, out);
-    } else if (log.muted() && group.leads(log.view())) {
+    } else if (log.isRecovering() && group.leads(log.view())) {
       // Do not serve ops while recovering as this view's former primary. Lost writes may have
       // restored ops that were truncated, and backups do not verify ops from their primary.
       // Rule: Distrust the metadata of a log that lost its tail.
@@ -460,7 +461,7 @@ public final class VsrReplica implements ReplicaCore {
     log.offer(snapshot);
     if (primary == null) {
       checkpoints.compact(
-          group.members().size() == 1 ? snapshot.slot() : checkpoints.ofQuorum(),
+          group.members().size() == 1 ? snapshot.slot() : checkpoints.quorumCheckpoint(),
           Long.MAX_VALUE,
           out);
     }
@@ -471,7 +472,7 @@ public final class VsrReplica implements ReplicaCore {
     fetcher.reset();
     primaryMessages.reset();
     primary = new Primary(config, log, group, sender, checkpoints, timeout, now);
-    router.lead(primary.duties(), out);
+    router.lead(primary.coordinator(), out);
     primary.start(viewChange.commit(), now, out);
   }
 
@@ -490,7 +491,7 @@ public final class VsrReplica implements ReplicaCore {
     if (leading != null) {
       return Math.min(due, leading.deadlineNanos());
     }
-    return viewChange.completing() || primaryMessages.canFetch()
+    return viewChange.isCompletingLog() || primaryMessages.canFetch()
         ? Math.min(due, fetcher.deadlineNanos())
         : due;
   }
@@ -515,7 +516,7 @@ public final class VsrReplica implements ReplicaCore {
     TreeMap<String, String> details = new TreeMap<>();
     details.put("last_normal_view", Long.toString(log.lastNormalView()));
     details.put("checkpoint", Long.toString(log.checkpoint()));
-    details.put("quorum_checkpoint", Long.toString(checkpoints.ofQuorum()));
+    details.put("quorum_checkpoint", Long.toString(checkpoints.quorumCheckpoint()));
     if (log.op() > log.last()) {
       details.put("ops_missing", Long.toString(log.op() - log.last()));
     }

@@ -55,7 +55,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
   }
 
   @Override
-  public void stepped(
+  public void onStep(
       NodeId node, @Nullable Event event, StepOutputRecorder seen, ReplicaStatus after) {
     Replica replica = specification.replica(node);
     if (event instanceof Event.Persisted persisted) {
@@ -75,7 +75,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
     for (DurableWrite write : seen.writes()) {
       install(node, write);
     }
-    if (seen.led() > 0 && seen.led() == replica.view && !replica.leads) {
+    if (seen.leaderEpoch() > 0 && seen.leaderEpoch() == replica.view && !replica.leads) {
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {

@@ -30,7 +30,7 @@ final class VsrMutants {
     return SourceMutant.named("keep leading with a full disk")
         .replace(
             "io.quorate.core.quorum.FullDiskTracker",
-            "return enough && full.contains(self);",
+            "return quorumHasSpace && full.contains(self);",
             "return false;");
   }
 
@@ -144,14 +144,14 @@ final class VsrMutants {
         .replace(
             VIEW_CHANGE,
             """
-                if (!log.muted()) {
+                if (!log.isRecovering()) {
                   sendLog(now);
                 }
               }
             """,
             """
                 NodeId next = group.primaryOf(view);
-                if (!log.muted() && !next.equals(group.self())) {
+                if (!log.isRecovering() && !next.equals(group.self())) {
                   out.send(new Outgoing(next, collector.ownLog()));
                 }
               }
@@ -173,8 +173,8 @@ final class VsrMutants {
             "    lastNormalView = view;\n"
                 + "    superblockChanged = true;\n"
                 + "  }\n\n"
-                + "  private void cutAfter",
-            "    lastNormalView = view;\n  }\n\n  private void cutAfter");
+                + "  private void truncateAfter",
+            "    lastNormalView = view;\n  }\n\n  private void truncateAfter");
   }
 
   /** A read is confirmed by a heartbeat round that started before it arrived. */
@@ -194,7 +194,7 @@ final class VsrMutants {
             "enter a view without a quorum (rule: Vote without changing the view)")
         .replace(
             VIEW_CHANGE,
-            "propose(Math.max(campaign, log.view() + 1), now, out);",
+            "propose(Math.max(proposedView, log.view() + 1), now, out);",
             "enter(log.view() + 1, \"on its own\", now, out);");
   }
 
@@ -202,18 +202,18 @@ final class VsrMutants {
   static SourceMutant recoveringVotes() {
     return SourceMutant.named(
             "a recovering replica votes (rule: Do not vote with an uncertain log)")
-        .replace(LOG, "    return muted;\n", "    return false;\n");
+        .replace(LOG, "    return recovering;\n", "    return false;\n");
   }
 
   /** VRR §4.3: a replica that has lost its disk rejoins without recovery. */
   static SourceMutant lostDiskVotes() {
     return SourceMutant.named(
             "a replica without its disk votes (rule: Recover a lost disk from a quorum)")
-        .replace(LOG, "    return muted;\n", "    return false;\n")
+        .replace(LOG, "    return recovering;\n", "    return false;\n")
         .replace(
             REPLICA,
-            "if (log.incarnations().diskLost()) {\n      viewChange.explain",
-            "if (log.muted()) {\n      viewChange.explain");
+            "if (log.incarnations().diskLost()) {\n      viewChange.updateRecoveryStatus",
+            "if (log.isRecovering()) {\n      viewChange.explain");
   }
 
   /** The runtime sends messages before the write that they depend on is durable. */
@@ -234,7 +234,8 @@ final class VsrMutants {
             "end recovery with a snapshot (rule: Do not vote with an uncertain log)")
         .replace(
             PROTOCOL + "PrimaryMessageHandler",
-            "log.lastNormalView() == log.view() && (!log.muted() || recovery.hasInstalledLog());\n"
+            "log.lastNormalView() == log.view() && (!log.isRecovering() ||"
+                + " recovery.hasInstalledLog());\n"
                 + "    SnapshotRef",
             "log.lastNormalView() == log.view();\n    SnapshotRef");
   }
@@ -294,7 +295,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "serve a read before inherited ops are committed (rule: Commit what was inherited"
                 + " before reading)")
-        .replace(PRIMARY, "if (log.commit() >= inherited) {", "if (true) {");
+        .replace(PRIMARY, "if (log.commit() >= lastInheritedOp) {", "if (true) {");
   }
 
   /** A member that has lost its data rejoins without being detected. */
@@ -331,7 +332,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "reconfigure before inherited ops are committed (rule: Commit what was inherited before"
                 + " reading)")
-        .replace("io.quorate.core.quorum.LeaderCoordinator", " && rounds.isServable()", "");
+        .replace("io.quorate.core.quorum.LeaderCoordinator", " && rounds.readsEnabled()", "");
   }
 
   /** VRR §7: the old voters keep preparing ops after the reconfiguration op. */
@@ -380,7 +381,7 @@ final class VsrMutants {
     return SourceMutant.named(
             "supply ops as the primary after a lost tail (rule: Distrust the metadata of a log that"
                 + " lost its tail)")
-        .replace(REPLICA, "log.muted() && group.leads(log.view())", "false");
+        .replace(REPLICA, "log.isRecovering() && group.leads(log.view())", "false");
   }
 
   /** A primary that has committed its own removal keeps its lease. */

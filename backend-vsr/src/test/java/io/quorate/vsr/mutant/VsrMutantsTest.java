@@ -125,11 +125,11 @@ final class VsrMutantsTest implements MutantSuite {
             "reconfigurationWaitsForInheritedOps",
             "OVERLOADED"),
         story(
-            OutboxMutants.beforeBarrier(),
+            OutboxMutants.effectsRunBeforeCatchUp(),
             VsrScenariosTest.class,
             "aLeaderThatCannotProveItAttemptsNothing",
             "expected: 1L"),
-        swarm(OutboxMutants.onFollower(), 2),
+        swarm(OutboxMutants.effectsRunOnFollower(), 2),
         swarm(OutboxMutants.timersNotSaved(), 3),
         swarm(OutboxMutants.effectsNotSaved(), 3),
         story(

@@ -117,6 +117,6 @@ public class SlabBenchmark extends ComponentBenchmark {
       batcher.append(
           CommandKind.SESSION, 1, sequence, sequence, payload, 0, payload.length, null, sequence);
     }
-    return Objects.requireNonNull(batcher.cut());
+    return Objects.requireNonNull(batcher.pollBatch());
   }
 }

@@ -12,7 +12,7 @@ import io.quorate.cli.support.CommandGroup;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Json;
 import io.quorate.cli.support.Subcommand;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.node.QuorateClient;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.samples.kv.KvResult.Change;
@@ -372,7 +372,7 @@ public final class KvCommands extends CommandGroup {
         }
       } catch (EventsGone e) {
         // Fall back to polling, because the store keeps a longer history.
-        return !RecoveryNumbering.isJump(seen, e.firstIndex());
+        return !PostRecoveryIndexes.isRecoveryGap(seen, e.firstIndex());
       } catch (ReadRefused e) {
         supportsWatch = false;
       }

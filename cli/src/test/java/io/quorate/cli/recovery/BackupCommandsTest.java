@@ -76,7 +76,7 @@ class BackupCommandsTest {
               members { a = "127.0.0.1:%s", b = "127.0.0.1:%s" }
             }
             """
-                .formatted(tempDir.resolve("new"), FreePorts.one(), FreePorts.one()));
+                .formatted(tempDir.resolve("new"), FreePorts.nextPort(), FreePorts.nextPort()));
     CommandResult planned = run("restore", backup, "--config", config.toString(), "--dry-run");
     assertThat(planned.out()).contains("a of group copy (vsr) would be prepared in ");
     assertThat(tempDir.resolve("new")).doesNotExist();

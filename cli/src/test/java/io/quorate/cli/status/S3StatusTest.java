@@ -34,7 +34,7 @@ class S3StatusTest {
   @TempDir private Path tempDir;
 
   private Path config() throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     return Files.writeString(
         tempDir.resolve("quorate.conf"),
         """

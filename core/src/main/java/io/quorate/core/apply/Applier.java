@@ -12,7 +12,7 @@ import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.CorruptEntry;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.Outbox;
 import io.quorate.core.port.Gateway.ReplySink;
@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariants: the entry at {@link #appliedSlot()} has the hash {@link #appliedHash()}; {@link
  * #appliedIndex()} counts all records up to that entry, including rejected ones, and jumps at a
- * disaster recovery ({@link RecoveryNumbering}).
+ * disaster recovery ({@link PostRecoveryIndexes}).
  *
  * <p>The state may be inconsistent after {@link FatalApplyException}, an {@link
  * InvariantViolation}, or a {@link #restore} that fails in the state machine. Applying, querying
@@ -79,7 +79,7 @@ public final class Applier {
   private long appliedIndex;
   private long timeFloorNanos = Long.MIN_VALUE;
   private byte[] configuration = {};
-  private boolean broken;
+  private boolean inconsistent;
 
   /**
    * The state machine name found in the last restored snapshot. New snapshots reuse this name for
@@ -235,8 +235,8 @@ public final class Applier {
    * Runs a state machine call that is neither a command nor a query. {@link #running} reports the
    * call as a query, so that the watchdog can detect if it hangs.
    */
-  public void runWatched(Runnable call) {
-    calls.runWatched(call);
+  public void runWithWatchdog(Runnable call) {
+    calls.runWithWatchdog(call);
   }
 
   /** Returns the error message for a command that requires an epoch other than the current one. */
@@ -259,7 +259,7 @@ public final class Applier {
   public void apply(
       Entry entry, @Nullable ReplyHandler replies, @Nullable ExecutionListener listener) {
     checkConsistent();
-    broken = true;
+    inconsistent = true;
     verify(entry);
     if (hasher != null) {
       hasher.begin(entry);
@@ -283,7 +283,7 @@ public final class Applier {
     if (hasher != null) {
       hasher.end(entry, commands.checkpoint);
     }
-    broken = false;
+    inconsistent = false;
   }
 
   /**
@@ -360,7 +360,7 @@ public final class Applier {
     header.verify(ref);
     SessionTable restored = SnapshotLoader.sessions(snapshot, limits);
     SnapshotLoader.verifyVersion(restored, stateMachine);
-    broken = true;
+    inconsistent = true;
     try (InputStream section = snapshot.section(SnapshotSection.STATE)) {
       stateMachine.restore(section, header.version());
     } catch (RuntimeException e) {
@@ -381,12 +381,12 @@ public final class Applier {
     timeFloorNanos = header.timeFloorNanos();
     configuration = header.configuration();
     restoredName = header.stateMachine();
-    broken = false;
+    inconsistent = false;
   }
 
   private void checkConsistent() {
     Check.that(
-        !broken,
+        !inconsistent,
         "the state after slot %s is inconsistent because an apply or restore failed",
         appliedSlot);
   }
@@ -405,7 +405,7 @@ public final class Applier {
         appliedEpoch);
     Check.that(
         entry.firstIndex() == appliedIndex + 1
-            || RecoveryNumbering.isJump(appliedIndex, entry.firstIndex()),
+            || PostRecoveryIndexes.isRecoveryGap(appliedIndex, entry.firstIndex()),
         "%s does not follow index %s",
         entry,
         appliedIndex);

@@ -276,7 +276,7 @@ final class CommandExecutor {
   }
 
   private void refuseMalformed(IllegalArgumentException e) {
-    refuse(RefusalCode.COMMAND_FAILED, StateMachineInvoker.textOf(e));
+    refuse(RefusalCode.COMMAND_FAILED, StateMachineInvoker.errorMessageOf(e));
   }
 
   private void refuse(RefusalCode code, String text) {

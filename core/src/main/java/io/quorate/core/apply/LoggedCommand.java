@@ -85,7 +85,7 @@ public record LoggedCommand(
   }
 
   /** Returns operator instructions for skipping this command, for use in error messages. */
-  public String howToSkip() {
+  public String skipInstructions() {
     return "To skip it, run quorate admin skip "
         + id()
         + " --config FILE, and restart all replicas";

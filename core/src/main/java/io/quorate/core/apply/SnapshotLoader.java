@@ -62,7 +62,8 @@ final class SnapshotLoader {
       throws SnapshotMismatchException {
     if (restored.version() > Math.max(VersionRecords.INITIAL, stateMachine.version())) {
       throw new SnapshotMismatchException(
-          StateMachineInvoker.tooOld(stateMachine, restored.version(), "this snapshot"));
+          StateMachineInvoker.unsupportedVersionMessage(
+              stateMachine, restored.version(), "this snapshot"));
     }
   }
 

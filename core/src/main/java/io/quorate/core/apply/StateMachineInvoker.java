@@ -75,7 +75,7 @@ final class StateMachineInvoker {
       if (record.wasValidated()) {
         requireDecodable(LoggedCommand.at(record, context.index()));
       }
-      return fail(textOf(e));
+      return fail(errorMessageOf(e));
     } catch (Error e) {
       throw crashed(LoggedCommand.at(record, context.index()), e);
     } finally {
@@ -91,7 +91,8 @@ final class StateMachineInvoker {
   void upgrade(int fromVersion, CommandContext context) {
     if (context.version() > machine.version()) {
       throw new FatalApplyException(
-          tooOld(machine, context.version(), "command " + context.index()), null);
+          unsupportedVersionMessage(machine, context.version(), "command " + context.index()),
+          null);
     }
     running.lazySet(context.index());
     try {
@@ -105,7 +106,7 @@ final class StateMachineInvoker {
               + " at command "
               + context.index()
               + " failed with "
-              + textOf(e)
+              + errorMessageOf(e)
               + ". Fix upgrade() and restart",
           e);
     } finally {
@@ -124,14 +125,14 @@ final class StateMachineInvoker {
       return answer;
     } catch (Throwable e) {
       // Even an Error fails only this query, because queries do not modify the state.
-      throw new QueryFailedException(Refusal.of(RefusalCode.COMMAND_FAILED, textOf(e)), e);
+      throw new QueryFailedException(Refusal.of(RefusalCode.COMMAND_FAILED, errorMessageOf(e)), e);
     } finally {
       running.lazySet(0);
     }
   }
 
-  /** See {@link Applier#runWatched}. */
-  void runWatched(Runnable call) {
+  /** See {@link Applier#runWithWatchdog}. */
+  void runWithWatchdog(Runnable call) {
     running.lazySet(--queries);
     try {
       call.run();
@@ -140,7 +141,7 @@ final class StateMachineInvoker {
     }
   }
 
-  static String tooOld(StateMachine machine, int active, String where) {
+  static String unsupportedVersionMessage(StateMachine machine, int active, String where) {
     return "version "
         + active
         + " of "
@@ -158,7 +159,7 @@ final class StateMachineInvoker {
    * Returns the exception's class name and truncated message. The text is kept short because it is
    * cached in the replicated session table.
    */
-  static String textOf(Throwable e) {
+  static String errorMessageOf(Throwable e) {
     String text = e.getClass().getName();
     try {
       text += ": " + e.getMessage();
@@ -192,7 +193,7 @@ final class StateMachineInvoker {
           "the state machine cannot decode "
               + command.describe(command.type())
               + ", which the leader accepted: "
-              + textOf(e)
+              + errorMessageOf(e)
               + ". Start this replica with a version of the application that supports the"
               + " command",
           null);
@@ -205,7 +206,7 @@ final class StateMachineInvoker {
             + " crashed the state machine with "
             + (error.getMessage() == null ? error.getClass().getName() : error.toString())
             + ". Fix the code and restart. "
-            + command.howToSkip(),
+            + command.skipInstructions(),
         error);
   }
 }

@@ -131,7 +131,7 @@ public final class Batcher {
    * @return 0 if it was added, otherwise the current {@link #admittedGeneration}; as long as the
    *     generation does not change, the original command is in flight or has been applied
    */
-  public synchronized long appendUnlessRepeated(
+  public synchronized long appendUnlessDuplicate(
       long session,
       long sequence,
       long acknowledgedBelow,
@@ -160,17 +160,17 @@ public final class Batcher {
    * Resets duplicate detection, so that retries are appended to the log again. Call this whenever a
    * batched command may have been dropped, such as after a leader change.
    */
-  public synchronized void forgetAdmitted() {
+  public synchronized void resetDuplicateDetection() {
     admitted.forget();
   }
 
-  /** Returns a counter that every {@link #forgetAdmitted} increments. */
+  /** Returns a counter that every {@link #resetDuplicateDetection} increments. */
   public synchronized long admittedGeneration() {
     return admitted.generation();
   }
 
   /** Removes the oldest batch, full or not, or returns null if there is none. */
-  public synchronized @Nullable Batch cut() {
+  public synchronized @Nullable Batch pollBatch() {
     Batch batch = full.poll();
     if (batch == null) {
       batch = open;

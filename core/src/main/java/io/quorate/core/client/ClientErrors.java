@@ -48,7 +48,7 @@ final class ClientErrors {
   }
 
   /** Returns the error for a rejected retry when an earlier attempt may still be applied. */
-  static ConsensusException afterOpenAttempt(Refusal refusal) {
+  static ConsensusException afterUnansweredAttempt(Refusal refusal) {
     return new Indeterminate(
         "one attempt got no response and may be applied; another was rejected: " + refusal.text());
   }

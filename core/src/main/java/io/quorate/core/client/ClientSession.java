@@ -103,7 +103,7 @@ final class ClientSession implements Session {
     this.options = options;
     this.backoff = new Backoff(options.retryMin(), options.retryMax(), random);
     this.window = new SendWindow(nextSequence, options.windowMax(), this::trace);
-    this.timer = new ResendTimer(window, client.attemptTimeoutNanos(), client.quietNanos());
+    this.timer = new ResendTimer(window, client.attemptTimeoutNanos(), client.probeDelayNanos());
     this.lastActivityNanos = clock.now().monotonicNanos();
   }
 
@@ -200,7 +200,7 @@ final class ClientSession implements Session {
     long now = clock.now().monotonicNanos();
     SessionCall call = new SessionCall(command, options, now + client.timeoutNanos());
     call.held = true;
-    call.ticketed = true;
+    call.hasRetryTicket = true;
     CompletableFuture<Receipt> answer = submit(call, now);
     if (answer != call.answer) {
       return answer; // The command was rejected before it was assigned a sequence number.
@@ -372,7 +372,7 @@ final class ClientSession implements Session {
     synchronized (this) {
       SessionCall call = window.get(sequence);
       if (call != null && refusal.code().outcome() == Outcome.NOT_APPLIED) {
-        call.openSends--;
+        call.unresolvedSends--;
         call.last = refusal;
       }
     }
@@ -403,7 +403,7 @@ final class ClientSession implements Session {
       call = window.get(sequence);
       if (call == null || call.answered) {
         call = null;
-      } else if (call.openSends == 0 || ++call.rejections >= replicas) {
+      } else if (call.unresolvedSends == 0 || ++call.rejections >= replicas) {
         failure = call.errorOf(refusal);
         call.abandoned = true;
         sentTo = retire(call);
@@ -474,7 +474,7 @@ final class ClientSession implements Session {
       }
       boolean hadCalls = window.size() > 0;
       Attempt current = attempt;
-      if (current != null && timer.isQuiet(nanos)) {
+      if (current != null && timer.shouldProbeForLeader(nanos)) {
         if (client.route().current().equals(current.node)) {
           silentNode = current.node;
         } else {
@@ -524,7 +524,7 @@ final class ClientSession implements Session {
         return;
       }
       Refusal known = call.last;
-      if (call.openSends == 0) {
+      if (call.unresolvedSends == 0) {
         failure =
             call.errorOf(
                 known == null
@@ -534,10 +534,10 @@ final class ClientSession implements Session {
       } else {
         // The command stays in the window and is retried, so that the session learns its outcome.
         failure =
-            call.verdict(
+            call.abortError(
                 RefusalCode.INDETERMINATE,
                 "timed out waiting for a response; the command is still being retried");
-        call.late = true;
+        call.timedOut = true;
         call.command = call.command.clone(); // The caller may reuse its array after the timeout.
       }
     }
@@ -555,7 +555,7 @@ final class ClientSession implements Session {
       calls = window.drain();
     }
     for (SessionCall call : calls) {
-      call.answer.failed(call.verdict(RefusalCode.CLOSED, why));
+      call.answer.failed(call.abortError(RefusalCode.CLOSED, why));
     }
   }
 

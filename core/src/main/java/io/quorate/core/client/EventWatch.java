@@ -10,7 +10,7 @@ import io.quorate.api.error.ReadRefused;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
 import io.quorate.core.events.EventPage;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.core.outbox.Origin;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.Gateway;
@@ -249,7 +249,7 @@ final class EventWatch implements Watch {
 
   private EventsGone gone() {
     String what =
-        RecoveryNumbering.isJump(next.index() - 1, firstIndex)
+        PostRecoveryIndexes.isRecoveryGap(next.index() - 1, firstIndex)
             ? "a restore or forced recovery truncated the history, and events before index "
                 + firstIndex
                 + " may have been undone"

@@ -157,7 +157,7 @@ public final class LogClient implements ReplicatedLog, Actor {
         RetryingCall.Kind.COMMAND,
         receipt -> {
           OpenSession.OpenResult opened = OpenSession.decodeResult(receipt.result());
-          return adopt(
+          return registerSession(
               new OpenSession(nonce, sessionOptions.order(), opened.ttlNanos()), opened, 1);
         },
         // Close the session if the caller has stopped waiting, or it would be kept alive forever.
@@ -174,10 +174,11 @@ public final class LogClient implements ReplicatedLog, Actor {
    * @param nextSequence the sequence number of the next command
    */
   public Session resumeSession(long id, Duration expireAfter, long nextSequence) {
-    return adopt(null, new OpenSession.OpenResult(id, expireAfter.toNanos()), nextSequence);
+    return registerSession(
+        null, new OpenSession.OpenResult(id, expireAfter.toNanos()), nextSequence);
   }
 
-  private Session adopt(
+  private Session registerSession(
       @Nullable OpenSession opening, OpenSession.OpenResult opened, long nextSequence) {
     ClientSession session =
         new ClientSession(this, opening, opened, nextSequence, clock, options, split());
@@ -244,7 +245,7 @@ public final class LogClient implements ReplicatedLog, Actor {
 
   private void resubmit(
       CommandResubmission repetition, long nanos, ResponseFuture<Receipt> answer) {
-    if (answer.isOver()) {
+    if (answer.hasOutcome()) {
       return; // The caller has cancelled the call.
     }
     CompletableFuture<Receipt> unused =
@@ -509,8 +510,8 @@ public final class LogClient implements ReplicatedLog, Actor {
         next = retries.peek().dueNanos;
       }
       if (!open.isEmpty()) {
-        long patrol = now.monotonicNanos() + TIMEOUT_CHECK_NANOS;
-        next = Math.min(next, Math.min(patrol, open.peek().deadlineNanos()));
+        long nextCheckNanos = now.monotonicNanos() + TIMEOUT_CHECK_NANOS;
+        next = Math.min(next, Math.min(nextCheckNanos, open.peek().deadlineNanos()));
       }
     }
     // Expire calls outside the lock, because their callbacks may run on this thread.
@@ -521,14 +522,14 @@ public final class LogClient implements ReplicatedLog, Actor {
   }
 
   /** Returns how long to wait for a response before asking other replicas for the leader. */
-  long quietNanos() {
+  long probeDelayNanos() {
     return options.attemptTimeout().toNanos() / 8;
   }
 
   /** Checks whether an unresponsive leader has been replaced. Rate-limited. */
   void probeForLeader(NodeId silent, long session, long nowNanos) {
     synchronized (lock) {
-      if (nowNanos - lastProbeNanos < quietNanos()) {
+      if (nowNanos - lastProbeNanos < probeDelayNanos()) {
         return;
       }
       lastProbeNanos = nowNanos;

@@ -15,16 +15,16 @@ final class ResendTimer {
 
   private final SendWindow window;
   private final long attemptNanos;
-  private final long quietNanos;
+  private final long probeDelayNanos;
   private long resendNanos = NEVER;
   private long progressNanos;
   private long turnDueNanos = NEVER;
   private int doublings;
 
-  ResendTimer(SendWindow window, long attemptNanos, long quietNanos) {
+  ResendTimer(SendWindow window, long attemptNanos, long probeDelayNanos) {
     this.window = window;
     this.attemptNanos = attemptNanos;
-    this.quietNanos = quietNanos;
+    this.probeDelayNanos = probeDelayNanos;
   }
 
   boolean isScheduled() {
@@ -60,8 +60,8 @@ final class ResendTimer {
    * Returns true if the leader has been unresponsive for so long that the client should ask the
    * other replicas whether there is a new leader.
    */
-  boolean isQuiet(long nowNanos) {
-    return awaitsAnswer() && nowNanos - progressNanos >= quietNanos;
+  boolean shouldProbeForLeader(long nowNanos) {
+    return awaitsAnswer() && nowNanos - progressNanos >= probeDelayNanos;
   }
 
   /** Schedules a resend and returns true if the current attempt has timed out. */
@@ -91,7 +91,7 @@ final class ResendTimer {
     long due = Math.min(latestNanos, resendNanos);
     if (hadCalls && !isScheduled()) {
       due = Math.min(due, progressNanos + timeoutNanos());
-      due = Math.min(due, Math.max(progressNanos, nowNanos) + quietNanos);
+      due = Math.min(due, Math.max(progressNanos, nowNanos) + probeDelayNanos);
     }
     // Keep polling for a while after the last response, so that the next call does not have to wake
     // the timer thread.

@@ -39,7 +39,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   private final Executor callbacks;
-  private final @Nullable Consumer<T> unclaimed;
+  private final @Nullable Consumer<T> lateResultHandler;
 
   /**
    * Holds the result until the callback executor completes this future. It is cancelled if the
@@ -65,12 +65,12 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   /**
    * Creates an incomplete future with a handler for late results.
    *
-   * @param unclaimed receives a result that arrives after the future was cancelled or otherwise
-   *     completed; it may be called twice
+   * @param lateResultHandler receives a result that arrives after the future was cancelled or
+   *     otherwise completed; it may be called twice
    */
-  ResponseFuture(Executor callbacks, @Nullable Consumer<T> unclaimed) {
+  ResponseFuture(Executor callbacks, @Nullable Consumer<T> lateResultHandler) {
     this.callbacks = callbacks;
-    this.unclaimed = unclaimed;
+    this.lateResultHandler = lateResultHandler;
     this.outcome = callbacks.equals(ClientOptions.DIRECT) ? null : new CompletableFuture<>();
   }
 
@@ -80,8 +80,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
       claim(result);
     } else if (outcome.complete(result)) {
       dispatch();
-    } else if (unclaimed != null && outcome.state() != State.SUCCESS) {
-      unclaimed.accept(result); // The call timed out, or was cancelled.
+    } else if (lateResultHandler != null && outcome.state() != State.SUCCESS) {
+      lateResultHandler.accept(result); // The call timed out, or was cancelled.
     }
   }
 
@@ -103,12 +103,12 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Returns true if the call has an outcome or the caller has abandoned it. */
-  boolean isOver() {
+  boolean hasOutcome() {
     return isDone() || (outcome != null && outcome.isDone());
   }
 
   private void dispatch() {
-    if (waiting != 0 || (isDone() && unclaimed == null)) {
+    if (waiting != 0 || (isDone() && lateResultHandler == null)) {
       return;
     }
     try {
@@ -132,9 +132,9 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
 
   private void claim(T result) {
     if (!complete(result)
-        && unclaimed != null
+        && lateResultHandler != null
         && !(state() == State.SUCCESS && result.equals(resultNow()))) {
-      unclaimed.accept(result);
+      lateResultHandler.accept(result);
     }
   }
 

@@ -100,7 +100,7 @@ final class RetryingCall<T> implements ReplySink {
 
   /** Returns true if the call is complete or cancelled. */
   boolean isDone() {
-    return answer.isOver();
+    return answer.hasOutcome();
   }
 
   void send(long nowNanos) {
@@ -206,7 +206,7 @@ final class RetryingCall<T> implements ReplySink {
           otherAttemptOpen
               && kind == Kind.COMMAND
               && refusal.code().outcome() == Outcome.NOT_APPLIED;
-      answer.failed(unknown ? ClientErrors.afterOpenAttempt(refusal) : errorOf(refusal));
+      answer.failed(unknown ? ClientErrors.afterUnansweredAttempt(refusal) : errorOf(refusal));
       return;
     }
     boolean immediately = elsewhere && refusal.code() == RefusalCode.NOT_LEADER;

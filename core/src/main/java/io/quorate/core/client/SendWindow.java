@@ -97,7 +97,7 @@ final class SendWindow {
   void sending(SessionCall call) {
     sentBytes += call.command.length;
     call.counted = true;
-    call.openSends++;
+    call.unresolvedSends++;
     unsent++;
   }
 
@@ -118,7 +118,7 @@ final class SendWindow {
     for (long each = low; each < next; each++) {
       SessionCall call = at(each);
       call.counted = false;
-      call.answered |= call.openSends == 0 && call.answer.isOver();
+      call.answered |= call.unresolvedSends == 0 && call.answer.hasOutcome();
     }
     advance();
     unsent = low;
@@ -138,7 +138,7 @@ final class SendWindow {
     long deadline = overflow.isEmpty() ? Long.MAX_VALUE : overflow.element().deadlineNanos;
     for (long each = low; each < next; each++) {
       SessionCall call = at(each);
-      if (!call.answered && !call.late) {
+      if (!call.answered && !call.timedOut) {
         if (call.deadlineNanos <= nowNanos) {
           numbered.add(call);
         } else {
@@ -170,7 +170,7 @@ final class SendWindow {
     }
     while (!overflow.isEmpty() && size() < capacity) {
       SessionCall call = overflow.remove();
-      if (!call.answer.isOver()) { // Skip cancelled calls.
+      if (!call.answer.hasOutcome()) { // Skip cancelled calls.
         add(call);
       }
     }

@@ -29,7 +29,7 @@ final class SessionCall {
    * The number of times the command was sent without being definitely rejected. While this is
    * positive, the command may still be applied.
    */
-  int openSends;
+  int unresolvedSends;
 
   boolean answered;
 
@@ -37,7 +37,7 @@ final class SessionCall {
   boolean counted;
 
   /** Whether the call has timed out for the caller while the session still retries the command. */
-  boolean late;
+  boolean timedOut;
 
   /**
    * Whether this command and all later ones are held until the caller has stored the command's
@@ -49,7 +49,7 @@ final class SessionCall {
    * Whether a retry ticket was issued for this command. Another client can use the ticket to submit
    * the command at any time.
    */
-  boolean ticketed;
+  boolean hasRetryTicket;
 
   /** Whether the session stopped retrying the command without learning its outcome. */
   boolean abandoned;
@@ -70,12 +70,12 @@ final class SessionCall {
 
   /** Returns true if the command was abandoned, so that the group must skip its sequence number. */
   boolean isGap() {
-    return abandoned || (answered && openSends == 0);
+    return abandoned || (answered && unresolvedSends == 0);
   }
 
   /** Returns true if the command may have been applied, or still may be. */
   boolean mayApply() {
-    return openSends > 0 || ticketed;
+    return unresolvedSends > 0 || hasRetryTicket;
   }
 
   /**
@@ -85,13 +85,13 @@ final class SessionCall {
     if (!mayApply()) {
       return ClientErrors.ofCommand(refusal);
     }
-    return openSends > 0
-        ? ClientErrors.afterOpenAttempt(refusal)
+    return unresolvedSends > 0
+        ? ClientErrors.afterUnansweredAttempt(refusal)
         : ClientErrors.withTicket(refusal);
   }
 
   /** Returns the error for a call that has timed out or is being aborted. */
-  ConsensusException verdict(RefusalCode ofUnsent, String why) {
+  ConsensusException abortError(RefusalCode ofUnsent, String why) {
     Refusal refusal = last;
     return ClientErrors.ofCommand(
         Refusal.of(

@@ -189,7 +189,7 @@ public final class MembershipChangeRules {
     for (Member member : current.members()) {
       NodeId gone = member.inPlaceOf();
       if (member.part() == Part.JOINING && caughtUp.test(member.node())) {
-        if (gone != null && isLastToStay(current, gone, outgoing)) {
+        if (gone != null && isLastRemainingVoter(current, gone, outgoing)) {
           // Defer this promotion, because at least one current voter must remain a voter so that it
           // can lead the group through joint consensus.
           continue;
@@ -202,20 +202,21 @@ public final class MembershipChangeRules {
         outgoing.add(member.node());
       }
     }
-    boolean allGo = outgoing.containsAll(current.voters());
-    if (entering.isEmpty() && (allGo || outgoing.isEmpty())) {
+    boolean allVotersLeaving = outgoing.containsAll(current.voters());
+    if (entering.isEmpty() && (allVotersLeaving || outgoing.isEmpty())) {
       return null;
     }
     // Joint consensus needs a leader that is a voter in both configurations. If all current voters
     // are leaving, they are therefore removed only after the new members have been promoted.
-    Part going = allGo ? Part.LEAVING : Part.OUTGOING;
+    Part going = allVotersLeaving ? Part.LEAVING : Part.OUTGOING;
     return current.map(member ->
         entering.contains(member.node())
             ? member.as(Part.ENTERING)
             : outgoing.contains(member.node()) ? member.as(going) : member);
   }
 
-  private static boolean isLastToStay(Configuration current, NodeId voter, List<NodeId> outgoing) {
+  private static boolean isLastRemainingVoter(
+      Configuration current, NodeId voter, List<NodeId> outgoing) {
     return current.isVoter(voter)
         && current.voters().size() > 1
         && current.voters().stream()

@@ -23,7 +23,7 @@ final class DueEffectsQuery implements OutboxQuery {
    * The time until another effect of the requested types is due, or {@code Long.MAX_VALUE} if there
    * is none.
    */
-  long moreInNanos = Long.MAX_VALUE;
+  long nextDueInNanos = Long.MAX_VALUE;
 
   /** The value of {@link Outbox#effectChanges} when the query ran. */
   long changes;
@@ -43,7 +43,7 @@ final class DueEffectsQuery implements OutboxQuery {
       due.addAll(outbox.effects().due(type, timeNanos, most));
       long nextNanos = outbox.effects().nextNanos(type, timeNanos);
       if (nextNanos != Long.MAX_VALUE) {
-        moreInNanos = Math.min(moreInNanos, nextNanos - timeNanos);
+        nextDueInNanos = Math.min(nextDueInNanos, nextNanos - timeNanos);
       }
     });
     changes = outbox.effectChanges();

@@ -89,7 +89,7 @@ public final class OutboxRunner implements Actor {
   private long epoch = -1;
   private boolean querying;
   private long changesSeen = -1;
-  private long moreAtNanos = Long.MAX_VALUE;
+  private long nextQueryNanos = Long.MAX_VALUE;
   private long resubmitNanos = Long.MAX_VALUE;
   private ActorHost.@Nullable Handle handle;
 
@@ -154,10 +154,10 @@ public final class OutboxRunner implements Actor {
       resubmitNanos = Long.MAX_VALUE;
       inFlight.forEach(this::submitOutcome);
     }
-    if (!querying && (changes.getAsLong() != changesSeen || moreAtNanos <= nowNanos)) {
+    if (!querying && (changes.getAsLong() != changesSeen || nextQueryNanos <= nowNanos)) {
       ask();
     }
-    return Math.min(resubmitNanos, querying ? Long.MAX_VALUE : moreAtNanos);
+    return Math.min(resubmitNanos, querying ? Long.MAX_VALUE : nextQueryNanos);
   }
 
   private void onCompletion(Completion report, long nowNanos) {
@@ -182,7 +182,7 @@ public final class OutboxRunner implements Actor {
       case Completion.QueryCompleted asked -> {
         querying = false;
         if (asked.answer == null) {
-          moreAtNanos = nowNanos + RETRY_NANOS;
+          nextQueryNanos = nowNanos + RETRY_NANOS;
         } else if (asked.epoch == epoch) {
           attempt(asked.answer, nowNanos);
         }
@@ -217,7 +217,7 @@ public final class OutboxRunner implements Actor {
             wanted.put(type, options.atOnce() + ofType);
           }
         });
-    moreAtNanos = Long.MAX_VALUE;
+    nextQueryNanos = Long.MAX_VALUE;
     changesSeen = changes.getAsLong();
     if (wanted.isEmpty()) {
       return; // All handlers are at their concurrency limit. Query again when an attempt completes.
@@ -252,8 +252,8 @@ public final class OutboxRunner implements Actor {
   }
 
   private void attempt(DueEffectsQuery answer, long nowNanos) {
-    if (answer.moreInNanos != Long.MAX_VALUE) {
-      moreAtNanos = nowNanos + answer.moreInNanos;
+    if (answer.nextDueInNanos != Long.MAX_VALUE) {
+      nextQueryNanos = nowNanos + answer.nextDueInNanos;
     }
     Map<String, Integer> attempted = inFlightByType();
     for (WaitingEffect effect : answer.due) {
@@ -341,7 +341,7 @@ public final class OutboxRunner implements Actor {
     List<InFlightEffect> stopped = new ArrayList<>(inFlight.values());
     inFlight.clear();
     resubmitNanos = Long.MAX_VALUE;
-    moreAtNanos = Long.MAX_VALUE;
+    nextQueryNanos = Long.MAX_VALUE;
     for (InFlightEffect effect : stopped) {
       if (effect.attempt != null) {
         effect.attempt.stop();

@@ -12,7 +12,7 @@ final class CheckQuorum {
   private final AdaptiveTimeout timeout;
   private final long sinceNanos;
   private long heardNanos;
-  private long excusedNanos = Long.MIN_VALUE;
+  private long idleUntilNanos = Long.MIN_VALUE;
 
   /**
    * Creates the check for a new leader. The maximum election timeout applies until a quorum has
@@ -31,7 +31,7 @@ final class CheckQuorum {
   void ignoreSilenceUntil(long untilNanos) {
     if (untilNanos > heardNanos && heardNanos != sinceNanos) {
       heardNanos = untilNanos;
-      excusedNanos = untilNanos;
+      idleUntilNanos = untilNanos;
     }
   }
 
@@ -47,8 +47,8 @@ final class CheckQuorum {
       timeout.recordHeartbeat(quorumHeardNanos - heardNanos, now);
       heardNanos = quorumHeardNanos;
     }
-    boolean excused = heardNanos == sinceNanos || timeout.isTimerLate(dueNanos, now);
-    long timeoutNanos = excused ? timeout.limitNanos() : timeout.maxNanos(now);
-    return now.monotonicNanos() - Math.max(quorumHeardNanos, excusedNanos) >= timeoutNanos;
+    boolean useMaxTimeout = heardNanos == sinceNanos || timeout.isTimerLate(dueNanos, now);
+    long timeoutNanos = useMaxTimeout ? timeout.limitNanos() : timeout.maxNanos(now);
+    return now.monotonicNanos() - Math.max(quorumHeardNanos, idleUntilNanos) >= timeoutNanos;
   }
 }

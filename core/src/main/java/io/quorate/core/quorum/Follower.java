@@ -32,7 +32,7 @@ public abstract class Follower {
   protected abstract String status(long lastSlot);
 
   /** Returns false while the follower's acknowledgements do not count towards a commit. */
-  protected boolean counts() {
+  protected boolean countsTowardsQuorum() {
     return true;
   }
 
@@ -52,12 +52,12 @@ public abstract class Follower {
   }
 
   /** Records a message from the follower. */
-  public final void heard(Now now) {
+  public final void recordContact(Now now) {
     contactNanos = now.monotonicNanos();
   }
 
   /** Records that the follower has acknowledged a heartbeat round. */
-  public final void echoed(long echoedRound) {
+  public final void recordHeartbeatAck(long echoedRound) {
     round = Math.max(round, echoedRound);
   }
 
@@ -93,7 +93,7 @@ public abstract class Follower {
    */
   public final void onSnapshotAck(
       String messageName, String snapshotId, long nextOffset, Now now, Effects out) {
-    heard(now);
+    recordContact(now);
     if (transfer == null || !transfer.onAck(snapshotId, nextOffset, now, out)) {
       out.trace(new Trace.Ignored(node, messageName, "unexpected snapshot chunk acknowledgement"));
     }

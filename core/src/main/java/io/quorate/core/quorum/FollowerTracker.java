@@ -155,10 +155,10 @@ public final class FollowerTracker<F extends Follower> implements MembershipChan
   }
 
   private void countDisks(Now now) {
-    fullDisks.count(
+    fullDisks.recompute(
         voter -> {
           F follower = find(voter);
-          return follower != null && follower.counts() && isAlive(follower, now);
+          return follower != null && follower.countsTowardsQuorum() && isAlive(follower, now);
         },
         holds -> protocol.quorumReached(voter -> holds.test(voter) ? 1 : 0) == 1);
   }

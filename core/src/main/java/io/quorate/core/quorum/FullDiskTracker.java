@@ -25,7 +25,7 @@ final class FullDiskTracker {
 
   private final NodeId self;
   private final TreeSet<NodeId> full = new TreeSet<>();
-  private boolean enough = true;
+  private boolean quorumHasSpace = true;
   private String diskFullReason = "";
 
   FullDiskTracker(NodeId self) {
@@ -35,7 +35,7 @@ final class FullDiskTracker {
   /**
    * Records whether a member's disk is full. The member may be the leader.
    *
-   * @return true if the state changed, in which case the caller must call {@link #count}
+   * @return true if the state changed, in which case the caller must call {@link #recompute}
    */
   boolean update(NodeId member, boolean isFull) {
     return isFull ? full.add(member) : full.remove(member);
@@ -46,13 +46,13 @@ final class FullDiskTracker {
    *
    * @param alive tests whether a follower has responded recently
    */
-  void count(Predicate<NodeId> alive, Quorum quorum) {
+  void recompute(Predicate<NodeId> alive, Quorum quorum) {
     if (full.isEmpty()) {
-      enough = true;
+      quorumHasSpace = true;
       diskFullReason = "";
       return;
     }
-    enough =
+    quorumHasSpace =
         quorum.holds(
             member -> !full.contains(member) && (member.equals(self) || alive.test(member)));
     String others =
@@ -61,7 +61,7 @@ final class FullDiskTracker {
             .map(NodeId::value)
             .collect(Collectors.joining(", "));
     diskFullReason =
-        enough || others.isEmpty()
+        quorumHasSpace || others.isEmpty()
             ? ""
             : "no quorum has free disk space. Free some space on " + others;
   }
@@ -73,12 +73,12 @@ final class FullDiskTracker {
 
   /** Returns true if the member's disk is full and the others can commit without it. */
   boolean shouldPause(NodeId member) {
-    return enough && full.contains(member);
+    return quorumHasSpace && full.contains(member);
   }
 
   /** Returns true if the leader's disk is full and the others can commit without it. */
   boolean shouldTransferLeadership() {
-    return enough && full.contains(self);
+    return quorumHasSpace && full.contains(self);
   }
 
   /** Returns a message that lists the full disks that block commits, or an empty string. */

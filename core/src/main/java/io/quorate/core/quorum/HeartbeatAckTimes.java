@@ -26,8 +26,8 @@ public final class HeartbeatAckTimes {
   private long firstRound;
 
   /** Records the first acknowledgement of a heartbeat round. */
-  public void echo(long ofEpoch, long round, long nowNanos) {
-    forget(ofEpoch);
+  public void recordAck(long ofEpoch, long round, long nowNanos) {
+    resetIfNewEpoch(ofEpoch);
     int at = (int) (round % HISTORY_SIZE);
     if (firstRound == 0) {
       firstRound = round;
@@ -47,7 +47,7 @@ public final class HeartbeatAckTimes {
     return ofEpoch == epoch && round > 0 && rounds[at] == round ? nanos[at] : NEVER;
   }
 
-  private void forget(long newEpoch) {
+  private void resetIfNewEpoch(long newEpoch) {
     if (newEpoch != epoch) {
       epoch = newEpoch;
       firstRound = 0;

@@ -88,8 +88,8 @@ public final class HeartbeatScheduler {
    * earlier leaders may have acknowledged. Further calls do nothing.
    */
   public void startServing(Now now, Effects out) {
-    if (!rounds.isServable()) {
-      rounds.becomeServable();
+    if (!rounds.readsEnabled()) {
+      rounds.enableReads();
       startRoundForReads(now, out);
     }
   }

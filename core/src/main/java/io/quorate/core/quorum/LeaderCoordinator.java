@@ -145,7 +145,7 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   private boolean isReady() {
-    return !transfer.isRunning() && rounds.isServable() && protocol.mayAppend();
+    return !transfer.isRunning() && rounds.readsEnabled() && protocol.mayAppend();
   }
 
   /** Completes the pending admin request if its membership change has been committed. */
@@ -173,7 +173,7 @@ public final class LeaderCoordinator<F extends Follower> {
 
   /** Transfers leadership to {@code wanted}, or to the best successor if that is null. */
   void onTransfer(long requestId, @Nullable NodeId wanted, Now now, Effects out) {
-    if (!transfer.isGranted(requestId, self, wanted, out)) {
+    if (!transfer.validateRequest(requestId, self, wanted, out)) {
       return;
     }
     NodeId target = wanted == null ? followers.bestSuccessor(now) : wanted;
@@ -211,11 +211,11 @@ public final class LeaderCoordinator<F extends Follower> {
    * leader's. Call this after each acknowledgement. Rule: Drop the lease on a leadership transfer.
    */
   public void advanceTransfer(Effects out) {
-    NodeId awaited = transfer.awaited();
+    NodeId awaited = transfer.pendingTarget();
     F target = awaited == null ? null : followers.find(awaited);
     if (target != null && target.match() == log.last()) {
       transfer.markNotified();
-      rounds.forfeitLease();
+      rounds.disableLease();
       protocol.transferTo(target.node(), out);
     }
   }

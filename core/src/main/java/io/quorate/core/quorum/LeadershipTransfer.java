@@ -72,7 +72,7 @@ final class LeadershipTransfer {
    * @param wanted the target, or null for the best successor
    * @return true if the transfer should start; otherwise the request has been answered
    */
-  boolean isGranted(long request, NodeId self, @Nullable NodeId wanted, Effects out) {
+  boolean validateRequest(long request, NodeId self, @Nullable NodeId wanted, Effects out) {
     if (self.equals(wanted)) {
       out.adminDone(request, null);
       return false;
@@ -118,7 +118,7 @@ final class LeadershipTransfer {
   /**
    * Returns the transfer target while the leader is waiting for it to catch up, or null otherwise.
    */
-  @Nullable NodeId awaited() {
+  @Nullable NodeId pendingTarget() {
     return notified ? null : target;
   }
 

@@ -35,7 +35,7 @@ public final class LogRepair {
   private final VolatileState state;
   private final Messages messages;
   private final long timeoutNanos;
-  private int turn;
+  private int nextVoterIndex;
   private long deadlineNanos = Long.MAX_VALUE;
   private @Nullable NodeId successor;
 
@@ -94,8 +94,10 @@ public final class LogRepair {
     if (wanted.isEmpty() || others.isEmpty()) {
       return false;
     }
-    out.send(new Outgoing(others.get(Math.floorMod(turn, others.size())), messages.fetch(wanted)));
-    turn++;
+    out.send(
+        new Outgoing(
+            others.get(Math.floorMod(nextVoterIndex, others.size())), messages.fetch(wanted)));
+    nextVoterIndex++;
     return true;
   }
 
@@ -110,7 +112,7 @@ public final class LogRepair {
     if (!repaired.isEmpty()) {
       out.trace(new Trace.Noted(rule, "repaired " + repaired.size() + " damaged entries"));
       // Ask the same voter again immediately, because it may have more of the damaged entries.
-      turn--;
+      nextVoterIndex--;
       deadlineNanos = now.monotonicNanos();
     }
     return repaired;

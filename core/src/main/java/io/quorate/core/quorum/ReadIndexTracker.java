@@ -95,7 +95,7 @@ final class ReadIndexTracker {
    * over leadership, because that replica may then be elected at any time without waiting for the
    * lease to expire.
    */
-  void forfeitLease() {
+  void disableLease() {
     leaseNanos = 0;
   }
 
@@ -112,8 +112,8 @@ final class ReadIndexTracker {
     return servable && inFlight.isEmpty() && !queued.isEmpty();
   }
 
-  /** Returns true if the leader is ready to serve reads; see {@link #becomeServable}. */
-  boolean isServable() {
+  /** Returns true if the leader is ready to serve reads; see {@link #enableReads}. */
+  boolean readsEnabled() {
     return servable;
   }
 
@@ -121,7 +121,7 @@ final class ReadIndexTracker {
    * Enables reads. Call this once the commit slot covers everything that earlier leaders may have
    * acknowledged.
    */
-  void becomeServable() {
+  void enableReads() {
     servable = true;
   }
 

@@ -12,7 +12,7 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.LogHead;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.core.log.Slab;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the log of the last surviving replica into the log of a single-member group. The whole
- * log is committed, and indexes and epochs continue above a {@linkplain RecoveryNumbering floor}
+ * log is committed, and indexes and epochs continue above a {@linkplain PostRecoveryIndexes floor}
  * derived from the current time.
  *
  * <p>The entries after the last known commit are kept, because they may have been acknowledged. But
@@ -66,7 +66,7 @@ public final class ForcedRecovery {
             : 0;
     head = replacement == null ? found.head() : LogHead.behind(replacement.base(), replacement);
     floor =
-        RecoveryNumbering.floor(
+        PostRecoveryIndexes.floor(
             nowSecond,
             head.timeFloorNanos() / NANOS_PER_SECOND,
             head.epoch(),
@@ -86,7 +86,7 @@ public final class ForcedRecovery {
    * Plans the recovery by reading the surviving replica's files. Does not modify them.
    *
    * @param log the log store, on which {@code recover} must not have been called yet
-   * @param nowSecond see {@link RecoveryNumbering#floor}
+   * @param nowSecond see {@link PostRecoveryIndexes#floor}
    * @throws Backend.CannotRecover if this replica cannot continue alone, or does not need to
    */
   public static ForcedRecovery plan(

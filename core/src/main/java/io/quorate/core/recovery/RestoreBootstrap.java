@@ -7,7 +7,7 @@ import io.quorate.api.NodeId;
 import io.quorate.core.apply.BackupSnapshotConverter;
 import io.quorate.core.group.peers.RestoredMembershipWriter;
 import io.quorate.core.log.DurableWrite;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
@@ -26,7 +26,7 @@ import java.util.List;
  *
  * @param group the name of the new group
  * @param restore the restore number, which is the same for all members
- * @param floor the number above which indexes and epochs continue; see {@link RecoveryNumbering}
+ * @param floor the number above which indexes and epochs continue; see {@link PostRecoveryIndexes}
  */
 public record RestoreBootstrap(GroupId group, long restore, long floor) {
 

@@ -53,9 +53,9 @@ public final class ThreadHost implements ActorHost {
 
   @Override
   public Handle host(String name, Actor actor, FailureHandler onFailure) {
-    ActorRunner turner = new ActorRunner(name, clock, lingerNanos, actor, onFailure);
-    turner.begin();
-    return turner;
+    ActorRunner runner = new ActorRunner(name, clock, lingerNanos, actor, onFailure);
+    runner.begin();
+    return runner;
   }
 
   /**
@@ -132,7 +132,7 @@ public final class ThreadHost implements ActorHost {
     private volatile long asleepUntilNanos = Long.MIN_VALUE;
 
     /** Whether the exclusive right to run the actor has been passed to its dedicated thread. */
-    private volatile boolean handed = true;
+    private volatile boolean handedOff = true;
 
     private volatile boolean closed;
 
@@ -178,9 +178,9 @@ public final class ThreadHost implements ActorHost {
     @Override
     public void run() {
       while (true) {
-        boolean own = handed || STATE.compareAndSet(this, 0, OWNED);
+        boolean own = handedOff || STATE.compareAndSet(this, 0, OWNED);
         if (own) {
-          handed = false;
+          handedOff = false;
           if (closed || !runTurns(Integer.MAX_VALUE)) {
             setAlarm(Long.MAX_VALUE);
             stopped.countDown();
@@ -204,7 +204,7 @@ public final class ThreadHost implements ActorHost {
         for (int given = 0; ; given++) {
           if (closed || given == limit) {
             // Hand over to the dedicated thread, which continues running the actor or exits.
-            handed = true;
+            handedOff = true;
             wakeThread();
             return !closed;
           }
@@ -229,7 +229,7 @@ public final class ThreadHost implements ActorHost {
         try {
           onFailure.onFailure(failure);
         } finally { // Wake the dedicated thread, or close() would wait forever.
-          handed = true;
+          handedOff = true;
           wakeThread();
         }
         return false;
@@ -281,7 +281,7 @@ public final class ThreadHost implements ActorHost {
      */
     private boolean hasWork(long untilNanos) {
       boolean missed = (int) STATE.getVolatile(this) == 0 && dueNanos < untilNanos;
-      return missed || handed || closed;
+      return missed || handedOff || closed;
     }
 
     /**
@@ -323,7 +323,7 @@ public final class ThreadHost implements ActorHost {
       // only the atomic update is a full fence. With a plain read, the actor could park and miss
       // the input.
       if (((int) STATE.getAndBitwiseOr(this, OWNED | WOKEN) & OWNED) == 0) {
-        handed = true;
+        handedOff = true;
         wakeThread();
       }
     }

@@ -61,8 +61,8 @@ public final class MajorityCheck {
   private long confirmedIndex;
   private @Nullable AppliedPosition confirmed;
 
-  private long witnessedIndex;
-  private boolean unresolvedDispute;
+  private long peerConfirmedIndex;
+  private boolean unresolvedMismatch;
 
   /** The last position that the current round covers, or null if no round is in progress. */
   private @Nullable AppliedPosition target;
@@ -98,16 +98,16 @@ public final class MajorityCheck {
   /**
    * Returns the last index at which at least one other replica confirmed this replica's results.
    */
-  public long witnessedIndex() {
-    return witnessedIndex;
+  public long peerConfirmedIndex() {
+    return peerConfirmedIndex;
   }
 
   /**
    * Returns true if a peer ever reported different results and then left the group before a
    * majority could decide which results were correct.
    */
-  public boolean hadUnresolvedDispute() {
-    return unresolvedDispute;
+  public boolean hadUnresolvedMismatch() {
+    return unresolvedMismatch;
   }
 
   /**
@@ -247,11 +247,11 @@ public final class MajorityCheck {
     Verdict verdict = count(voters, voting);
     if (verdict instanceof Confirmed) {
       if (voting.isEmpty()) {
-        unresolvedDispute |=
+        unresolvedMismatch |=
             verifications.values().stream().anyMatch(peer -> peer.difference() != null);
       } else if (voting.values().stream()
           .anyMatch(peer -> peer.state() == PeerVerification.State.AGREES)) {
-        witnessedIndex = end.index();
+        peerConfirmedIndex = end.index();
       }
       confirmedIndex = end.index();
       confirmed = end;

@@ -28,7 +28,7 @@ public final class PeerVersions {
   /** Records the version from a peer's handshake, which is 0 if the peer reported none. */
   public synchronized void connected(NodeId peer, int version) {
     announced.put(peer, version);
-    heard(peer);
+    markConnected(peer);
   }
 
   /** Marks a peer as disconnected. */
@@ -41,7 +41,7 @@ public final class PeerVersions {
    * Marks a peer as connected when a message arrives. This is needed because an old connection may
    * be reported as closed after a new one has opened.
    */
-  public void heard(NodeId peer) {
+  public void markConnected(NodeId peer) {
     if (anyDisconnected) {
       synchronized (this) {
         disconnected.remove(peer);
@@ -67,7 +67,7 @@ public final class PeerVersions {
    *
    * @param ignoreUnknown whether voters of unknown version are assumed to support it
    */
-  public synchronized @Nullable String obstacle(
+  public synchronized @Nullable String activationError(
       List<NodeId> voters, int version, boolean ignoreUnknown) {
     List<String> outdated =
         voters.stream()

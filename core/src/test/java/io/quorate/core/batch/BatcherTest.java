@@ -43,7 +43,7 @@ class BatcherTest {
   private final Sink sink = new Sink();
 
   private long appendTo(Batcher batcher, long session, long sequence) {
-    return batcher.appendUnlessRepeated(session, sequence, 1, new byte[1], 0, 1, sink, 0);
+    return batcher.appendUnlessDuplicate(session, sequence, 1, new byte[1], 0, 1, sink, 0);
   }
 
   @Test
@@ -53,9 +53,9 @@ class BatcherTest {
       appendTo(batcher, 7, sequence);
     }
     assertThat(batcher.commands()).as("duplicates are not counted").isEqualTo(3);
-    batcher.cut();
+    batcher.pollBatch();
     assertThat(batcher.commands()).isEqualTo(1);
-    batcher.cut();
+    batcher.pollBatch();
     assertThat(batcher.commands()).isZero();
   }
 
@@ -72,7 +72,7 @@ class BatcherTest {
     }
     assertThat(appendTo(batcher, 7, 4)).as("a sequence number below the tracked range").isZero();
     assertThat(appendTo(batcher, 7, 10)).isZero();
-    assertThat(batcher.cut().count()).isEqualTo(12);
+    assertThat(batcher.pollBatch().count()).isEqualTo(12);
   }
 
   @Test
@@ -90,7 +90,7 @@ class BatcherTest {
     Batcher batcher = new Batcher(1 << 20, 4096);
     assertThat(appendTo(batcher, 7, 1)).isZero();
     final long before = appendTo(batcher, 7, 1);
-    batcher.forgetAdmitted();
+    batcher.resetDuplicateDetection();
     assertThat(batcher.admittedGeneration()).isNotEqualTo(before);
     assertThat(appendTo(batcher, 7, 1)).isZero();
     assertThat(appendTo(batcher, 7, 1)).isEqualTo(batcher.admittedGeneration());
@@ -133,12 +133,12 @@ class BatcherTest {
     Batcher batcher = new Batcher(1 << 20, 4096);
     append(batcher, "a", 1);
     append(batcher, "bc", 2);
-    Batch batch = batcher.cut();
+    Batch batch = batcher.pollBatch();
     assertThat(batch).isNotNull();
     assertThat(batch.count()).isEqualTo(2);
     assertThat(batch.sizeBytes()).isEqualTo(2 * RECORD + 3);
     assertThat(batcher.commands()).isZero();
-    assertThat(batcher.cut()).isNull();
+    assertThat(batcher.pollBatch()).isNull();
 
     Entry entry = batch.seal(1, 1, 1, 99, ChainHash.ROOT);
     entry.verifyBody();
@@ -177,7 +177,7 @@ class BatcherTest {
   void aBatchIsSealedOnce() {
     Batcher batcher = new Batcher(1 << 20, 4096);
     append(batcher, "a", 1);
-    Batch batch = batcher.cut();
+    Batch batch = batcher.pollBatch();
     assertThat(batch).isNotNull();
     batch.seal(1, 1, 1, 0, ChainHash.ROOT);
     assertThatThrownBy(() -> batch.seal(2, 1, 1, 0, ChainHash.ROOT))
@@ -189,7 +189,7 @@ class BatcherTest {
     Batcher batcher = new Batcher(1 << 20, 4096);
     append(batcher, "a", 1);
     append(batcher, "b", 2);
-    Batch batch = batcher.cut();
+    Batch batch = batcher.pollBatch();
     assertThat(batch).isNotNull();
     batch.refuseAll(Refusal.of(RefusalCode.NOT_LEADER, "x"));
     assertThat(sink.seen).containsExactly("refused 1", "refused 2", "flush");
@@ -213,7 +213,7 @@ class BatcherTest {
 
   private static List<Integer> counts(Batcher batcher) {
     List<Integer> counts = new ArrayList<>();
-    for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
+    for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
       counts.add(batch.count());
     }
     return counts;

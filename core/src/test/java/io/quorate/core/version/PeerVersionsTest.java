@@ -21,14 +21,14 @@ final class PeerVersionsTest {
 
     assertThat(versions.supportedByAll(VOTERS)).isEqualTo(1);
     assertThat(versions.supportedByAny(VOTERS)).isEqualTo(2);
-    assertThat(versions.obstacle(VOTERS, 2, true)).startsWith("n2 supports only version 1");
+    assertThat(versions.activationError(VOTERS, 2, true)).startsWith("n2 supports only version 1");
   }
 
   @Test
   void everyOlderVoterIsNamed() {
     versions.connected(N2, 1);
 
-    assertThat(versions.obstacle(VOTERS, 3, false))
+    assertThat(versions.activationError(VOTERS, 3, false))
         .startsWith("n1 supports only version 2, and n2 supports only version 1.");
   }
 
@@ -37,8 +37,8 @@ final class PeerVersionsTest {
     versions.connected(N2, 0);
 
     assertThat(versions.supportedByAll(VOTERS)).isZero();
-    assertThat(versions.obstacle(VOTERS, 2, false)).contains("n2", "--force");
-    assertThat(versions.obstacle(VOTERS, 2, true)).isNull();
+    assertThat(versions.activationError(VOTERS, 2, false)).contains("n2", "--force");
+    assertThat(versions.activationError(VOTERS, 2, true)).isNull();
   }
 
   @Test
@@ -47,7 +47,7 @@ final class PeerVersionsTest {
     versions.disconnected(N2);
     assertThat(versions.supportedByAll(VOTERS)).isZero();
 
-    versions.heard(N2);
+    versions.markConnected(N2);
     assertThat(versions.supportedByAll(VOTERS)).isEqualTo(2);
 
     versions.connected(N2, 1);

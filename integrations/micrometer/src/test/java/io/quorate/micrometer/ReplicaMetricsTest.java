@@ -45,7 +45,7 @@ final class ReplicaMetricsTest {
   }
 
   private QuorateNode start(String backend, String config) throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     Map<String, String> settings =
         Map.of(
             "group",

@@ -93,7 +93,7 @@ final class CommandSpansTest {
             .set("group", "orders")
             .set("backend", "raft")
             .set("data-dir", directory.toString());
-    List<Integer> ports = FreePorts.some(members);
+    List<Integer> ports = FreePorts.nextPorts(members);
     for (int i = 1; i <= members; i++) {
       group.member("n" + i, "127.0.0.1:" + ports.get(i - 1));
     }

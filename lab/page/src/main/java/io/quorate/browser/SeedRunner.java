@@ -4,7 +4,7 @@ package io.quorate.browser;
 
 import io.quorate.paxos.world.PaxosWorlds;
 import io.quorate.raft.world.RaftWorlds;
-import io.quorate.s3.world.S3Worlds;
+import io.quorate.s3.world.S3SimBackends;
 import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import io.quorate.sim.cluster.SimBackend;
@@ -21,7 +21,7 @@ public final class SeedRunner {
       case "raft" -> RaftWorlds.swarm();
       case "vsr" -> VsrWorlds.swarm();
       case "paxos" -> PaxosWorlds.swarm();
-      case "s3" -> S3Worlds.swarm();
+      case "s3" -> S3SimBackends.randomized();
       default ->
           throw new IllegalArgumentException(
               "\"" + name + "\" is not a known protocol; use raft, vsr, paxos or s3");

@@ -20,7 +20,7 @@ class CounterTest {
 
   @Test
   void counterSurvivesRestart() throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     Path config =
         Files.writeString(
             directory.resolve("quorate.conf"),

@@ -60,7 +60,7 @@ public final class DurableLog implements LogStore {
   private final ConcurrentSkipListSet<Long> faulty = new ConcurrentSkipListSet<>();
 
   private final DiskSpace space;
-  private final LogMetrics meter = new LogMetrics();
+  private final LogMetrics metrics = new LogMetrics();
   private volatile LogSizeTracker size = new LogSizeTracker(0);
   private LogBase base = LogBase.EMPTY;
   private ChainHash lastHash = ChainHash.ROOT;
@@ -186,11 +186,11 @@ public final class DurableLog implements LogStore {
     Check.that(!recovered, "the log in " + directory.log() + " has already been recovered");
     long markerSlot = markerAtOpen == null ? -1 : markerAtOpen.slot();
     LogVerifier.VerifiedLog verified = LogVerifier.of(files, tailBytesMax, markerSlot);
-    TailRecoveryPlan verdict = TailRecoveryPlan.of(verified, markerAtOpen);
-    adopt(verified, verdict);
-    if (verdict.repairs()) {
-      recordLoss(verdict);
-      repair(verdict);
+    TailRecoveryPlan plan = TailRecoveryPlan.of(verified, markerAtOpen);
+    adopt(verified, plan);
+    if (plan.repairs()) {
+      recordLoss(plan);
+      repair(plan);
       verified = LogVerifier.of(files, tailBytesMax, markerSlot);
       size = verified.size();
     }
@@ -215,16 +215,16 @@ public final class DurableLog implements LogStore {
         committed);
   }
 
-  private void adopt(LogVerifier.VerifiedLog verified, TailRecoveryPlan verdict) {
+  private void adopt(LogVerifier.VerifiedLog verified, TailRecoveryPlan plan) {
     base = verified.base();
     baseSlot = base.slot();
     lastSlot = verified.head().slot();
     lastHash = verified.head().hash();
     size = verified.size();
-    group = verdict.group();
-    memory = verdict.memory();
+    group = plan.group();
+    memory = plan.memory();
     committed = markerAtOpen == null ? 0 : markerAtOpen.committed();
-    hardState = verdict.hardState();
+    hardState = plan.hardState();
   }
 
   /**
@@ -232,9 +232,9 @@ public final class DurableLog implements LogStore {
    * log's write group number to match the marker, so the loss could not otherwise be detected after
    * a crash.
    */
-  private void recordLoss(TailRecoveryPlan verdict) {
-    if (markerAtOpen != null && markerAtOpen.memory() != verdict.memory()) {
-      writeMarker(markerAtOpen.withMemory(verdict.memory()));
+  private void recordLoss(TailRecoveryPlan plan) {
+    if (markerAtOpen != null && markerAtOpen.memory() != plan.memory()) {
+      writeMarker(markerAtOpen.withMemory(plan.memory()));
       syncMarker();
     }
   }
@@ -243,8 +243,8 @@ public final class DurableLog implements LogStore {
    * Writes the hard state from the sync marker back to the log, and repeats any truncation that was
    * lost with the log's tail.
    */
-  private void repair(TailRecoveryPlan verdict) {
-    long keep = verdict.keepThrough();
+  private void repair(TailRecoveryPlan plan) {
+    long keep = plan.keepThrough();
     DurableWrite write =
         new DurableWrite(0, hardState, keep < lastSlot ? keep + 1 : 0, null, List.of());
     commit(List.of(write));
@@ -270,7 +270,7 @@ public final class DurableLog implements LogStore {
       }
       updateMarker();
       if (changed) {
-        if (!Arrays.equals(before, hardState) || meter.markerSyncDue()) {
+        if (!Arrays.equals(before, hardState) || metrics.markerSyncDue()) {
           syncMarker();
         }
       }
@@ -296,7 +296,7 @@ public final class DurableLog implements LogStore {
     if (bytes < 0) {
       return false;
     }
-    meter.written(bytes, next.appended(), options.sync());
+    metrics.written(bytes, next.appended(), options.sync());
     publish(next, writes);
     return true;
   }
@@ -359,7 +359,7 @@ public final class DurableLog implements LogStore {
     }
     try {
       marker.sync();
-      meter.markerSynced();
+      metrics.markerSynced();
     } catch (IOException e) {
       throw DataDirectory.cannotUse(directory.marker(), "sync it", e);
     }
@@ -387,7 +387,8 @@ public final class DurableLog implements LogStore {
       return new ArrayList<>();
     }
     LogRangeReader read = new LogRangeReader(files, faulty, bytesMax);
-    files.walk(fromSlot, Math.min(throughSlot, lastSlot), /* ahead= */ bytesMax > 256 << 10, read);
+    files.visitSlots(
+        fromSlot, Math.min(throughSlot, lastSlot), /* ahead= */ bytesMax > 256 << 10, read);
     return read.result();
   }
 
@@ -397,8 +398,8 @@ public final class DurableLog implements LogStore {
   }
 
   /** Returns the counters accumulated since this store was opened. Thread-safe. */
-  public LogMetrics meter() {
-    return meter;
+  public LogMetrics metrics() {
+    return metrics;
   }
 
   /** Returns the engine-specific statistics of the underlying files. */

@@ -58,7 +58,7 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
     boolean suspect = db.isRepaired(slot) || knownFaulty.contains(slot);
     if (frame != null && !suspect) {
       try {
-        return take(LogVerifier.checked(slot, frame));
+        return take(LogVerifier.decodeAndVerify(slot, frame));
       } catch (CorruptEntry e) {
         problem = String.valueOf(e.getMessage());
       }
@@ -69,7 +69,7 @@ final class LogRangeReader implements LogFiles.SlotVisitor {
     @Nullable Entry entry = LogVerifier.repaired(db, slot, copy);
     if (entry == null && suspect && frame != null) {
       try {
-        entry = LogVerifier.checked(slot, frame);
+        entry = LogVerifier.decodeAndVerify(slot, frame);
         if (copy != null && !copy.hash().equals(entry.hash())) {
           entry = null;
         }

@@ -61,10 +61,10 @@ final class LogVerifier {
   private @Nullable ChainHash hashAtMarker;
 
   /**
-   * A header copy that must be rewritten. If {@code apart} is true, it replaces a corrupt copy and
-   * is stored in a separate location.
+   * A header copy that must be rewritten. If {@code storeSeparately} is true, it replaces a corrupt
+   * copy and is stored in a separate location.
    */
-  private record HeaderRewrite(long slot, byte[] copy, boolean apart) {}
+  private record HeaderRewrite(long slot, byte[] copy, boolean storeSeparately) {}
 
   private LogVerifier(
       LogFiles db, LogBase base, LogFormat.Head head, long tailBytesMax, long markerSlot) {
@@ -91,7 +91,7 @@ final class LogVerifier {
     if (markerSlot == base.slot()) {
       verifier.hashAtMarker = base.hash();
     }
-    db.walk(base.slot() + 1, head.slot(), /* ahead= */ true, verifier::accept);
+    db.visitSlots(base.slot() + 1, head.slot(), /* ahead= */ true, verifier::accept);
     verifier.rewriteHeaders();
     verifier.checkEnd();
     return new VerifiedLog(
@@ -136,7 +136,7 @@ final class LogVerifier {
     if (frame != null) {
       try {
         entry = verified(slot, frame);
-        if (copy != null && !copy.hash().equals(entry.hash()) && continues(slot, copy)) {
+        if (copy != null && !copy.hash().equals(entry.hash()) && isConfirmedByChain(slot, copy)) {
           entry = null;
           problem = "found a stale entry that should have been overwritten";
         }
@@ -151,9 +151,9 @@ final class LogVerifier {
       throw damaged(db, slot, problem);
     }
     if (entry != null) {
-      take(entry, copy);
+      addEntry(entry, copy);
     } else if (copy != null) {
-      takeFaulty(copy);
+      addFaulty(copy);
     }
     epochs.append(slot, end.epoch());
     if (slot == markerSlot) {
@@ -166,7 +166,7 @@ final class LogVerifier {
    * Returns true if the hash in this header copy equals the parent hash of the next slot. For the
    * last slot, it is compared with the hash in the head record instead.
    */
-  private boolean continues(long slot, EntryHeader copy) {
+  private boolean isConfirmedByChain(long slot, EntryHeader copy) {
     if (slot == head.slot()) {
       return head.hash().equals(copy.hash());
     }
@@ -174,10 +174,10 @@ final class LogVerifier {
     return next != null && next.parentHash().equals(copy.hash());
   }
 
-  private void take(Entry entry, @Nullable EntryHeader copy) {
+  private void addEntry(Entry entry, @Nullable EntryHeader copy) {
     if (copy == null || !copy.hash().equals(entry.hash())) {
-      boolean apart = copy != null || copies.isDamaged(entry.slot());
-      rewrites.add(new HeaderRewrite(entry.slot(), EntryHeader.copyOf(entry), apart));
+      boolean storeSeparately = copy != null || copies.isDamaged(entry.slot());
+      rewrites.add(new HeaderRewrite(entry.slot(), EntryHeader.copyOf(entry), storeSeparately));
       if (rewrites.size() == REWRITE_BATCH_SIZE) {
         rewriteHeaders();
       }
@@ -194,7 +194,7 @@ final class LogVerifier {
     }
   }
 
-  private void takeFaulty(EntryHeader copy) {
+  private void addFaulty(EntryHeader copy) {
     end = LogHead.of(copy);
     size.append(copy.slot(), copy.sizeBytes());
     faulty.add(copy.asFaulty());
@@ -212,7 +212,7 @@ final class LogVerifier {
     }
     db.write(changes -> {
       for (HeaderRewrite each : rewrites) {
-        if (each.apart) {
+        if (each.storeSeparately) {
           changes.putRepairedHeader(each.slot, each.copy);
         } else {
           changes.putHeader(each.slot, each.copy);
@@ -224,7 +224,7 @@ final class LogVerifier {
   }
 
   private Entry verified(long slot, byte[] frame) throws CorruptEntry {
-    Entry entry = checked(slot, frame);
+    Entry entry = decodeAndVerify(slot, frame);
     entry.verifyHashes();
     if (!entry.parentHash().equals(end.hash())) {
       throw new CorruptEntry("the entry does not link to slot " + end.slot());
@@ -236,7 +236,7 @@ final class LogVerifier {
   }
 
   /** Decodes an entry and verifies its checksums and slot. */
-  static Entry checked(long slot, byte[] frame) throws CorruptEntry {
+  static Entry decodeAndVerify(long slot, byte[] frame) throws CorruptEntry {
     Entry entry = Entry.decode(frame);
     entry.verifyBody();
     if (entry.slot() != slot) {
@@ -252,7 +252,7 @@ final class LogVerifier {
       return null;
     }
     try {
-      Entry entry = checked(slot, frame);
+      Entry entry = decodeAndVerify(slot, frame);
       entry.verifyHashes();
       return entry.hash().equals(copy.hash()) ? entry : null;
     } catch (CorruptEntry e) {

@@ -101,7 +101,7 @@ final class WriteGroupBuilder {
           "the hash of the new base at slot %s does not match the log",
           next.slot());
     }
-    changes.forgetThrough(next.slot());
+    changes.compactThrough(next.slot());
     base = next;
     empty = false;
   }
@@ -136,7 +136,7 @@ final class WriteGroupBuilder {
       throw LogVerifier.damaged(db, slot, "the entry is missing");
     }
     try {
-      return LogVerifier.checked(slot, frame).hash();
+      return LogVerifier.decodeAndVerify(slot, frame).hash();
     } catch (CorruptEntry e) {
       throw LogVerifier.damaged(db, slot, String.valueOf(e.getMessage()));
     }

@@ -178,7 +178,7 @@ final class DiskFixtures {
     }
 
     @Override
-    public int walks() {
+    public int fuzzRuns() {
       return 1;
     }
 
@@ -257,7 +257,7 @@ final class DiskFixtures {
     }
 
     @Override
-    public boolean rememberLog() throws IOException {
+    public boolean checkpointLog() throws IOException {
       remembered = copy(path.resolve("log"));
       return true;
     }

@@ -45,7 +45,7 @@ class DurableLogTest {
   void writeGroupNeedsOneSync() {
     try (DiskStorage storage = DiskFixtures.open(tempDir, kind())) {
       DurableLog store = recovered(storage);
-      LogMetrics meter = store.meter();
+      LogMetrics meter = store.metrics();
       store.write(
           List.of(
               log.append(log.random(1, 3, 100)),

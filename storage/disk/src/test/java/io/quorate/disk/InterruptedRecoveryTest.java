@@ -34,7 +34,7 @@ final class InterruptedRecoveryTest {
     try (LogStoreHarness disk = new DiskFixtures.LogFixtureDisk(path, kind)) {
       LogFixture log = LogFixture.empty();
       replaceFrom(disk, log, 1, 1);
-      disk.rememberLog();
+      disk.checkpointLog();
       replaceFrom(disk, log, 3, 2);
       disk.rollBackLog();
       assertThat(memory(disk)).isEqualTo(Memory.END_LOST);
@@ -63,7 +63,7 @@ final class InterruptedRecoveryTest {
   void detectsMutantThatRepairsBeforeRecordingLoss() {
     SourceMutant mutant =
         SourceMutant.named("repair the log before the loss is recorded")
-            .replace(DurableLog.class, "recordLoss(verdict);", "");
+            .replace(DurableLog.class, "recordLoss(plan);", "");
     assertThat(mutant.tell(getClass(), "aCrashAfterTheRepairDoesNotHideALostTail"))
         .contains("after the crash");
   }

@@ -149,10 +149,10 @@ class LostTailTest extends LogRecoveryTestBase {
       storage.log().recover(null, 1);
       storage.log().write(List.of(log.append(log.random(1, 5, 100))));
       log.random(1, 100);
-      long syncs = storage.log().meter().syncs();
+      long syncs = storage.log().metrics().syncs();
       storage.log().write(List.of(note(3)));
       storage.log().write(List.of(note(4), note(2)));
-      assertThat(storage.log().meter().syncs())
+      assertThat(storage.log().metrics().syncs())
           .as("recording the commit slot needs no sync")
           .isEqualTo(syncs);
       left = DiskFixtures.copy(path);

@@ -300,7 +300,7 @@ final class RocksLogFiles implements LogFiles {
   }
 
   @Override
-  public void walk(long from, long through, boolean ahead, SlotVisitor visitor) {
+  public void visitSlots(long from, long through, boolean ahead, SlotVisitor visitor) {
     GapReportingVisitor walk = new GapReportingVisitor(from, visitor);
     while (walk.next <= through && !walk.stopped) {
       // An iterator stops at the first corrupt block, so start a new one after that block.
@@ -504,7 +504,7 @@ final class RocksLogFiles implements LogFiles {
      * remain until their file is dropped.
      */
     @Override
-    public void forgetThrough(long slot) {
+    public void compactThrough(long slot) {
       deleteRepairs(0, slot);
     }
 

@@ -37,7 +37,7 @@ final class StateDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
   private static final String LOCK = "state-lock";
   private static final String INCOMPLETE_SUFFIX = ".making";
-  private static final int KEPT = 2;
+  private static final int CHECKPOINTS_RETAINED = 2;
 
   /**
    * Directories open in this process. Closing a second handle to a lock file would release the
@@ -46,12 +46,12 @@ final class StateDirectory implements AutoCloseable {
   private static final Set<Path> OPEN = new HashSet<>();
 
   private final Path path;
-  private final Path kept;
+  private final Path checkpointDirectory;
   private final RandomAccessFile lock;
 
   private StateDirectory(Path path, RandomAccessFile lock) {
     this.path = path;
-    this.kept = path.resolve("kept");
+    this.checkpointDirectory = path.resolve("kept");
     this.lock = lock;
   }
 
@@ -60,7 +60,7 @@ final class StateDirectory implements AutoCloseable {
     try {
       DurableFiles.createDirectories(directory);
       Path path = directory.toRealPath();
-      refuseForeign(path);
+      rejectUnrelatedFiles(path);
       synchronized (OPEN) {
         if (!OPEN.add(path)) {
           throw inUse(path, "this process");
@@ -84,7 +84,7 @@ final class StateDirectory implements AutoCloseable {
     }
   }
 
-  private static void refuseForeign(Path path) throws IOException {
+  private static void rejectUnrelatedFiles(Path path) throws IOException {
     if (Files.exists(path.resolve(LOCK))) {
       return;
     }
@@ -138,7 +138,9 @@ final class StateDirectory implements AutoCloseable {
 
   /** Lists the checkpoints, oldest first. */
   private List<Path> checkpoints() throws IOException {
-    return Files.isDirectory(kept) ? DurableFiles.list(kept) : List.of();
+    return Files.isDirectory(checkpointDirectory)
+        ? DurableFiles.list(checkpointDirectory)
+        : List.of();
   }
 
   private static String ending(byte[] digest) {
@@ -167,8 +169,8 @@ final class StateDirectory implements AutoCloseable {
         return null;
       }
       List<Path> earlier = checkpoints();
-      Path copy = kept.resolve(nextNumber(earlier) + ending(digest));
-      Path making = kept.resolve(copy.getFileName() + INCOMPLETE_SUFFIX);
+      Path copy = checkpointDirectory.resolve(nextNumber(earlier) + ending(digest));
+      Path making = checkpointDirectory.resolve(copy.getFileName() + INCOMPLETE_SUFFIX);
       DurableFiles.createDirectories(making);
       try {
         table.copy((files, manifestBytes) -> link(table.path(), files, manifestBytes, making));
@@ -177,7 +179,7 @@ final class StateDirectory implements AutoCloseable {
       } finally {
         DurableFiles.delete(making);
       }
-      for (Path old : earlier.subList(0, Math.max(0, earlier.size() + 1 - KEPT))) {
+      for (Path old : earlier.subList(0, Math.max(0, earlier.size() + 1 - CHECKPOINTS_RETAINED))) {
         DurableFiles.delete(old);
       }
       return copy;

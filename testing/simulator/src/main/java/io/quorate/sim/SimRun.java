@@ -67,7 +67,8 @@ final class SimRun {
     if (backend.create() instanceof ConfigurableBackend<?> configurable) {
       return calm
           ? configurable.withDefaults(plan.quorum(), this::monotonicNanos)
-          : configurable.drawn(world.random("backend"), plan.quorum(), this::monotonicNanos);
+          : configurable.withRandomConfig(
+              world.random("backend"), plan.quorum(), this::monotonicNanos);
     }
     return calm ? backend.ordinarily() : backend;
   }
@@ -109,17 +110,17 @@ final class SimRun {
             () ->
                 workload.hasRecovered()
                     && workload.inFlight() == 0
-                    && workload.waiting() == null
-                    && differences() == null,
+                    && workload.describePendingWork() == null
+                    && convergenceProblem() == null,
             until);
     if (!recovered) {
-      String what = differences();
+      String what = convergenceProblem();
       if (!workload.hasRecovered()) {
         what = "a client cannot commit a command; " + what;
       } else if (workload.inFlight() > 0) {
         what = workload.inFlight() + " client requests got no response";
-      } else if (workload.waiting() != null) {
-        what = workload.waiting();
+      } else if (workload.describePendingWork() != null) {
+        what = workload.describePendingWork();
       }
       world.fail("no recovery within " + plan.proofNanos() / 1_000_000_000 + " s: " + what);
       return;
@@ -141,14 +142,15 @@ final class SimRun {
     }
     checkTimersFire();
     if (world.failure() == null
-        && isChanging()
-        && !world.runUntil(() -> !isChanging(), world.now() + RESPONSE_TIMEOUT_NANOS)) {
+        && hasPendingMembershipChange()
+        && !world.runUntil(
+            () -> !hasPendingMembershipChange(), world.now() + RESPONSE_TIMEOUT_NANOS)) {
       world.fail("a membership change never completed: " + cluster.oracle().members());
     }
   }
 
   /** Returns true if a membership change is incomplete although all members are running. */
-  private boolean isChanging() {
+  private boolean hasPendingMembershipChange() {
     Configuration members = cluster.oracle().members();
     return cluster.bucket() == null
         && members != null
@@ -159,15 +161,17 @@ final class SimRun {
   /** Checks that every timer that is due at the current consensus time eventually fires. */
   private void checkTimersFire() {
     long timeNanos = cluster.oracle().lastTimeNanos();
-    world.runUntil(() -> workload.overdue(timeNanos) == null, world.now() + RESPONSE_TIMEOUT_NANOS);
-    String late = workload.overdue(timeNanos);
+    world.runUntil(
+        () -> workload.describeOverdueTimer(timeNanos) == null,
+        world.now() + RESPONSE_TIMEOUT_NANOS);
+    String late = workload.describeOverdueTimer(timeNanos);
     if (late != null) {
       world.fail(late);
     }
   }
 
   /** Describes why the live replicas have not converged, or returns null if they have. */
-  private @Nullable String differences() {
+  private @Nullable String convergenceProblem() {
     SimNode leader = cluster.leader();
     if (leader == null) {
       return "there is no leader";

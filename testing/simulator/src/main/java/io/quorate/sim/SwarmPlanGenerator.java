@@ -123,7 +123,7 @@ final class SwarmPlanGenerator {
               || (swarm && selected && !family.equals(FaultScheduleGenerator.UPGRADE));
       if (enabled) {
         if (family.equals("log-rot")) {
-          cluster = cluster.withLimits(scrubbed(cluster.limits(), root.child("scrub")));
+          cluster = cluster.withLimits(withRandomScrubbing(cluster.limits(), root.child("scrub")));
         }
         schedule.addAll(
             FaultScheduleGenerator.generate(
@@ -262,7 +262,7 @@ final class SwarmPlanGenerator {
    * Enables log scrubbing in half of the runs. Without it, corruption in entries that are never
    * read would go undetected.
    */
-  private static RuntimeLimits scrubbed(RuntimeLimits drawn, SimRandom random) {
+  private static RuntimeLimits withRandomScrubbing(RuntimeLimits drawn, SimRandom random) {
     long every = random.logBetween(200 * MILLI, 10_000 * MILLI);
     return random.chance(0.5) ? drawn.withScrubEvery(Duration.ofNanos(every)) : drawn;
   }

@@ -30,7 +30,7 @@ public final class CallerIdentity {
   private @Nullable CertificateNames certificateNames;
   private List<String> hashes = List.of();
   private int evaluatedVersion = -1;
-  private AccessLevel right = AccessLevel.NONE;
+  private AccessLevel level = AccessLevel.NONE;
 
   /**
    * Captures the credentials of a call.
@@ -48,21 +48,21 @@ public final class CallerIdentity {
     this.group = group;
     this.members = members;
     this.call = call;
-    this.token = BearerToken.in(headers);
+    this.token = BearerToken.fromHeaders(headers);
   }
 
   /** Returns true if the caller has at least the given access level. */
-  public boolean may(AccessLevel wanted) {
+  public boolean hasAccess(AccessLevel wanted) {
     int version = access.version();
     if (version != evaluatedVersion) {
       evaluatedVersion = version;
-      right = evaluate(access.rules());
+      level = evaluate(access.rules());
     }
-    if (wanted.compareTo(right) <= 0) {
+    if (wanted.compareTo(level) <= 0) {
       return true;
     }
-    right = evaluate(access.rules()); // The members may have changed.
-    return wanted.compareTo(right) <= 0;
+    level = evaluate(access.rules()); // The members may have changed.
+    return wanted.compareTo(level) <= 0;
   }
 
   private AccessLevel evaluate(AccessRules rules) {

@@ -62,7 +62,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   private final int attempt;
   private final Duration handshakeTimeout;
   private final ClientCallAdapter wire = new ClientCallAdapter();
-  private final RecordSender pump;
+  private final RecordSender sender;
   private final PendingCallTable table;
   private final CompletableFuture<ServerInfo> handshake = new CompletableFuture<>();
   private volatile @Nullable ScheduledFuture<?> timeout;
@@ -77,9 +77,9 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    * Ensures that no other thread queues a record between a GROUP record and the command to which it
    * applies.
    */
-  private final Object order = new Object();
+  private final Object sendLock = new Object();
 
-  private long announced; // guarded by order
+  private long lastSentGroupId; // guarded by order
 
   ClientStream(
       ClientConfig config,
@@ -95,7 +95,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     closedRefusal =
         Refusal.of(RefusalCode.NOT_READY, "the connection to " + endpoint + " was lost");
     ClientConfig.Limits limits = config.limits();
-    pump = new RecordSender(wire, limits.frameBytes(), limits.queueBytesMax());
+    sender = new RecordSender(wire, limits.frameBytes(), limits.queueBytesMax());
     table = new PendingCallTable(limits.callsMax());
   }
 
@@ -143,7 +143,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     restartTimeout();
     GroupId wanted = config.group();
-    pump.sendHandshake(
+    sender.sendHandshake(
         new CallFrame.Hello(
             ClientHello.newBuilder()
                 .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
@@ -202,11 +202,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
       return;
     }
     RecordSender.OfferResult offer;
-    synchronized (order) {
-      offer = announce(openedIn);
+    synchronized (sendLock) {
+      offer = sendGroupId(openedIn);
       if (offer == RecordSender.OfferResult.ACCEPTED) {
         offer =
-            pump.offer(what, detail, number, first, second, third, payload, offset, payloadBytes);
+            sender.offer(what, detail, number, first, second, third, payload, offset, payloadBytes);
       }
     }
     if (offer != RecordSender.OfferResult.ACCEPTED && table.remove(number)) {
@@ -220,15 +220,15 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   /** Sends the group ID for the session commands that follow, unless it equals the last ID sent. */
-  private RecordSender.OfferResult announce(@Nullable GroupIdentity openedIn) {
-    if (openedIn == null || openedIn.value() == announced) {
+  private RecordSender.OfferResult sendGroupId(@Nullable GroupIdentity openedIn) {
+    if (openedIn == null || openedIn.value() == lastSentGroupId) {
       return RecordSender.OfferResult.ACCEPTED;
     }
     RecordSender.OfferResult offer =
-        pump.offer(
+        sender.offer(
             RecordBatch.RecordType.GROUP, 0, NO_CALL, openedIn.value(), 0, 0, new byte[0], 0, 0);
     if (offer == RecordSender.OfferResult.ACCEPTED) {
-      announced = openedIn.value();
+      lastSentGroupId = openedIn.value();
     }
     return offer;
   }
@@ -244,11 +244,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    */
   void flush() {
     if (!CallbackExecutor.INSTANCE.isInBatch()) {
-      pump.flush();
+      sender.flush();
     } else if (!flushQueued.get() && flushQueued.compareAndSet(false, true)) {
       CallbackExecutor.INSTANCE.execute(() -> {
         flushQueued.set(false);
-        pump.flush();
+        sender.flush();
       });
     }
   }
@@ -261,13 +261,13 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
   }
 
   private void end(String why) {
-    pump.close(Status.CANCELLED.withDescription(why), new Metadata());
+    sender.close(Status.CANCELLED.withDescription(why), new Metadata());
   }
 
   private void refuseAll(String why, RefusalCode ofUnsent) {
     Refusal unsent = Refusal.of(ofUnsent, why + " before the call was sent");
     closedRefusal = unsent;
-    pump.ended(number -> table.refuse(number, unsent));
+    sender.ended(number -> table.refuse(number, unsent));
     String text = why + " before the response arrived";
     table.refuseAll(
         Refusal.of(RefusalCode.INDETERMINATE, text), Refusal.of(RefusalCode.NOT_READY, text));
@@ -275,7 +275,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
 
   @Override
   public void onReady() {
-    pump.drain();
+    sender.drain();
   }
 
   @Override
@@ -336,7 +336,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     }
     connectedNanos = System.nanoTime();
     handshake.complete(new ServerInfo(group, node, members, hello.getCommandBytesMax()));
-    pump.open(EventLoops.shared().current());
+    sender.open(EventLoops.shared().current());
     wire.request();
   }
 

@@ -26,7 +26,7 @@ public final class QuorateMethods {
    * A second stream on the same connection as {@link #EXCHANGE}, for priority messages such as
    * heartbeats, which must not wait behind queued entries. Earlier releases do not support it.
    */
-  public static final MethodDescriptor<PeerFrame, PeerFrame> OVERTAKE =
+  public static final MethodDescriptor<PeerFrame, PeerFrame> PRIORITY =
       stream(PEER_SERVICE, "Overtake", new PeerFrameMarshaller());
 
   /** A client's stream of batched calls and responses. */

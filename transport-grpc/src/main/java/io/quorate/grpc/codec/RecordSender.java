@@ -55,7 +55,7 @@ public final class RecordSender {
   private final int frameBytes;
   private final long bytesMax;
   private final SerializingStreamWriter writer =
-      new SerializingStreamWriter(this::turn, this::abort);
+      new SerializingStreamWriter(this::writePending, this::abort);
   private final ReentrantLock lock = new ReentrantLock();
 
   // The frame queue and its state, guarded by the lock.
@@ -240,7 +240,7 @@ public final class RecordSender {
     }
   }
 
-  private void turn() {
+  private void writePending() {
     if (closed) {
       return;
     }

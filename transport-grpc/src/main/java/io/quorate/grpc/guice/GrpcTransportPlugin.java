@@ -78,9 +78,9 @@ public final class GrpcTransportPlugin implements TransportPlugin {
     if (tls == null && !plainTokens) {
       Endpoint exposed = findRemoteMember(section);
       if (exposed != null && token != null) {
-        section.problem("token-file", BearerToken.exposed(exposed));
+        section.problem("token-file", BearerToken.plaintextError(exposed));
       } else if (exposed != null && rules != null && !rules.tokens().isEmpty()) {
-        access.orElseThrow().problem("tokens", BearerToken.exposed(exposed));
+        access.orElseThrow().problem("tokens", BearerToken.plaintextError(exposed));
       } else if (listen != null
           && !listen.isLoopback()
           && rules != null

@@ -70,7 +70,7 @@ public final class GrpcTransport implements Transport {
     service =
         ServerServiceDefinition.builder(QuorateMethods.PEER_SERVICE)
             .addMethod(QuorateMethods.EXCHANGE, acceptor)
-            .addMethod(QuorateMethods.OVERTAKE, new PriorityStream.Acceptor(acceptor, inbox))
+            .addMethod(QuorateMethods.PRIORITY, new PriorityStream.Acceptor(acceptor, inbox))
             .build();
   }
 

@@ -42,7 +42,7 @@ final class PeerDialer {
   private final Backoff backoff;
   private final PeerRegistry peers;
   private final ChannelPool channels;
-  private final boolean first;
+  private final boolean initiator;
   private int attempts;
   private int ended;
   private boolean idle;
@@ -53,8 +53,9 @@ final class PeerDialer {
   /**
    * Creates a dialer.
    *
-   * @param first whether this replica normally initiates the connection to this peer. If not, it
-   *     dials only after waiting for the peer, which may have an outdated address for this replica.
+   * @param initiator whether this replica normally initiates the connection to this peer. If not,
+   *     it dials only after waiting for the peer, which may have an outdated address for this
+   *     replica.
    */
   PeerDialer(
       PeerConfig config,
@@ -64,10 +65,10 @@ final class PeerDialer {
       TransportStats stats,
       PeerRegistry peers,
       ChannelPool channels,
-      boolean first) {
+      boolean initiator) {
     this.peers = peers;
     this.channels = channels;
-    this.first = first;
+    this.initiator = initiator;
     this.config = config;
     this.link = link;
     this.endpoint = endpoint;
@@ -81,7 +82,7 @@ final class PeerDialer {
    * otherwise.
    */
   synchronized void start() {
-    if (first) {
+    if (initiator) {
       dial();
     } else if (!closed) {
       retry = EventLoops.shared().schedule(this::dial, initialDelayNanos());
@@ -102,7 +103,7 @@ final class PeerDialer {
    * tight loop.
    */
   synchronized void skipRetryDelay() {
-    if (!first && retry != null && retry.cancel(false)) {
+    if (!initiator && retry != null && retry.cancel(false)) {
       dial();
     }
   }
@@ -185,7 +186,7 @@ final class PeerDialer {
     attempt = null;
     if (!closed) {
       long delayNanos =
-          persistent || !first ? mismatchRetryNanos() : backoff.afterDisconnect(lastedNanos);
+          persistent || !initiator ? mismatchRetryNanos() : backoff.afterDisconnect(lastedNanos);
       retry = EventLoops.shared().schedule(this::dial, delayNanos);
     }
   }
@@ -280,7 +281,7 @@ final class PeerDialer {
         stream.close(Status.CANCELLED.withDescription(refused));
         return;
       }
-      if (!first && link.connected()) {
+      if (!initiator && link.connected()) {
         // The peer, which normally initiates the connection, has connected in the meantime. Both
         // sides keep that connection.
         stream.close(Status.CANCELLED.withDescription("already connected"));

@@ -62,7 +62,7 @@ final class PeerStream {
   private final AtomicLong priorityBytes = new AtomicLong();
   private volatile @Nullable StreamAdapter priorityStream;
   private final SerializingStreamWriter writer =
-      new SerializingStreamWriter(this::turn, this::abort);
+      new SerializingStreamWriter(this::writePending, this::abort);
   private volatile @Nullable Executor loop;
   private volatile PeerFrame.@Nullable Hello hello;
   private volatile @Nullable Status closing;
@@ -101,25 +101,25 @@ final class PeerStream {
    * Queues a message, or drops it if it is too large, the queue is full or the stream has ended.
    * Call {@link #flush} to send it.
    *
-   * @param overtakes whether this is a priority message, which is sent ahead of queued regular
+   * @param priority whether this is a priority message, which is sent ahead of queued regular
    *     messages
    */
-  void offer(WireMessage message, boolean overtakes) {
+  void offer(WireMessage message, boolean priority) {
     long size = message.sizeBytes();
     if (size > limits.messageBytesMax() - 1024L - 4L * message.attachments().size()) {
       stats.droppedTooLarge.increment();
       return;
     }
-    AtomicLong waiting = overtakes ? priorityBytes : queuedBytes;
+    AtomicLong waiting = priority ? priorityBytes : queuedBytes;
     long before = waiting.getAndAdd(size);
     if (ended
         || (before > 0
-            && before + size > (overtakes ? PRIORITY_BYTES_MAX : limits.queueBytesMax()))) {
+            && before + size > (priority ? PRIORITY_BYTES_MAX : limits.queueBytesMax()))) {
       waiting.addAndGet(-size);
       (ended ? stats.droppedUnconnected : stats.droppedFull).increment();
       return;
     }
-    (overtakes ? priorityQueue : queue).add(message);
+    (priority ? priorityQueue : queue).add(message);
   }
 
   long queuedBytes() {
@@ -158,7 +158,7 @@ final class PeerStream {
     }
   }
 
-  private void turn() {
+  private void writePending() {
     if (closed || ended) {
       drop();
       return;

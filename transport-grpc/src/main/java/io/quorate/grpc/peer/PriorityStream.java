@@ -28,7 +28,7 @@ final class PriorityStream {
   static void open(
       ManagedChannel channel, GroupId group, PeerStream stream, NodeId peer, PeerInbox inbox) {
     ClientCall<PeerFrame, PeerFrame> call =
-        channel.newCall(QuorateMethods.OVERTAKE, CallOptions.DEFAULT);
+        channel.newCall(QuorateMethods.PRIORITY, CallOptions.DEFAULT);
     call.start(
         new ClientCall.Listener<>() {
           @Override

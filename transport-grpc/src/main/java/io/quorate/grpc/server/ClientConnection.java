@@ -73,8 +73,8 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final CallerIdentity caller;
   private final Consumer<ClientConnection> onEnd;
   private final ServerCall<CallFrame, CallFrame> call;
-  private final RecordSender pump;
-  private final AtomicInteger unanswered = new AtomicInteger();
+  private final RecordSender sender;
+  private final AtomicInteger pendingCalls = new AtomicInteger();
   private final Map<Long, Integer> large = new ConcurrentHashMap<>();
   private final AtomicLong largeBytes = new AtomicLong();
   private final AtomicBoolean paused = new AtomicBoolean();
@@ -97,7 +97,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     this.call = call;
     this.onEnd = onEnd;
     ServerConfig.Limits limits = config.limits();
-    pump = new RecordSender(new ServerCallAdapter(call), limits.frameBytes(), Long.MAX_VALUE);
+    sender = new RecordSender(new ServerCallAdapter(call), limits.frameBytes(), Long.MAX_VALUE);
   }
 
   void start() {
@@ -114,18 +114,18 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   /** Rejects new calls and closes the stream once the pending ones have completed. */
   void drain() {
     draining = true;
-    if (unanswered.get() == 0) {
+    if (pendingCalls.get() == 0) {
       close();
     }
   }
 
   private void refuseStream(Refusal refusal) {
-    pump.close(RefusalCodec.status(refusal).getStatus(), RefusalCodec.trailers(refusal));
+    sender.close(RefusalCodec.status(refusal).getStatus(), RefusalCodec.trailers(refusal));
   }
 
   @Override
   public void onReady() {
-    pump.drain();
+    sender.drain();
     resumeReading();
   }
 
@@ -149,13 +149,13 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private void calls(RecordBatch records) {
     // Count the frame as a pending call so that a graceful shutdown cannot close the stream while
     // the frame is being processed.
-    unanswered.getAndIncrement();
+    pendingCalls.getAndIncrement();
     while (records.advance()) {
       if (records.type() == RecordBatch.RecordType.GROUP) {
         sessionsOpenedIn = new GroupIdentity(records.first());
         continue;
       }
-      unanswered.getAndIncrement();
+      pendingCalls.getAndIncrement();
       if (draining) {
         refused(
             records.tag(), Refusal.of(RefusalCode.CLOSED, "node " + config.self() + " is closing"));
@@ -164,7 +164,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       }
     }
     handler.flushHere();
-    pump.flush(); // sends the refusals generated above
+    sender.flush(); // sends the refusals generated above
     answered();
   }
 
@@ -173,9 +173,9 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
    */
   private void resumeReading() {
     if (paused.get()
-        && unanswered.get() <= config.limits().callsMax()
+        && pendingCalls.get() <= config.limits().callsMax()
         && largeBytes.get() <= LARGE_BYTES_MAX
-        && pump.waitingBytes() <= config.limits().repliesBytesMax()
+        && sender.waitingBytes() <= config.limits().repliesBytesMax()
         && paused.compareAndSet(true, false)) {
       call.request(1);
     }
@@ -183,7 +183,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   private void fail(String received) {
     log.warn("closing a client connection: received {}", received);
-    pump.close(Status.INVALID_ARGUMENT.withDescription("received " + received), new Metadata());
+    sender.close(Status.INVALID_ARGUMENT.withDescription("received " + received), new Metadata());
   }
 
   private void onHello(CallFrame.Hello frame) {
@@ -200,7 +200,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     }
     // Reply even if the version or group does not match, so that the client can report both the
     // expected and the actual value.
-    pump.sendHandshake(
+    sender.sendHandshake(
         new CallFrame.Hello(
             ServerHello.newBuilder()
                 .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
@@ -228,14 +228,14 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       return;
     }
     handshakeDone = true;
-    pump.open(EventLoops.shared().current());
+    sender.open(EventLoops.shared().current());
     call.request(1);
   }
 
   private void dispatch(RecordBatch record) {
     long tag = record.tag();
     AccessLevel needed = needed(record);
-    if (!caller.may(needed)) {
+    if (!caller.hasAccess(needed)) {
       refused(tag, caller.refusal(needed));
       return;
     }
@@ -365,19 +365,20 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   @Override
   public void done(long tag, long index, long epoch, byte[] result) {
     RecordSender.OfferResult unused =
-        pump.offer(RecordBatch.RecordType.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
-    uncount(tag);
+        sender.offer(
+            RecordBatch.RecordType.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
+    releasePendingBytes(tag);
     answered();
   }
 
   @Override
   public void refused(long tag, Refusal refusal) {
-    pump.refuse(tag, refusal);
-    uncount(tag);
+    sender.refuse(tag, refusal);
+    releasePendingBytes(tag);
     answered();
   }
 
-  private void uncount(long tag) {
+  private void releasePendingBytes(long tag) {
     Integer bytes = largeBytes.get() == 0 ? null : large.remove(tag);
     if (bytes != null) {
       largeBytes.addAndGet(-bytes);
@@ -385,7 +386,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void answered() {
-    int left = unanswered.decrementAndGet();
+    int left = pendingCalls.decrementAndGet();
     if (draining && left == 0) {
       close();
     } else if (paused.get()) {
@@ -395,12 +396,12 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
 
   @Override
   public void flush() {
-    pump.flush();
+    sender.flush();
   }
 
   @Override
   public void onHalfClose() {
-    pump.close(Status.OK, new Metadata());
+    sender.close(Status.OK, new Metadata());
   }
 
   @Override
@@ -414,7 +415,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   }
 
   private void end() {
-    pump.ended(tag -> {});
+    sender.ended(tag -> {});
     onEnd.accept(this);
   }
 
@@ -426,18 +427,18 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       RecordSender.OfferResult unused =
-          pump.offer(
+          sender.offer(
               RecordBatch.RecordType.DONE, 0, tag, index, epoch, 0, result, 0, result.length);
     }
 
     @Override
     public void refused(long tag, Refusal refusal) {
-      pump.refuse(tag, refusal);
+      sender.refuse(tag, refusal);
     }
 
     @Override
     public void flush() {
-      pump.flush();
+      sender.flush();
     }
   }
 

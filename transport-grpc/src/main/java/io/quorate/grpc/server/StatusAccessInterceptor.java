@@ -32,7 +32,7 @@ final class StatusAccessInterceptor implements ServerInterceptor {
     if (method.equals(ReplicaGrpc.getStatusMethod().getFullMethodName())) {
       CallerIdentity caller =
           new CallerIdentity(config.access(), config.group(), clients::members, call, headers);
-      if (!caller.may(AccessLevel.READ)) {
+      if (!caller.hasAccess(AccessLevel.READ)) {
         return RefusalCodec.refuse(call, caller.refusal(AccessLevel.READ));
       }
     }

@@ -154,7 +154,7 @@ final class GrpcGatewayTest {
         };
     byte[] payload = {1};
     try (ServerSocket silent =
-            new ServerSocket(FreePorts.one(), 1, InetAddress.getByName("127.0.0.1"));
+            new ServerSocket(FreePorts.nextPort(), 1, InetAddress.getByName("127.0.0.1"));
         GrpcGateway gateway =
             GrpcGateway.connect(
                 limits(10, 1 << 20, Duration.ofSeconds(1)),
@@ -607,7 +607,7 @@ final class GrpcGatewayTest {
 
   @Test
   void reportsRefusedConnection() throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     assertProblem(
         QUICK, new Endpoint("127.0.0.1", port), Kind.UNREACHABLE, "no server is listening");
   }
@@ -676,8 +676,8 @@ final class GrpcGatewayTest {
 
   @Test // A connection can be refused before the attempt is fully initialized.
   void refusedConnectionsLeaveNoChannelOpen() throws IOException {
-    Endpoint closedPort = new Endpoint("127.0.0.1", FreePorts.one());
-    Endpoint leaked = new Endpoint("127.0.0.1", FreePorts.one());
+    Endpoint closedPort = new Endpoint("127.0.0.1", FreePorts.nextPort());
+    Endpoint leaked = new Endpoint("127.0.0.1", FreePorts.nextPort());
     try (ChannelLeakDetector orphans = new ChannelLeakDetector()) {
       List<GrpcGateway> gateways = new ArrayList<>();
       Set<Object> attempts = Collections.newSetFromMap(new IdentityHashMap<>());

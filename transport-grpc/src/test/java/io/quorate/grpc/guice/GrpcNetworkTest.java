@@ -25,7 +25,7 @@ import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.TransportPlugin;
 import io.quorate.sim.contract.Await;
 import io.quorate.sim.contract.FreePorts;
-import io.quorate.sim.contract.FutureReply;
+import io.quorate.sim.contract.FutureReplySink;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,8 +86,8 @@ final class GrpcNetworkTest {
   }
 
   private void twoMembers() throws IOException {
-    members.put(N1, new Endpoint("127.0.0.1", FreePorts.one()));
-    members.put(N2, new Endpoint("127.0.0.1", FreePorts.one()));
+    members.put(N1, new Endpoint("127.0.0.1", FreePorts.nextPort()));
+    members.put(N2, new Endpoint("127.0.0.1", FreePorts.nextPort()));
   }
 
   @Test
@@ -126,7 +126,7 @@ final class GrpcNetworkTest {
       first.serve(handler);
       remote
           .gateway()
-          .submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, new FutureReply(result), 1);
+          .submit(CommandKind.PLAIN, 0, 0, 0, new byte[] {7}, 0, 1, new FutureReplySink(result), 1);
       remote.gateway().flush();
       assertThat(Await.value(result)).containsExactly(7);
       var report = Await.value(remote.report(TIMEOUT_NANOS));

@@ -57,7 +57,7 @@ final class StandaloneClientTest {
   void connectsWithoutBackendOrStorage(String settings) throws IOException {
     assertThat(ServiceLoader.load(BackendPlugin.class)).isEmpty();
     assertThat(ServiceLoader.load(StoragePlugin.class)).isEmpty();
-    Endpoint address = new Endpoint("127.0.0.1", FreePorts.one());
+    Endpoint address = new Endpoint("127.0.0.1", FreePorts.nextPort());
     GroupConfig group = read("group = orders, members.n1 = \"" + address + "\"\n" + settings);
 
     Network network = Guice.createInjector(group.transport()).getInstance(Network.class);

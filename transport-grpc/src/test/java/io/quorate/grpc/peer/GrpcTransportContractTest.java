@@ -36,7 +36,7 @@ final class GrpcTransportContractTest extends TransportContract {
 
     LoopbackNetwork() throws IOException {
       for (NodeId node : List.of(A, B, C)) {
-        members.put(node, new Endpoint("127.0.0.1", FreePorts.one()));
+        members.put(node, new Endpoint("127.0.0.1", FreePorts.nextPort()));
       }
     }
 

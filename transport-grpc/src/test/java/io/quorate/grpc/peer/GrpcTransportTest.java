@@ -164,7 +164,7 @@ final class GrpcTransportTest {
     try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig outdated = group.config(A);
       SortedMap<NodeId, Endpoint> members = new TreeMap<>(outdated.members());
-      members.put(B, new Endpoint("127.0.0.1", FreePorts.one()));
+      members.put(B, new Endpoint("127.0.0.1", FreePorts.nextPort()));
       TestReplica a =
           group.end(
               new PeerConfig(

@@ -18,7 +18,7 @@ import io.quorate.grpc.client.ConnectionFailedException;
 import io.quorate.grpc.client.GrpcGateway;
 import io.quorate.grpc.peer.TransportCluster.TestReplica;
 import io.quorate.sim.contract.Await;
-import io.quorate.sim.contract.FutureReply;
+import io.quorate.sim.contract.FutureReplySink;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +110,7 @@ final class TlsTest {
       CompletableFuture<byte[]> result = new CompletableFuture<>();
       try (GrpcGateway gateway = GrpcGateway.connect(config, group.members.get(A))) {
         gateway.submit(
-            CommandKind.PLAIN, 0, 0, 0, new byte[] {8}, 0, 1, new FutureReply(result), 1);
+            CommandKind.PLAIN, 0, 0, 0, new byte[] {8}, 0, 1, new FutureReplySink(result), 1);
         gateway.flush();
         assertThat(Await.value(result)).containsExactly(8);
       }

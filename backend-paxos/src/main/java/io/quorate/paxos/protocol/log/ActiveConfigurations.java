@@ -46,7 +46,7 @@ public final class ActiveConfigurations {
   public Configuration after(long slot) {
     GroupView view = entries.configurations().at(slot);
     Configuration named = view.configuration();
-    return named.isJoint() && view.slot() <= endedJoint()
+    return named.isJoint() && view.slot() <= finalizedJointSlot()
         ? MembershipChangeRules.leaveJoint(named)
         : named;
   }
@@ -56,7 +56,7 @@ public final class ActiveConfigurations {
    * not known to be decided, or 0 if there is none. That slot must be decided, because otherwise no
    * leader would have proposed the final configuration.
    */
-  public long endedJoint() {
+  public long finalizedJointSlot() {
     List<GroupView> views = inForce();
     for (int i = 1; i < views.size(); i++) {
       Configuration joint = views.get(i).configuration();
@@ -72,7 +72,7 @@ public final class ActiveConfigurations {
    * Returns the active configuration with the most members. During a membership change, it includes
    * both the joining and the leaving members.
    */
-  public Configuration widest() {
+  public Configuration largest() {
     Configuration widest = entries.configurations().current();
     if (entries.configurations().slot() > entries.commit()) {
       for (GroupView view : inForce()) {

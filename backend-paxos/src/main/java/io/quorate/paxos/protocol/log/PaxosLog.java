@@ -47,9 +47,9 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * The log prefixes that were accepted again in a later ballot, as a map from the last slot of the
    * prefix to that ballot. Longer prefixes have lower ballots.
    */
-  private final TreeMap<Long, Long> renewals = new TreeMap<>();
+  private final TreeMap<Long, Long> acceptedPrefixes = new TreeMap<>();
 
-  private final TreeMap<Long, OutOfOrderEntry> ahead = new TreeMap<>();
+  private final TreeMap<Long, OutOfOrderEntry> outOfOrderEntries = new TreeMap<>();
   private long promised;
   private @Nullable NodeId promisedTo;
   private Memory memory = Memory.WHOLE;
@@ -65,7 +65,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * The position of an entry that was loaded from disk so that the next proposal can be chained to
    * it.
    */
-  private @Nullable LogHead readBack;
+  private @Nullable LogHead loadedHead;
 
   /** The snapshot up to which the log was last compacted, or null if there is none. */
   private @Nullable SnapshotRef baseSnapshot;
@@ -95,17 +95,17 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     boolean shorter = state.committed() > last();
     Memory found = shorter && state.headCertain() ? Memory.END_LOST : state.memory();
     if (found.compareTo(memory) > 0) {
-      remember(found);
+      setDataLossState(found);
     }
     // Ignore the stored accepted prefixes if writes were lost. They identify entries only by slot,
     // and those slots may now hold different entries.
     // Rule: Distrust the log after lost writes.
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
-      renewals.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
+      acceptedPrefixes.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
     // Keep an out-of-order entry even if the log already has an entry at its slot. It was accepted
     // later, so it must still be reported as a vote.
-    hard.ahead().forEach(each -> ahead.put(each.entry().slot(), each));
+    hard.ahead().forEach(each -> outOfOrderEntries.put(each.entry().slot(), each));
     if (entries.lastEpoch() > promised) {
       // The replica crashed after storing a snapshot from a later ballot but before storing that
       // ballot. It cannot have sent a promise in that ballot.
@@ -150,7 +150,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Sets what kind of data loss, if any, this replica is recovering from. The next flush persists
    * it in the hard state.
    */
-  public void remember(Memory now) {
+  public void setDataLossState(Memory now) {
     memory = now;
     hardStateChanged = true;
   }
@@ -161,7 +161,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /** Returns true if the hard state and all accepted entries are durable. */
-  public boolean settled() {
+  public boolean isFullyDurable() {
     return hardStateDurable() && !entries.changed() && entries.durable() == last();
   }
 
@@ -209,17 +209,17 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /**
    * Returns the latest ballot in which the entry at {@code slot} was accepted. This is at least the
    * ballot of the last entry, because the leader that created that entry also proposed all earlier
-   * entries, and {@link #through} acknowledges them in that leader's ballot. Rule: Report every
-   * vote in the ballot that counted it.
+   * entries, and {@link #acceptedThrough} acknowledges them in that leader's ballot. Rule: Report
+   * every vote in the ballot that counted it.
    */
-  private long acceptedIn(long slot) {
-    Map.Entry<Long, Long> renewal = renewals.ceilingEntry(slot);
+  private long acceptedBallot(long slot) {
+    Map.Entry<Long, Long> renewal = acceptedPrefixes.ceilingEntry(slot);
     return Math.max(entries.lastEpoch(), renewal == null ? 0 : renewal.getValue());
   }
 
   /** Returns the slot up to which every entry is either decided or accepted in this ballot. */
-  public long through(long ballot) {
-    Map.Entry<Long, Long> first = renewals.firstEntry();
+  public long acceptedThrough(long ballot) {
+    Map.Entry<Long, Long> first = acceptedPrefixes.firstEntry();
     long accepted =
         entries.lastEpoch() == ballot
             ? last()
@@ -227,13 +227,14 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     return Math.max(commit(), Math.min(accepted, entries.soundThrough()));
   }
 
-  /** Returns the slots after {@link #through} that were accepted in this ballot. */
-  public List<Long> beyond(long ballot) {
-    if (ahead.isEmpty()) {
+  /** Returns the slots after {@link #acceptedThrough} that were accepted in this ballot. */
+  public List<Long> outOfOrderSlots(long ballot) {
+    if (outOfOrderEntries.isEmpty()) {
       return List.of();
     }
     List<Long> slots = new ArrayList<>();
-    for (OutOfOrderEntry each : ahead.tailMap(through(ballot), false).values()) {
+    for (OutOfOrderEntry each :
+        outOfOrderEntries.tailMap(acceptedThrough(ballot), false).values()) {
       if (each.ballot() == ballot) {
         slots.add(each.entry().slot());
       }
@@ -245,9 +246,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   public List<Vote> votes() {
     TreeMap<Long, Vote> votes = new TreeMap<>();
     for (long slot = commit() + 1; slot <= last(); slot++) {
-      votes.put(slot, new Vote(slot, acceptedIn(slot), epochAt(slot), faulty().at(slot) == null));
+      votes.put(
+          slot, new Vote(slot, acceptedBallot(slot), epochAt(slot), faulty().at(slot) == null));
     }
-    for (OutOfOrderEntry each : ahead.tailMap(commit(), false).values()) {
+    for (OutOfOrderEntry each : outOfOrderEntries.tailMap(commit(), false).values()) {
       Entry entry = each.entry();
       Vote vote = new Vote(entry.slot(), each.ballot(), entry.epoch(), true);
       votes.merge(vote.slot(), vote, (one, other) -> one.in() > other.in() ? one : other);
@@ -257,7 +259,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
 
   /** Returns the accepted entry with this slot and epoch, or null if it is not in memory. */
   public @Nullable Entry entry(long slot, long epoch) {
-    OutOfOrderEntry beyond = ahead.get(slot);
+    OutOfOrderEntry beyond = outOfOrderEntries.get(slot);
     Entry entry = beyond == null ? null : beyond.entry();
     Entry held = entry != null && entry.epoch() == epoch ? entry : window().get(slot);
     return held != null && held.epoch() == epoch ? held : null;
@@ -300,7 +302,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (slot <= commit()) {
       return true;
     }
-    long had = through(ballot);
+    long had = acceptedThrough(ballot);
     if (!matches(slot, entry.epoch())) {
       if (!matches(slot - 1, parentEpoch)) {
         return bufferOutOfOrder(ballot, entry);
@@ -311,8 +313,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       }
       entries.append(entry);
     }
-    ahead.remove(slot);
-    renew(had, slot, ballot);
+    outOfOrderEntries.remove(slot);
+    extendAcceptedPrefix(had, slot, ballot);
     appendBuffered();
     return true;
   }
@@ -339,10 +341,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (entries.changed()) {
       flush(now, out); // Flush first, because a truncation needs a write of its own.
     }
-    Map.Entry<Long, Long> over = renewals.ceilingEntry(slot);
+    Map.Entry<Long, Long> over = acceptedPrefixes.ceilingEntry(slot);
     if (over != null) {
-      renewals.tailMap(slot, true).clear();
-      renewals.putIfAbsent(slot - 1, over.getValue());
+      acceptedPrefixes.tailMap(slot, true).clear();
+      acceptedPrefixes.putIfAbsent(slot - 1, over.getValue());
       hardStateChanged = true;
     }
   }
@@ -351,45 +353,45 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Records that all entries up to {@code slot} are accepted in the given ballot. Entries up to
    * {@code had} were already accepted in it.
    */
-  private void renew(long had, long slot, long ballot) {
+  private void extendAcceptedPrefix(long had, long slot, long ballot) {
     boolean known = had >= slot || (had == slot - 1 && epochAt(slot) == ballot);
     if (!known) {
-      renewals.headMap(slot, true).clear();
-      renewals.put(slot, ballot);
+      acceptedPrefixes.headMap(slot, true).clear();
+      acceptedPrefixes.put(slot, ballot);
       hardStateChanged = true;
     }
   }
 
   /** Moves out-of-order entries from the buffer to the log once their predecessors have arrived. */
   private void appendBuffered() {
-    for (OutOfOrderEntry next = ahead.get(last() + 1);
+    for (OutOfOrderEntry next = outOfOrderEntries.get(last() + 1);
         next != null && next.entry().parentHash().equals(entries.lastHash());
-        next = ahead.get(last() + 1)) {
+        next = outOfOrderEntries.get(last() + 1)) {
       Entry entry = next.entry();
       entries.append(entry);
-      ahead.remove(entry.slot());
+      outOfOrderEntries.remove(entry.slot());
       long in = next.ballot();
       if (in != entry.epoch()) {
-        renewals.headMap(entry.slot()).values().removeIf(ballot -> ballot <= in);
-        renewals.put(entry.slot(), in);
+        acceptedPrefixes.headMap(entry.slot()).values().removeIf(ballot -> ballot <= in);
+        acceptedPrefixes.put(entry.slot(), in);
         hardStateChanged = true;
       }
     }
   }
 
   private boolean bufferOutOfOrder(long ballot, Entry entry) {
-    OutOfOrderEntry known = ahead.get(entry.slot());
+    OutOfOrderEntry known = outOfOrderEntries.get(entry.slot());
     if (known != null && known.ballot() == ballot) {
       return true;
     }
     long bytes = entry.sizeBytes();
-    for (OutOfOrderEntry each : ahead.values()) {
+    for (OutOfOrderEntry each : outOfOrderEntries.values()) {
       bytes += each.entry().slot() == entry.slot() ? 0 : each.entry().sizeBytes();
     }
     if (bytes > aheadBytesMax) {
       return false;
     }
-    ahead.put(entry.slot(), new OutOfOrderEntry(ballot, entry));
+    outOfOrderEntries.put(entry.slot(), new OutOfOrderEntry(ballot, entry));
     hardStateChanged = true;
     return true;
   }
@@ -424,8 +426,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Records the position of an entry read from disk, so that {@link #propose} can chain the next
    * entry to it.
    */
-  public void readBack(Entry entry) {
-    readBack = LogHead.of(entry);
+  public void recordLoadedEntry(Entry entry) {
+    loadedHead = LogHead.of(entry);
   }
 
   @Override
@@ -456,7 +458,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (end != null && end.slot() == slot) {
       return end;
     }
-    LogHead read = readBack;
+    LogHead read = loadedHead;
     if (read != null && read.slot() == slot && matches(slot, read.epoch())) {
       return read;
     }
@@ -470,8 +472,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Marks every entry in the log as accepted in the promised ballot. A new leader calls this
    * because it proposes all existing entries again in its own ballot.
    */
-  public void renewAll() {
-    renew(through(promised), last(), promised);
+  public void acceptEntireLog() {
+    extendAcceptedPrefix(acceptedThrough(promised), last(), promised);
   }
 
   /**
@@ -498,10 +500,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private void append(Entry entry) {
     Check.that(
         entry.epoch() == promised, "%s does not belong to the promised ballot %s", entry, promised);
-    long had = through(promised);
+    long had = acceptedThrough(promised);
     entries.append(entry);
-    ahead.remove(entry.slot());
-    renew(had, entry.slot(), promised);
+    outOfOrderEntries.remove(entry.slot());
+    extendAcceptedPrefix(had, entry.slot(), promised);
   }
 
   @Override
@@ -511,7 +513,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     entries.commitTo(slot);
     // Drop the committed out-of-order entries, but keep the accepted prefixes. A crash may lose the
     // new commit slot, and promises must then report the ballots of these slots again.
-    ahead.headMap(slot, true).clear();
+    outOfOrderEntries.headMap(slot, true).clear();
   }
 
   @Override
@@ -523,10 +525,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   @Override
   public void resetToSnapshot(SnapshotRef received) {
     if (!entries.beginBehind(received)) {
-      renewals.clear(); // The entries in the accepted prefixes have been discarded.
+      acceptedPrefixes.clear(); // The entries in the accepted prefixes have been discarded.
     }
     baseSnapshot = received;
-    ahead.headMap(received.slot(), true).clear();
+    outOfOrderEntries.headMap(received.slot(), true).clear();
     hardStateChanged = true;
   }
 
@@ -538,10 +540,10 @@ public final class PaxosLog implements SnapshotInstaller.Log {
                     promised,
                     promisedTo,
                     memory,
-                    renewals.entrySet().stream()
+                    acceptedPrefixes.entrySet().stream()
                         .map(each -> new AcceptedPrefix(each.getKey(), each.getValue()))
                         .toList(),
-                    List.copyOf(ahead.values()))
+                    List.copyOf(outOfOrderEntries.values()))
                 .encode()
             : null;
     entries.flush(hard, now, out);

@@ -239,7 +239,7 @@ public final class LeaderElection {
 
   private boolean mayCampaign(boolean diskStalled, Effects out) {
     String why = null;
-    if (!state.headCertain()) {
+    if (!state.logIntact()) {
       why = "the log tail may have been lost";
     } else if (log.membersUnread()) { // Rule: Know the voters before you campaign.
       why = "a configuration entry in the log is corrupt";
@@ -338,7 +338,7 @@ public final class LeaderElection {
 
   /** Returns why the election restriction (§5.4.1) forbids this vote, or null if it is allowed. */
   private @Nullable String checkLogUpToDate(long lastSlot, long lastTerm) {
-    if (!state.headCertain()) {
+    if (!state.logIntact()) {
       return "the voter may have lost its log tail";
     }
     if (log.isCoveredBy(lastSlot, lastTerm)) {

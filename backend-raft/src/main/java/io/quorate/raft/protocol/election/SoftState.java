@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class SoftState extends VolatileState {
 
   private RaftRole phase = RaftRole.FOLLOWER;
-  private boolean headCertain = true;
+  private boolean logIntact = true;
 
   /** Creates the state of a follower with no known leader. */
   public SoftState(NodeId self) {
@@ -28,12 +28,12 @@ public final class SoftState extends VolatileState {
 
   @Override
   public Role role() {
-    return headCertain ? phase.role() : Role.RECOVERING;
+    return logIntact ? phase.role() : Role.RECOVERING;
   }
 
   /** Returns the name of the Raft role for status reports. */
   public String phaseLabel() {
-    return headCertain ? phase.label() : "recovering";
+    return logIntact ? phase.label() : "recovering";
   }
 
   /** Changes the Raft role. */
@@ -46,12 +46,12 @@ public final class SoftState extends VolatileState {
    * Returns true if the log is known to contain every entry that this replica acknowledged.
    * Otherwise the replica neither votes nor campaigns.
    */
-  public boolean headCertain() {
-    return headCertain;
+  public boolean logIntact() {
+    return logIntact;
   }
 
   /** Sets whether the log is known to contain every entry that this replica acknowledged. */
-  public void headCertain(boolean certain) {
-    headCertain = certain;
+  public void logIntact(boolean certain) {
+    logIntact = certain;
   }
 }

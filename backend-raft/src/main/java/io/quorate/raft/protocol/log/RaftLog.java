@@ -56,7 +56,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
     boolean shorter = state.committed() > last();
     Memory found = shorter && state.headCertain() ? Memory.END_LOST : state.memory();
     if (found.compareTo(memory) > 0) {
-      remember(found);
+      setDataLossState(found);
     }
     if (!memory.isWhole()) {
       entries.ignoreCommitMarker(); // Rule: Distrust the metadata of a log that lost its tail.
@@ -123,7 +123,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
    * Sets what kind of data loss, if any, this replica is recovering from. The next flush persists
    * it in the hard state.
    */
-  public void remember(Memory now) {
+  public void setDataLossState(Memory now) {
     memory = now;
     hardStateChanged = true;
   }
@@ -149,7 +149,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /** Returns the slot before the first damaged entry that is not known to be committed. */
-  public long soundThrough() {
+  public long lastIntactSlot() {
     return entries.soundThrough();
   }
 

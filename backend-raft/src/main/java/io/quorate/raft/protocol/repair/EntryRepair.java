@@ -43,7 +43,7 @@ public final class EntryRepair {
   private long nackTerm;
   private long discardLoadId;
   private long discardFrom;
-  private @Nullable LogHead keep;
+  private @Nullable LogHead headAfterDiscard;
 
   /** Builds the Raft messages that {@link LogRepair} sends. */
   public record Messages(RaftLog log) implements LogRepair.Messages {
@@ -67,7 +67,7 @@ public final class EntryRepair {
 
   /** Returns true if entries are about to be discarded, which requires a leader to step down. */
   public boolean mustDiscard() {
-    return keep != null;
+    return headAfterDiscard != null;
   }
 
   /**
@@ -76,7 +76,7 @@ public final class EntryRepair {
    */
   public void tick(long loadId, Now now, Effects out) {
     if (repair.tick(now, out)) {
-      discardIfCertain(loadId, out);
+      prepareDiscardIfUncommitted(loadId, out);
     } else if (log.faulty().isEmpty()) {
       nacks.clear();
     }
@@ -127,7 +127,7 @@ public final class EntryRepair {
    * Prepares to discard the first damaged entry after the commit slot, if the peers' replies prove
    * that it was never committed.
    */
-  private void discardIfCertain(long loadId, Effects out) {
+  private void prepareDiscardIfUncommitted(long loadId, Effects out) {
     long slot = log.faulty().firstFrom(log.everCommitted() + 1);
     if (slot == Long.MAX_VALUE || !neverCommitted(slot) || discardLoadId != 0) {
       return;
@@ -135,9 +135,9 @@ public final class EntryRepair {
     Entry before = log.window().get(slot - 1);
     discardFrom = slot;
     if (slot - 1 == log.base().slot()) {
-      keep = LogHead.behind(log.base(), log.snapshot());
+      headAfterDiscard = LogHead.behind(log.base(), log.snapshot());
     } else if (before != null) {
-      keep = LogHead.of(before);
+      headAfterDiscard = LogHead.of(before);
     } else if (log.faulty().at(slot - 1) == null) {
       discardLoadId = loadId;
       out.load(loadId, slot - 1, slot - 1, 1);
@@ -157,7 +157,7 @@ public final class EntryRepair {
         log.faulty().firstFrom(log.everCommitted() + 1) == discardFrom
             && neverCommitted(discardFrom);
     if (mayStill && !entries.isEmpty() && entries.getFirst().slot() == discardFrom - 1) {
-      keep = LogHead.of(entries.getFirst());
+      headAfterDiscard = LogHead.of(entries.getFirst());
     }
     return true;
   }
@@ -181,8 +181,8 @@ public final class EntryRepair {
    * down.
    */
   public void discard(Effects out) {
-    LogHead end = keep;
-    keep = null;
+    LogHead end = headAfterDiscard;
+    headAfterDiscard = null;
     nacks.clear();
     if (end != null) {
       out.trace(

@@ -61,7 +61,7 @@ public final class RepairRequestHandler {
       if (wanted.slot() <= log.base().slot()) {
         response.compacted().add(wanted);
       } else if (!log.matches(wanted.slot(), wanted.epoch())) {
-        (state.headCertain() ? response.absent() : response.damaged()).add(wanted);
+        (state.logIntact() ? response.absent() : response.damaged()).add(wanted);
       } else if (held != null) {
         bytes += held.sizeBytes();
         if (response.entries().isEmpty() || bytes <= bytesMax) {

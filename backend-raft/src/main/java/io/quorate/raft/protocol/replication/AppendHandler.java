@@ -52,7 +52,7 @@ public final class AppendHandler {
     checkHash(prev, message.prevHash());
     long through = message.throughSlot();
     if (appendEntries(message.entries(), out)) {
-      long sound = Math.min(through, log.soundThrough());
+      long sound = Math.min(through, log.lastIntactSlot());
       log.release(new Outgoing(from, ok(sound, message)));
       log.flush(now, out);
     } else {

@@ -80,7 +80,7 @@ public final class Progress extends Follower {
   }
 
   @Override
-  protected boolean counts() {
+  protected boolean countsTowardsQuorum() {
     return !votesLost;
   }
 
@@ -93,7 +93,7 @@ public final class Progress extends Follower {
    * Switches to replicate mode without probing, on the assumption that the follower's log matches
    * the leader's. Call this before sending any entries.
    */
-  void expectAgreement() {
+  void skipProbing() {
     mode = Mode.REPLICATE;
   }
 
@@ -177,7 +177,7 @@ public final class Progress extends Follower {
   }
 
   /** Resets matchIndex after the follower has lost acknowledged entries. */
-  public void forgetMatch() {
+  public void resetMatch() {
     match = 0;
     countedMatch = 0;
     if (mode == Mode.REPLICATE) {

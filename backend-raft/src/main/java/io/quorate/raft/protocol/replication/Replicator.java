@@ -39,7 +39,7 @@ public final class Replicator {
   private final LogReadIdGenerator loads;
   private @Nullable AppendEntries lastBuilt;
 
-  /** Creates a replicator that has no followers until {@link #follow} is called. */
+  /** Creates a replicator that has no followers until {@link #updateFollowers} is called. */
   public Replicator(
       RaftConfig config,
       RaftLog log,
@@ -53,7 +53,7 @@ public final class Replicator {
   }
 
   /** Updates the set of followers to match the given configuration. */
-  public void follow(Configuration members, Now now) {
+  public void updateFollowers(Configuration members, Now now) {
     followers.update(members, node -> new Progress(node, log.last() + 1, now, config.pipeline()));
   }
 
@@ -63,10 +63,10 @@ public final class Replicator {
    * follower with a different log rejects the first append, and the leader then falls back to
    * probing.
    */
-  public void expectAgreement(List<NodeId> voted) {
+  public void skipProbing(List<NodeId> voted) {
     for (Progress follower : followers.all()) {
       if (voted.contains(follower.node())) {
-        follower.expectAgreement();
+        follower.skipProbing();
       }
     }
   }
@@ -185,8 +185,8 @@ public final class Replicator {
     // never truncates its log.
     Check.that(
         ok.match() <= log.last(), "match index %s exceeds last slot %s", ok.match(), log.last());
-    follower.heard(now);
-    follower.echoed(ok.round());
+    follower.recordContact(now);
+    follower.recordHeartbeatAck(ok.round());
     follower.count(ok.match(), ok.votesLost());
     SnapshotRef sending = follower.snapshot();
     if (sending != null) {
@@ -204,8 +204,8 @@ public final class Replicator {
 
   /** Lowers the follower's nextIndex and retries after a failed consistency check (§5.3). */
   public void onAppendReject(Progress follower, AppendReject reject, Now now, Effects out) {
-    follower.heard(now);
-    follower.echoed(reject.round());
+    follower.recordContact(now);
+    follower.recordHeartbeatAck(reject.round());
     boolean stale =
         reject.prevSlot() <= follower.match()
             || switch (follower.mode()) {
@@ -297,7 +297,7 @@ public final class Replicator {
         && snapshot != null
         && snapshot.slot() >= slot
         && log.base().slot() > 0) {
-      follower.forgetMatch();
+      follower.resetMatch();
       startSnapshot(follower, now, out);
     }
   }

@@ -60,7 +60,7 @@ public final class MemberRegistry {
   private long requestedFingerprint;
   private long refreshedFingerprint;
   private boolean refreshing;
-  private int awaited;
+  private int pendingRequests;
   private int writeFailures;
   private long refreshedNanos;
   private long gapNanos;
@@ -109,7 +109,7 @@ public final class MemberRegistry {
   }
 
   /** Returns true if the node is registered, which implies that it has not shut down cleanly. */
-  public boolean knows(NodeId node) {
+  public boolean isRegistered(NodeId node) {
     return memberView.entry(node) != null;
   }
 
@@ -123,7 +123,7 @@ public final class MemberRegistry {
       return;
     }
     memberView.update(now, out);
-    if (leads && memberView.fellSilent(refreshedNanos, now)) {
+    if (leads && memberView.anyTimedOutSince(refreshedNanos, now)) {
       // A member has stopped responding. Refresh the member list to check whether it has shut down
       // and deregistered.
       requestRefresh(true, now, out);
@@ -150,7 +150,7 @@ public final class MemberRegistry {
     if (started) {
       boolean asks = message instanceof S3Message.Ping;
       if (message instanceof S3Message.PushCredit credit) {
-        memberView.note(from, credit.registers());
+        memberView.recordSelfRegistration(from, credit.registers());
       }
       boolean first = memberView.recordContact(from, now);
       if (asks || memberView.entry(from) == null) {
@@ -177,7 +177,7 @@ public final class MemberRegistry {
   /**
    * Returns true if the leader's member list appears to be stale and may not include this replica.
    */
-  public boolean leaderLags() {
+  public boolean isLeaderViewStale() {
     return leaderLags;
   }
 
@@ -221,13 +221,13 @@ public final class MemberRegistry {
    */
   private void send(
       ObjectRequest request, StoreRequestTracker.ResponseHandler callback, Now now, Effects out) {
-    awaited++;
+    pendingRequests++;
     requests.sendWithRetries(
         request,
         () -> !leaving,
         (failures, then) -> {
           if (failures >= FAILURES_MAX) {
-            settle(then);
+            finishDiscovery(then);
           }
         },
         (result, sentNanos, then, effects) -> {
@@ -268,14 +268,14 @@ public final class MemberRegistry {
           if (result instanceof ObjectResult.Unchanged && known != null) {
             found.put(node, known);
           } else if (result instanceof ObjectResult.Found object) {
-            take(key, node, object, effects);
+            addRegistration(key, node, object, effects);
           }
         },
         now,
         out);
   }
 
-  private void take(String key, NodeId node, ObjectResult.Found object, Effects out) {
+  private void addRegistration(String key, NodeId node, ObjectResult.Found object, Effects out) {
     try {
       found.put(
           node,
@@ -292,20 +292,20 @@ public final class MemberRegistry {
     }
   }
 
-  private void settle(Now now) {
+  private void finishDiscovery(Now now) {
     settledNanos = Math.min(settledNanos, now.monotonicNanos());
   }
 
   private void onRequestDone(Now now, Effects out) {
-    awaited--;
-    if (awaited > 0) {
+    pendingRequests--;
+    if (pendingRequests > 0) {
       return;
     }
     refreshing = false;
     refreshedFingerprint = requestedFingerprint;
-    boolean changed = memberView.take(found, now);
+    boolean changed = memberView.replaceRegistrations(found, now);
     gapNanos = changed ? gapMinNanos : Math.min(2 * gapNanos, intervalNanos);
-    settle(now);
+    finishDiscovery(now);
     memberView.update(now, out);
     Entry existing = memberView.entry(context.self());
     if (existing == null || !existing.registration().equals(own)) {

@@ -36,7 +36,7 @@ public final class MembershipView {
   private final long pauseThresholdNanos;
   private final TreeMap<NodeId, Entry> registered = new TreeMap<>();
   private final TreeMap<NodeId, Long> lastContact = new TreeMap<>();
-  private final TreeSet<NodeId> gone = new TreeSet<>();
+  private final TreeSet<NodeId> deregistered = new TreeSet<>();
   private final TreeSet<NodeId> legacyMembers = new TreeSet<>();
   private List<NodeId> others;
   private @Nullable Configuration reported;
@@ -92,7 +92,7 @@ public final class MembershipView {
   /**
    * Records whether a member writes its own registration, which members on older releases do not.
    */
-  void note(NodeId node, boolean registers) {
+  void recordSelfRegistration(NodeId node, boolean registers) {
     if (registers) {
       legacyMembers.remove(node);
     } else {
@@ -108,7 +108,7 @@ public final class MembershipView {
    * Replaces the known registrations with those just read from the bucket, and returns true if
    * anything changed.
    */
-  boolean take(Map<NodeId, Entry> found, Now now) {
+  boolean replaceRegistrations(Map<NodeId, Entry> found, Now now) {
     if (found.equals(registered)) {
       return false;
     }
@@ -128,7 +128,7 @@ public final class MembershipView {
     NodeId node = entry.registration().node();
     registered.put(node, entry);
     lastContact.put(node, now.monotonicNanos());
-    gone.remove(node);
+    deregistered.remove(node);
     updateFingerprint();
   }
 
@@ -138,7 +138,7 @@ public final class MembershipView {
     lastContact.remove(node);
     legacyMembers.remove(node);
     if (before != null && before.registration().own()) {
-      gone.add(node); // The node will register again if it is alive.
+      deregistered.add(node); // The node will register again if it is alive.
     }
     updateFingerprint();
   }
@@ -175,7 +175,7 @@ public final class MembershipView {
    * Returns true if the failure timeout of any registered member expired between {@code
    * beforeNanos} and now.
    */
-  boolean fellSilent(long beforeNanos, Now now) {
+  boolean anyTimedOutSince(long beforeNanos, Now now) {
     for (NodeId node : registered.keySet()) {
       long silentAt =
           Math.max(sinceNanos, lastContact.getOrDefault(node, sinceNanos)) + silenceNanos;
@@ -208,7 +208,7 @@ public final class MembershipView {
     TreeMap<NodeId, Member> members = new TreeMap<>();
     if (nowNanos - sinceNanos < expiryNanos || !isRegistered(root)) {
       for (NodeId node : context.members()) {
-        if (!gone.contains(node)) {
+        if (!deregistered.contains(node)) {
           members.put(node, new Member(node, Part.VOTER, ""));
         }
       }

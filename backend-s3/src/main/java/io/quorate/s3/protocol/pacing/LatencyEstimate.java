@@ -22,7 +22,7 @@ public final class LatencyEstimate {
   private final long[] samples = new long[SAMPLES];
   private long count;
   private long computedAt = -1;
-  private long late;
+  private long hedgeDelayNanos;
   private long p99;
 
   /** Adds a latency sample. */
@@ -39,7 +39,7 @@ public final class LatencyEstimate {
    */
   public long hedgeDelayNanos() {
     compute();
-    return late;
+    return hedgeDelayNanos;
   }
 
   /** Returns the p99 latency, or {@link Long#MAX_VALUE} if there are too few samples. */
@@ -63,14 +63,14 @@ public final class LatencyEstimate {
       return;
     }
     if (count < SAMPLES_MIN) {
-      late = Long.MAX_VALUE;
+      hedgeDelayNanos = Long.MAX_VALUE;
       p99 = Long.MAX_VALUE;
       return;
     }
     int size = (int) Math.min(count, SAMPLES);
     long[] sorted = Arrays.copyOf(samples, size);
     Arrays.sort(sorted);
-    late = Math.max(sorted[(int) Math.ceil(size * 0.97) - 1], 2 * sorted[size / 2]);
+    hedgeDelayNanos = Math.max(sorted[(int) Math.ceil(size * 0.97) - 1], 2 * sorted[size / 2]);
     p99 = sorted[(int) Math.ceil(size * 0.99) - 1];
     computedAt = count;
   }

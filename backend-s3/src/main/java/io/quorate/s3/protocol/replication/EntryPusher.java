@@ -47,7 +47,7 @@ public final class EntryPusher {
   private final S3Log log;
   private final MembershipView memberView;
   private List<NodeId> members = List.of();
-  private List<FollowerProgress> feeds = List.of();
+  private List<FollowerProgress> followers = List.of();
 
   /**
    * Creates a pusher for the other members. Pushing to a member starts once it reports its
@@ -67,12 +67,12 @@ public final class EntryPusher {
       return;
     }
     members = memberView.others();
-    List<FollowerProgress> before = feeds;
-    feeds = new ArrayList<>();
+    List<FollowerProgress> before = followers;
+    followers = new ArrayList<>();
     for (NodeId member : members) {
-      feeds.add(
+      followers.add(
           before.stream()
-              .filter(feed -> feed.node.equals(member))
+              .filter(follower -> follower.node.equals(member))
               .findFirst()
               .orElseGet(() -> new FollowerProgress(member)));
     }
@@ -81,8 +81,8 @@ public final class EntryPusher {
   /** Sends a heartbeat to all other members. */
   public void heartbeat(Effects out) {
     updateMembers();
-    for (FollowerProgress feed : feeds) {
-      out.send(new Outgoing(feed.node, newHeartbeat()));
+    for (FollowerProgress follower : followers) {
+      out.send(new Outgoing(follower.node, newHeartbeat()));
     }
   }
 
@@ -98,15 +98,15 @@ public final class EntryPusher {
 
   /** Sends a message to all other members. */
   public void sendToAll(S3Message message, Effects out) {
-    for (FollowerProgress feed : feeds) {
-      out.send(new Outgoing(feed.node, message));
+    for (FollowerProgress follower : followers) {
+      out.send(new Outgoing(follower.node, message));
     }
   }
 
   /** Pushes newly committed entries. */
   public void onCommitted(Effects out) {
-    for (FollowerProgress feed : feeds) {
-      push(feed, out);
+    for (FollowerProgress follower : followers) {
+      push(follower, out);
     }
   }
 
@@ -115,55 +115,58 @@ public final class EntryPusher {
    * allows.
    */
   public void onCredit(NodeId from, S3Message.PushCredit credit, Now now, Effects out) {
-    for (FollowerProgress feed : feeds) {
-      if (feed.node.equals(from)) {
-        onCredit(feed, credit, now, out);
+    for (FollowerProgress follower : followers) {
+      if (follower.node.equals(from)) {
+        onCredit(follower, credit, now, out);
       }
     }
   }
 
-  private void onCredit(FollowerProgress feed, S3Message.PushCredit credit, Now now, Effects out) {
-    feed.heardNanos = now.monotonicNanos();
+  private void onCredit(
+      FollowerProgress follower, S3Message.PushCredit credit, Now now, Effects out) {
+    follower.heardNanos = now.monotonicNanos();
     // If the follower reports the same position twice while entries are in flight, either a pushed
     // entry was lost or the report was sent before it arrived. Sending an entry twice is harmless.
-    boolean stuck = feed.known && credit.slot() == feed.matchSlot && feed.sent > feed.matchSlot;
-    feed.known = true;
-    feed.matchSlot = credit.slot();
-    feed.credit = credit.bytes();
-    if (stuck || feed.sent < feed.matchSlot) {
-      feed.sent = feed.matchSlot;
-      feed.inFlight.clear();
-      feed.inFlightBytes = 0;
+    boolean stuck =
+        follower.known && credit.slot() == follower.matchSlot && follower.sent > follower.matchSlot;
+    follower.known = true;
+    follower.matchSlot = credit.slot();
+    follower.credit = credit.bytes();
+    if (stuck || follower.sent < follower.matchSlot) {
+      follower.sent = follower.matchSlot;
+      follower.inFlight.clear();
+      follower.inFlightBytes = 0;
     }
-    for (InFlightEntry first = feed.inFlight.peekFirst();
-        first != null && first.slot <= feed.matchSlot;
-        first = feed.inFlight.peekFirst()) {
-      feed.inFlight.removeFirst();
-      feed.inFlightBytes -= first.bytes;
+    for (InFlightEntry first = follower.inFlight.peekFirst();
+        first != null && first.slot <= follower.matchSlot;
+        first = follower.inFlight.peekFirst()) {
+      follower.inFlight.removeFirst();
+      follower.inFlightBytes -= first.bytes;
     }
-    push(feed, out);
+    push(follower, out);
   }
 
-  private void push(FollowerProgress feed, Effects out) {
-    while (feed.known && feed.sent < log.committed().slot()) {
-      Entry entry = log.view().get(feed.sent + 1);
-      if (entry == null || feed.inFlightBytes + entry.sizeBytes() > feed.credit) {
+  private void push(FollowerProgress follower, Effects out) {
+    while (follower.known && follower.sent < log.committed().slot()) {
+      Entry entry = log.view().get(follower.sent + 1);
+      if (entry == null || follower.inFlightBytes + entry.sizeBytes() > follower.credit) {
         return;
       }
-      feed.sent = entry.slot();
-      feed.inFlight.add(new InFlightEntry(entry.slot(), entry.sizeBytes()));
-      feed.inFlightBytes += entry.sizeBytes();
-      out.send(new Outgoing(feed.node, new S3Message.Push(epoch, view.known().version(), entry)));
+      follower.sent = entry.slot();
+      follower.inFlight.add(new InFlightEntry(entry.slot(), entry.sizeBytes()));
+      follower.inFlightBytes += entry.sizeBytes();
+      out.send(
+          new Outgoing(follower.node, new S3Message.Push(epoch, view.known().version(), entry)));
     }
   }
 
   /** Returns the most up-to-date follower heard from within {@code nanos}, or null if none. */
   public @Nullable NodeId bestSuccessor(long nanos, Now now) {
     FollowerProgress best = null;
-    for (FollowerProgress feed : feeds) {
-      boolean alive = now.monotonicNanos() - feed.heardNanos < nanos;
-      if (alive && (best == null || feed.matchSlot > best.matchSlot)) {
-        best = feed;
+    for (FollowerProgress follower : followers) {
+      boolean alive = now.monotonicNanos() - follower.heardNanos < nanos;
+      if (alive && (best == null || follower.matchSlot > best.matchSlot)) {
+        best = follower;
       }
     }
     return best == null ? null : best.node;
@@ -172,14 +175,14 @@ public final class EntryPusher {
   /** Returns each follower's progress for status output. */
   public List<ReplicaStatus.Peer> peers(long nowNanos) {
     List<ReplicaStatus.Peer> peers = new ArrayList<>();
-    for (FollowerProgress feed : feeds) {
-      boolean fed = feed.known && feed.sent == log.committed().slot();
+    for (FollowerProgress follower : followers) {
+      boolean fed = follower.known && follower.sent == log.committed().slot();
       peers.add(
           new ReplicaStatus.Peer(
-              feed.node,
+              follower.node,
               fed ? "push" : "pull",
-              feed.matchSlot,
-              feed.heardNanos == NEVER ? Long.MAX_VALUE : nowNanos - feed.heardNanos));
+              follower.matchSlot,
+              follower.heardNanos == NEVER ? Long.MAX_VALUE : nowNanos - follower.heardNanos));
     }
     return peers;
   }

@@ -77,7 +77,7 @@ public final class LogFetcher {
   private final TreeMap<Long, FetchResult> arrived = new TreeMap<>();
   private boolean running;
   private boolean deciding;
-  private boolean anchored;
+  private boolean localSnapshotVerified;
   private long through;
   private long known;
   private long round;
@@ -166,7 +166,7 @@ public final class LogFetcher {
       follower.onBehind(now, out);
       return;
     }
-    if (!anchored && !anchor(root, now, out)) {
+    if (!localSnapshotVerified && !verifyLocalSnapshot(root, now, out)) {
       return;
     }
     long certain = Math.max(known, root.open().start() - 1);
@@ -222,7 +222,7 @@ public final class LogFetcher {
       arrived.remove(first.slot);
       arrivedBytes -= first.sizeBytes();
       if (first.slot == log.committed().slot() + 1) {
-        pulled |= take(first, now, out);
+        pulled |= processSlot(first, now, out);
       }
     }
     if (pulled) {
@@ -232,7 +232,7 @@ public final class LogFetcher {
   }
 
   /** Processes the content of the next slot and returns true if it was the next entry. */
-  private boolean take(FetchResult fetched, Now now, Effects out) {
+  private boolean processSlot(FetchResult fetched, Now now, Effects out) {
     if (fetched.bytes == null) {
       decideAfterRoot(fetched, SlotContent.NOTHING, "is missing", now, out);
       return false;
@@ -338,13 +338,13 @@ public final class LogFetcher {
    * last slot. Returns true if fetching can continue immediately, or false if it must wait for that
    * slot to be read.
    */
-  private boolean anchor(RootManifest root, Now now, Effects out) {
+  private boolean verifyLocalSnapshot(RootManifest root, Now now, Effects out) {
     LogPosition mark = log.committed();
     EpochSegment segment = root.segmentOf(mark.slot());
     if (mark.slot() < root.truncateSlot() || segment == null) {
       // The snapshot's last entry may have been deleted from the bucket. The parent hash of the
       // next entry provides the same check.
-      anchored = true;
+      localSnapshotVerified = true;
       return true;
     }
     String key = context.keys().slot(segment.epoch(), mark.slot());
@@ -355,12 +355,12 @@ public final class LogFetcher {
         () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           if (result instanceof ObjectResult.Found found
-              && isMark(mark, found.bytes(), key, segment)) {
+              && matchesPosition(mark, found.bytes(), key, segment)) {
             deciding = false;
-            anchored = true;
+            localSnapshotVerified = true;
             fetch(then, effects);
           } else {
-            anchorAfterRoot(mark, root, key, sentNanos, then, effects);
+            confirmSnapshotMismatch(mark, root, key, sentNanos, then, effects);
           }
         },
         now,
@@ -372,7 +372,8 @@ public final class LogFetcher {
    * Returns true if the object is the entry at {@code mark}. Pushes may have extended the log since
    * the read was sent, but those entries continue the hash chain from {@code mark}.
    */
-  private boolean isMark(LogPosition mark, byte[] bytes, String key, EpochSegment segment) {
+  private boolean matchesPosition(
+      LogPosition mark, byte[] bytes, String key, EpochSegment segment) {
     try {
       return LogObject.decode(key, view.known().group(), segment.epoch(), mark.slot(), bytes)
               instanceof LogObject.Data data
@@ -382,7 +383,7 @@ public final class LogFetcher {
     }
   }
 
-  private void anchorAfterRoot(
+  private void confirmSnapshotMismatch(
       LogPosition mark, RootManifest before, String key, long readNanos, Now now, Effects out) {
     long expectedRound = round;
     reader.read(

@@ -40,7 +40,7 @@ public final class SnapshotDownload {
     void onDownloaded(SnapshotRef snapshot, Now now, Effects out);
 
     /** Called when the download is abandoned because the log has caught up without it. */
-    void onOvertaken(Now now, Effects out);
+    void onObsolete(Now now, Effects out);
   }
 
   private final ReplicaContext context;
@@ -139,7 +139,7 @@ public final class SnapshotDownload {
         () -> round == expectedRound,
         (result, sentNanos, then, effects) -> {
           if (!(result instanceof ObjectResult.Found found)) {
-            findDigits(from, whole, part, then, effects);
+            retryWithLocalizedKey(from, whole, part, then, effects);
             return;
           }
           try {
@@ -159,7 +159,7 @@ public final class SnapshotDownload {
    * Checks whether a missing part exists under a key with non-ASCII digits, which older releases
    * wrote in some locales.
    */
-  private void findDigits(
+  private void retryWithLocalizedKey(
       SnapshotLocation from, SnapshotManifest whole, int part, Now now, Effects out) {
     String key = context.keys().part(from, part, zero);
     long expectedRound = round;
@@ -169,7 +169,7 @@ public final class SnapshotDownload {
         (result, sentNanos, then, effects) -> {
           char found =
               result instanceof ObjectResult.Listed listed && !listed.items().isEmpty()
-                  ? ObjectKeys.zeroIn(listed.items().getFirst().key())
+                  ? ObjectKeys.zeroDigitOf(listed.items().getFirst().key())
                   : zero;
           if (found == zero) {
             fail(from, "object " + key + " is missing", then, effects);
@@ -194,8 +194,8 @@ public final class SnapshotDownload {
     if (!active || whole == null || from == null || !whole.snapshot().equals(received.snapshot())) {
       return; // belongs to an abandoned attempt
     }
-    if (!received.complete() && isOvertaken(from)) {
-      giveUp(now, out);
+    if (!received.complete() && isObsolete(from)) {
+      cancel(now, out);
       return;
     }
     if (received.complete()) {
@@ -216,23 +216,23 @@ public final class SnapshotDownload {
   }
 
   /** Returns true if the log has already reached the snapshot's slot. */
-  private boolean isOvertaken(SnapshotLocation from) {
+  private boolean isObsolete(SnapshotLocation from) {
     return log.committed().slot() >= from.slot();
   }
 
-  private void giveUp(Now now, Effects out) {
+  private void cancel(Now now, Effects out) {
     active = false;
     round++;
     manifest = null;
     failures = 0;
     newestFailed = false;
     confirmation.end();
-    receiver.onOvertaken(now, out);
+    receiver.onObsolete(now, out);
   }
 
   private void fail(SnapshotLocation from, String what, Now now, Effects out) {
-    if (isOvertaken(from)) {
-      giveUp(now, out);
+    if (isObsolete(from)) {
+      cancel(now, out);
       return;
     }
     round++;

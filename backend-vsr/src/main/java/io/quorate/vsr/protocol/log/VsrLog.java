@@ -33,8 +33,8 @@ import org.jspecify.annotations.Nullable;
  * by the missing ops that {@link #target} describes. The stored entries are always a prefix of that
  * log: the write that installs it also truncates conflicting entries, and no others are ever
  * truncated. Rule: Keep the old log until the new one is installed. The exception is a {@link
- * #muted} replica, whose entries may be from an earlier view until it has installed its primary's
- * log.
+ * #recovering} replica, whose entries may be from an earlier view until it has installed its
+ * primary's log.
  *
  * <p>Invariants: last normal view ≤ view; last ≤ op; view, last normal view and commit never
  * decrease; no entry at or below {@link #everCommitted} is ever truncated.
@@ -45,7 +45,7 @@ public final class VsrLog implements ReplicaLog {
 
   private long view;
   private long lastNormalView;
-  private boolean muted;
+  private boolean recovering;
   private @Nullable LogSummary target;
   private @Nullable GroupView reportedMembers;
   private boolean superblockChanged;
@@ -67,20 +67,20 @@ public final class VsrLog implements ReplicaLog {
     Superblock found = hard == null ? Superblock.NONE : Superblock.decode(hard);
     view = found.view();
     lastNormalView = found.lastNormalView();
-    muted = found.muted();
+    recovering = found.muted();
     incarnations.restore(found);
     reportedMembers = found.members();
     entries.restore(state);
     if (state.memory() == Memory.PROMISES_LOST) {
       incarnations.markDiskLost();
-      mute(true);
-    } else if ((!state.headCertain() || state.committed() > last()) && !muted) {
-      mute(true);
+      setRecovering(true);
+    } else if ((!state.headCertain() || state.committed() > last()) && !recovering) {
+      setRecovering(true);
     }
     // Lost writes may have undone a truncation, in which case the commit marker and the target log
     // summary do not describe the stored entries.
     // Rule: Distrust the metadata of a log that lost its tail.
-    if (muted) {
+    if (recovering) {
       entries.ignoreCommitMarker();
     } else {
       restoreTarget(found.target());
@@ -123,13 +123,13 @@ public final class VsrLog implements ReplicaLog {
    * Returns true if this replica is excluded from all quorums because it may have lost acknowledged
    * ops.
    */
-  public boolean muted() {
-    return muted;
+  public boolean isRecovering() {
+    return recovering;
   }
 
   /** Sets whether this replica is excluded from all quorums. */
-  public void mute(boolean nowMuted) {
-    muted = nowMuted;
+  public void setRecovering(boolean nowMuted) {
+    recovering = nowMuted;
     superblockChanged = true;
   }
 
@@ -308,14 +308,14 @@ public final class VsrLog implements ReplicaLog {
         commit(),
         last());
     if (agreed < last()) {
-      cutAfter(agreed, at);
+      truncateAfter(agreed, at);
     }
     target = log.op() > agreed ? log.from(agreed) : null;
     lastNormalView = view;
     superblockChanged = true;
   }
 
-  private void cutAfter(long op, @Nullable Entry at) {
+  private void truncateAfter(long op, @Nullable Entry at) {
     Entry end = at == null ? window().get(op) : at;
     SnapshotRef newest = snapshot();
     if (end != null) {
@@ -342,7 +342,7 @@ public final class VsrLog implements ReplicaLog {
    * @param log the log of the current view, which is installed in the same write; null if no ops
    *     after the snapshot are known
    */
-  public void beginBehind(SnapshotRef received, @Nullable LogSummary log) {
+  public void resetToSnapshot(SnapshotRef received, @Nullable LogSummary log) {
     long slot = received.slot();
     Check.that(
         slot > commit(), "snapshot at op %s is not ahead of commit-number %s", slot, commit());
@@ -386,7 +386,7 @@ public final class VsrLog implements ReplicaLog {
     return new Superblock(
         view,
         lastNormalView,
-        muted,
+        recovering,
         target,
         incarnations.diskLost(),
         incarnations.all(),
@@ -402,7 +402,7 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /** Returns true if all changes are durable. */
-  public boolean settled() {
+  public boolean isFullyDurable() {
     return !changed() && entries.idle();
   }
 }

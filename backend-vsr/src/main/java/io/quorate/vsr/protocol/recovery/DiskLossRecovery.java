@@ -92,7 +92,7 @@ public final class DiskLossRecovery {
     boolean healthy =
         state.status() == ViewStatus.PRIMARY
             || (state.status() == ViewStatus.BACKUP && log.lastNormalView() == log.view());
-    if (!healthy || log.muted()) {
+    if (!healthy || log.isRecovering()) {
       out.trace(new Trace.Ignored(from, request.name(), "this replica is not in normal operation"));
       return false;
     }

@@ -47,7 +47,7 @@ public final class LogTailRecovery {
    * return to that view nor start a view change.
    */
   public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
-    if (log.muted() && now.monotonicNanos() >= nextRequestNanos) {
+    if (log.isRecovering() && now.monotonicNanos() >= nextRequestNanos) {
       nextRequestNanos = now.monotonicNanos() + retryNanos;
       log.send(new Outgoing(primary, new RequestStartView(log.view(), nonce)), out);
     }
@@ -55,7 +55,8 @@ public final class LogTailRecovery {
 
   /** Requests StartView from the current primary, at most once per retry interval. */
   public void onPrimary(NodeId primary, Now now, Effects out) {
-    boolean due = log.muted() && goalView != log.view() && now.monotonicNanos() >= nextRequestNanos;
+    boolean due =
+        log.isRecovering() && goalView != log.view() && now.monotonicNanos() >= nextRequestNanos;
     if (!due || log.incarnations().diskLost()) {
       return;
     }
@@ -90,10 +91,13 @@ public final class LogTailRecovery {
    * <p>Only durable ops count, because ops in memory could be lost again.
    */
   public boolean tryComplete(Effects out) {
-    if (!log.muted() || goalView != log.view() || log.durable() < goal || log.last() < goal) {
+    if (!log.isRecovering()
+        || goalView != log.view()
+        || log.durable() < goal
+        || log.last() < goal) {
       return false;
     }
-    log.mute(false);
+    log.setRecovering(false);
     out.trace(new Trace.Noted("vsr repair", "recovered the primary's log up to op " + goal));
     return true;
   }

@@ -70,7 +70,7 @@ public final class Backup {
         "cannot acknowledge with the log of view %s in view %s",
         log.lastNormalView(),
         log.view());
-    if (!log.muted()) {
+    if (!log.isRecovering()) {
       long op = log.acknowledgeable();
       log.release(
           new Outgoing(primary, new PrepareOk(log.view(), op, log.hashAt(op), log.checkpoint())));
@@ -87,10 +87,10 @@ public final class Backup {
       long left = echoes.notBeforeNanos(log.view(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }
-    if (log.muted()) {
+    if (log.isRecovering()) {
       return;
     }
-    echoes.echo(log.view(), message.round(), now.monotonicNanos());
+    echoes.recordAck(log.view(), message.round(), now.monotonicNanos());
     // Reply with the last durable op without waiting for pending writes, so that a slow disk does
     // not delay reads.
     long op = Math.min(log.durable(), log.last());

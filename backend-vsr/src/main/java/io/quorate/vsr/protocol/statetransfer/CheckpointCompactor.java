@@ -20,7 +20,7 @@ public final class CheckpointCompactor {
   private final LogReadIdGenerator loads;
   private final LogCompactor compactor;
   private final long retainSlots;
-  private long ofQuorum;
+  private long quorumCheckpoint;
   private boolean diskFull;
 
   /**
@@ -41,8 +41,8 @@ public final class CheckpointCompactor {
   }
 
   /** Returns the highest op that is known to be covered by a snapshot on a quorum of replicas. */
-  public long ofQuorum() {
-    return ofQuorum;
+  public long quorumCheckpoint() {
+    return quorumCheckpoint;
   }
 
   /**
@@ -52,12 +52,12 @@ public final class CheckpointCompactor {
    * @param pinned the last op that can be dropped without disrupting a snapshot transfer
    */
   public void compact(long quorum, long pinned, Effects out) {
-    ofQuorum = Math.max(ofQuorum, quorum);
+    quorumCheckpoint = Math.max(quorumCheckpoint, quorum);
     SnapshotRef snapshot = log.snapshot();
     if (snapshot == null || compactor.isLoading()) {
       return;
     }
-    long allowed = Math.min(snapshot.slot(), ofQuorum);
+    long allowed = Math.min(snapshot.slot(), quorumCheckpoint);
     long cut = Math.min(allowed - (diskFull ? 0 : retainSlots), Math.min(pinned, log.commit()));
     if (cut > log.base().slot() && !compactor.tryCompact(cut, snapshot)) {
       compactor.load(cut, loads.next(), out);

@@ -46,7 +46,7 @@ public final class OpRepair {
   /**
    * Halts the replica and returns true if ops are damaged and there is no peer to repair them from.
    */
-  public boolean haltsAlone(List<FaultySlot> slots, Effects out) {
+  public boolean haltIfUnrepairable(List<FaultySlot> slots, Effects out) {
     boolean alone = group.isVoter(group.self()) && group.others().isEmpty();
     return FatalLogChecks.haltIfUnrepairable(slots, alone, out);
   }

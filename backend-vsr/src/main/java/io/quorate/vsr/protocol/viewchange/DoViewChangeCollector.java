@@ -77,7 +77,7 @@ final class DoViewChangeCollector {
     boolean gathering =
         group.leads(log.view())
             && group.isVoter(from)
-            && !log.muted()
+            && !log.isRecovering()
             && (chosen || log.lastNormalView() < log.view());
     if (!gathering) {
       out.trace(new Trace.Ignored(from, change.name(), "not collecting logs for this view"));
@@ -97,7 +97,7 @@ final class DoViewChangeCollector {
         state.status() == ViewStatus.VIEW_CHANGE
             && group.leads(log.view())
             && log.lastNormalView() < log.view()
-            && log.settled()
+            && log.isFullyDurable()
             && !logs.containsKey(group.self());
     if (due) {
       logs.put(group.self(), ownLog());
@@ -141,12 +141,12 @@ final class DoViewChangeCollector {
                     + ", and too few nacks to discard it"));
         yield true;
       }
-      case LogSelector.Selected choice -> take(choice, out);
+      case LogSelector.Selected choice -> installSelected(choice, out);
     };
   }
 
   /** Installs the selected log. Rule: Complete the log before the view begins. */
-  private boolean take(LogSelector.Selected choice, Effects out) {
+  private boolean installSelected(LogSelector.Selected choice, Effects out) {
     switch (installer.install(choice.log(), group.self(), out)) {
       case INSTALLED -> {
         chosen = true;
@@ -171,16 +171,16 @@ final class DoViewChangeCollector {
    * Returns true if this replica, as the new primary, has selected the log for its view but is
    * still fetching or persisting it.
    */
-  boolean completing() {
+  boolean isCompletingLog() {
     return chosen && state.status() == ViewStatus.VIEW_CHANGE;
   }
 
   /** Returns true if the entire selected log is durable locally, so the view can start. */
   boolean mayLead() {
-    return completing()
+    return isCompletingLog()
         && !gaveUp
         && log.target() == null
-        && log.settled()
+        && log.isFullyDurable()
         && !log.membersUnread() // Rule: Know the members before the view begins.
         && log.faulty().firstFrom(commit + 1) == Long.MAX_VALUE;
   }

@@ -45,7 +45,7 @@ public final class ViewChange {
   private long resendNanos = Long.MAX_VALUE;
 
   /** The view that this replica is voting for, or 0 for none. */
-  private long campaign;
+  private long proposedView;
 
   /** Creates the view change state when the replica starts. */
   public ViewChange(
@@ -72,9 +72,9 @@ public final class ViewChange {
     // This replica may have granted a lease just before the restart.
     lease.renew(now);
     timer.start(now);
-    if (log.muted()) {
+    if (log.isRecovering()) {
       state.become(
-          mutedStatus(),
+          recoveryStatus(),
           null,
           log.incarnations().diskLost()
               ? "the disk was lost; excluded from quorums until enough peers report the current"
@@ -96,14 +96,14 @@ public final class ViewChange {
     }
   }
 
-  private ViewStatus mutedStatus() {
+  private ViewStatus recoveryStatus() {
     return log.incarnations().diskLost() ? ViewStatus.RECOVERING : ViewStatus.RECOVERING_HEAD;
   }
 
   /** Updates the reported status and reason of a recovering replica. */
-  public void explain(String why, Effects out) {
-    if (!why.equals(state.reason()) || state.status() != mutedStatus()) {
-      state.become(mutedStatus(), state.primary(), why);
+  public void updateRecoveryStatus(String why, Effects out) {
+    if (!why.equals(state.reason()) || state.status() != recoveryStatus()) {
+      state.become(recoveryStatus(), state.primary(), why);
       announce(out);
     }
   }
@@ -126,17 +126,17 @@ public final class ViewChange {
     }
     if (nowNanos >= timer.deadlineNanos() && state.status() != ViewStatus.PRIMARY) {
       timer.restart(now);
-      if (!log.muted() && group.isVoter(group.self())) {
+      if (!log.isRecovering() && group.isVoter(group.self())) {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 view change", "timed out waiting for the primary of view " + log.view()));
-        propose(Math.max(campaign, log.view() + 1), now, out);
+        propose(Math.max(proposedView, log.view() + 1), now, out);
       }
     }
     if (nowNanos >= resendNanos) {
       resendNanos = Long.MAX_VALUE;
-      if (campaign > log.view()) {
-        propose(campaign, now, out);
+      if (proposedView > log.view()) {
+        propose(proposedView, now, out);
       }
       if (state.status() == ViewStatus.VIEW_CHANGE && log.lastNormalView() < log.view()) {
         sendLogAgain(now, out);
@@ -161,7 +161,7 @@ public final class ViewChange {
   }
 
   /** Returns true if this replica will enter a later view as soon as the lease expires. */
-  public boolean isLeaving() {
+  public boolean hasPostponedView() {
     return lease.hasViewWaiting();
   }
 
@@ -172,7 +172,7 @@ public final class ViewChange {
         "proposed view %s must be greater than current view %s",
         view,
         log.view());
-    campaign = view;
+    proposedView = view;
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     // The flag lets backups join the view change without waiting for their timeout. This is safe
     // because the primary has already given up its lease.
@@ -186,19 +186,19 @@ public final class ViewChange {
   }
 
   /** Returns true if this replica is voting for a later view. */
-  public boolean campaigns() {
-    return campaign != 0;
+  public boolean isProposingView() {
+    return proposedView != 0;
   }
 
   /** Stops voting for a later view and discards the votes received. */
   public void withdraw() {
-    campaign = 0;
+    proposedView = 0;
     votes.clear();
   }
 
   /** Handles another replica's vote for a later view. Rule: Vote without changing the view. */
   public void onStartViewChange(NodeId from, StartViewChange vote, Now now, Effects out) {
-    if (log.muted()) {
+    if (log.isRecovering()) {
       out.trace(new Trace.Ignored(from, vote.name(), "the local log tail may have been lost"));
       return;
     }
@@ -210,7 +210,7 @@ public final class ViewChange {
     boolean willing =
         (vote.yields() && from.equals(group.primaryOf(log.view())))
             || (state.status() != ViewStatus.PRIMARY && timer.isQuiet(now));
-    if (willing && campaign != vote.proposed() && vote.proposed() > campaign) {
+    if (willing && proposedView != vote.proposed() && vote.proposed() > proposedView) {
       propose(vote.proposed(), now, out);
     } else {
       enterIfAgreed(now, out);
@@ -218,9 +218,9 @@ public final class ViewChange {
   }
 
   private void enterIfAgreed(Now now, Effects out) {
-    if (campaign > log.view()
-        && 1 + votes.count(campaign, now.monotonicNanos()) >= group.quorums().viewChange()) {
-      enter(campaign, "a quorum voted for view " + campaign, now, out);
+    if (proposedView > log.view()
+        && 1 + votes.count(proposedView, now.monotonicNanos()) >= group.quorums().viewChange()) {
+      enter(proposedView, "a quorum voted for view " + proposedView, now, out);
     }
   }
 
@@ -232,9 +232,9 @@ public final class ViewChange {
     installer.reset();
     collector.reset();
     timer.onView(now);
-    state.become(log.muted() ? mutedStatus() : ViewStatus.VIEW_CHANGE, null, why);
+    state.become(log.isRecovering() ? recoveryStatus() : ViewStatus.VIEW_CHANGE, null, why);
     announce(out);
-    if (!log.muted()) {
+    if (!log.isRecovering()) {
       sendLog(now);
     }
   }
@@ -278,22 +278,22 @@ public final class ViewChange {
     if (primary.equals(group.self())) {
       return;
     }
-    log.release(new Outgoing(primary, offer()));
+    log.release(new Outgoing(primary, messageForNewPrimary()));
   }
 
   /**
    * Returns the message to send to the new primary: DoViewChange if this replica is a voter, or
    * RequestStartView if it is a learner, whose log does not count toward the quorum.
    */
-  private VsrMessage offer() {
+  private VsrMessage messageForNewPrimary() {
     return group.isVoter(group.self()) ? collector.ownLog() : new RequestStartView(log.view(), 0);
   }
 
   private void sendLogAgain(Now now, Effects out) {
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
     NodeId primary = group.primaryOf(log.view());
-    if (log.settled() && !primary.equals(group.self())) {
-      out.send(new Outgoing(primary, offer()));
+    if (log.isFullyDurable() && !primary.equals(group.self())) {
+      out.send(new Outgoing(primary, messageForNewPrimary()));
     }
   }
 
@@ -333,8 +333,8 @@ public final class ViewChange {
    * Returns true if this replica, as the new primary, has selected the log for its view but is
    * still fetching or persisting it.
    */
-  public boolean completing() {
-    return collector.completing();
+  public boolean isCompletingLog() {
+    return collector.isCompletingLog();
   }
 
   /** Returns true if the entire selected log is durable locally, so the view can start. */

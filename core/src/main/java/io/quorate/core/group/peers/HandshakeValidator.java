@@ -46,37 +46,39 @@ record HandshakeValidator(
   record Accepted(MembersRecord record) implements Verdict {}
 
   Verdict verdict() {
-    String lostHere = DataLossDetector.detectLoss(ours, theirs.receiver());
+    String localDataLoss = DataLossDetector.detectLoss(ours, theirs.receiver());
     if (stored.memberState().isOtherLineage(theirs.admission())) {
       // If this replica restarted with an empty data directory, it has also forgotten any forced
       // recovery. In that case, exclude this replica instead of only rejecting the peer.
-      return lostHere != null && stored.memberState().lineage() == 0 && mayHaveBootstrappedAgain()
-          ? lostData(lostHere)
+      return localDataLoss != null
+              && stored.memberState().lineage() == 0
+              && mayHaveBootstrappedAgain()
+          ? lostData(localDataLoss)
           : new Rejected(otherLineageMessage());
     }
-    if (isOfOtherGroup()) {
-      return lostHere != null && mayHaveBootstrappedAgain()
-          ? lostData(lostHere)
+    if (isFromDifferentGroup()) {
+      return localDataLoss != null && mayHaveBootstrappedAgain()
+          ? lostData(localDataLoss)
           : new Rejected(otherGroup(self, ours.identity(), peer, theirs));
     }
-    String lostThere = DataLossDetector.detectLoss(theirs, ours.receiver());
-    if (lostThere != null) {
+    String peerDataLoss = DataLossDetector.detectLoss(theirs, ours.receiver());
+    if (peerDataLoss != null) {
       return new Rejected(
           peer
               + " has an empty or outdated data directory: "
               + self
               + " has recorded "
-              + lostThere
+              + peerDataLoss
               + ". Restore its latest files, or run quorate recover --lost-disk"
               + Membership.SEE_DOCS);
     }
     Verdict verdict = checkMembers();
     if (verdict == null) {
-      verdict = lostHere == null ? new Accepted(updatedRecord()) : lostData(lostHere);
+      verdict = localDataLoss == null ? new Accepted(updatedRecord()) : lostData(localDataLoss);
     }
-    if (verdict instanceof Excluded && mayBeOfOtherGroup()) {
-      return lostHere != null && mayHaveBootstrappedAgain()
-          ? lostData(lostHere)
+    if (verdict instanceof Excluded && mayBeFromDifferentGroup()) {
+      return localDataLoss != null && mayHaveBootstrappedAgain()
+          ? lostData(localDataLoss)
           : new Rejected(unverifiedClaimMessage());
     }
     return verdict;
@@ -87,7 +89,7 @@ record HandshakeValidator(
    * seen before belongs to this group, regardless of its id. In that case the ids differ because a
    * data directory was restored from an old copy, which a later check reports.
    */
-  private boolean isOfOtherGroup() {
+  private boolean isFromDifferentGroup() {
     return ours.identity().conflictsWith(theirs.identity()) && !knowsPeerDirectory();
   }
 
@@ -97,7 +99,7 @@ record HandshakeValidator(
    * joined. It may connect, but its claim that this replica was removed or has lost data is not
    * trusted.
    */
-  private boolean mayBeOfOtherGroup() {
+  private boolean mayBeFromDifferentGroup() {
     return ours.identity().isKnown() && !theirs.identity().isKnown() && !knowsPeerDirectory();
   }
 
@@ -112,7 +114,7 @@ record HandshakeValidator(
    * which replica is outdated.
    */
   private String otherLineageMessage() {
-    if (isOfOtherGroup()) {
+    if (isFromDifferentGroup()) {
       return otherGroup(self, ours.identity(), peer, theirs);
     }
     long lineage = stored.memberState().lineage();
@@ -168,19 +170,19 @@ record HandshakeValidator(
    * configuration takes precedence.
    */
   private @Nullable Verdict checkMembers() {
-    MembershipState place = stored.memberState();
+    MembershipState memberState = stored.memberState();
     Admission claim = theirs.admission();
     if (claim.word() == Admission.Word.UNTOLD) {
       return null;
     }
     if (claim.admits()) {
-      Admission own = place.admissionFor(peer, inForce);
+      Admission own = memberState.admissionFor(peer, inForce);
       return own.admits() || claim.slot() > own.slot()
           ? null
           : new Rejected(
-              peer + " is not a member of the group (members: " + place.committed() + ")");
+              peer + " is not a member of the group (members: " + memberState.committed() + ")");
     }
-    return switch (place.resolveNonMemberClaim(claim)) {
+    return switch (memberState.resolveNonMemberClaim(claim)) {
       case AHEAD -> null;
       case WAITS ->
           new Rejected(
@@ -190,7 +192,7 @@ record HandshakeValidator(
       case REMOVED ->
           new Excluded(
               stored
-                  .with(place.removed())
+                  .with(memberState.removed())
                   .exclusionReason(
                       "this replica was removed from the group at slot "
                           + claim.slot()
@@ -218,9 +220,11 @@ record HandshakeValidator(
    */
   private MembersRecord updatedRecord() {
     MembersRecord changed = stored.with(stored.memberState().admitted(theirs.admission()));
-    Met ofThis = theirs.receiver();
-    if (ofThis != null && DataLossDetector.needsNewGeneration(ours, ofThis.last())) {
-      changed = changed.with(stored.starts().inGeneration(ofThis.last().generation() + 1));
+    Met peerRecordOfSelf = theirs.receiver();
+    if (peerRecordOfSelf != null
+        && DataLossDetector.needsNewGeneration(ours, peerRecordOfSelf.last())) {
+      changed =
+          changed.with(stored.starts().inGeneration(peerRecordOfSelf.last().generation() + 1));
     }
     if (theirs.starts().isEmpty()) {
       return changed;

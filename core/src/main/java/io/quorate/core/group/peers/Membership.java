@@ -38,7 +38,7 @@ public final class Membership {
   private final @Nullable SmallFile file;
   private final NodeId self;
   private final boolean isNew;
-  private final boolean registers;
+  private final boolean usesRemoteRegistry;
   private final long startId;
   private volatile MembersRecord record;
   private final SortedSet<NodeId> olderReleases = new TreeSet<>();
@@ -50,10 +50,10 @@ public final class Membership {
       @Nullable SmallFile file,
       NodeId self,
       boolean isNew,
-      boolean registers,
+      boolean usesRemoteRegistry,
       long startId,
       MembersRecord record) {
-    this.registers = registers;
+    this.usesRemoteRegistry = usesRemoteRegistry;
     this.startId = startId;
     this.file = file;
     this.self = self;
@@ -78,12 +78,12 @@ public final class Membership {
     return withoutFile(self, true, startId);
   }
 
-  private static Membership withoutFile(NodeId self, boolean registers, long startId) {
+  private static Membership withoutFile(NodeId self, boolean usesRemoteRegistry, long startId) {
     return new Membership(
         null,
         self,
         false,
-        registers,
+        usesRemoteRegistry,
         startId,
         new MembersRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE));
   }
@@ -174,7 +174,7 @@ public final class Membership {
    * returns the configuration that the protocol last reported instead.
    */
   public synchronized Configuration configuration() {
-    return registers && inForce != null ? inForce : record.memberState().committed();
+    return usesRemoteRegistry && inForce != null ? inForce : record.memberState().committed();
   }
 
   /** Returns the slot of the last committed membership change, or 0 if there has been none. */
@@ -243,7 +243,7 @@ public final class Membership {
   }
 
   /** Stores the group id that the log has committed. May block on disk I/O. */
-  public synchronized void identify(GroupIdentity committed) {
+  public synchronized void storeGroupId(GroupIdentity committed) {
     if (!committed.equals(record.identity())) {
       persist(record.with(committed));
     }
@@ -302,7 +302,7 @@ public final class Membership {
   /** Returns the handshake to send to a peer. */
   public synchronized Greeting greeting(NodeId to) {
     if (file == null || record.starts().isEmpty()) {
-      Admission admission = registers ? REGISTERED : Admission.UNTOLD;
+      Admission admission = usesRemoteRegistry ? REGISTERED : Admission.UNTOLD;
       return new Greeting(Starts.NONE, false, 0, null, admission, record.identity());
     }
     Admission admission = record.memberState().admissionFor(to, inForce);

@@ -83,7 +83,7 @@ public final class ApplyLoop implements Actor {
       case Task.Reads asked -> reads.add(asked.calls(), asked.terms());
       case Task.Watch watch -> watchers.add(watch.question());
       case Task.Retry retry -> retries.add(retry, now);
-      case Task.Submit submit -> applier.runWatched(submit.action());
+      case Task.Submit submit -> applier.runWithWatchdog(submit.action());
       case Task.TakeSnapshot take -> snapshots.take(now, take.sink(), take.tag());
     }
   }

@@ -103,7 +103,7 @@ public final class ApplyWatchdog {
     LoggedCommand command = LoggedCommand.in(current, call);
     return switch (command.kind()) {
       case OPEN_SESSION -> "the upgrade at command " + call + limit;
-      default -> command.describe(command.type()) + limit + ". " + command.howToSkip();
+      default -> command.describe(command.type()) + limit + ". " + command.skipInstructions();
     };
   }
 }

@@ -114,7 +114,7 @@ public final class EntryApplier {
     }
   }
 
-  void runWatched(Runnable call) {
-    applier.runWatched(call);
+  void runWithWatchdog(Runnable call) {
+    applier.runWithWatchdog(call);
   }
 }

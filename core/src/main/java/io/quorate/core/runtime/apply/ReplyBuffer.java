@@ -58,7 +58,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
     answered = ordinal + 1;
     if (why.code().outcome() == Outcome.NOT_APPLIED) {
       // The command was admitted but not applied, so its retry must be logged again.
-      batcher.forgetAdmitted();
+      batcher.resetDuplicateDetection();
     }
     Batch current = batch;
     ReplySink sink = current == null ? null : current.sink(ordinal);

@@ -91,7 +91,7 @@ public final class ResultVerifier implements Actor {
   public final ActorWaker waker = new ActorWaker();
   private volatile long verifiedIndex;
   private volatile long allowedIndex;
-  private volatile @Nullable String dispute;
+  private volatile @Nullable String mismatchMessage;
   private volatile @Nullable String suspension;
 
   /**
@@ -111,8 +111,8 @@ public final class ResultVerifier implements Actor {
   private long suspendNanos = NEVER;
   private long saveNanos = Long.MIN_VALUE;
   private long savedSlot;
-  private long unwitnessedIndex;
-  private boolean answeredDisputed;
+  private long unconfirmedByPeersIndex;
+  private boolean returnedMismatchedResult;
   private @Nullable Consumer<@Nullable ResultRecord> afterFlush;
 
   /**
@@ -160,7 +160,7 @@ public final class ResultVerifier implements Actor {
   /** Returns a warning if this replica's state may have diverged, otherwise null. */
   @Nullable String divergenceWarning() {
     Divergence replayed = replay.difference();
-    return replayed == null ? dispute : DivergenceMessages.ofReplay(replayed);
+    return replayed == null ? mismatchMessage : DivergenceMessages.ofReplay(replayed);
   }
 
   /** Returns why this replica is suspended from serving clients, or null if it is not. */
@@ -278,7 +278,7 @@ public final class ResultVerifier implements Actor {
     }
     // With an object store, count only reachable replicas, because any replica can run the group
     // alone and stopped replicas stay registered.
-    act(
+    handleVerdict(
         check.evaluate(
             membersRegister ? check.reachable() : voters.get(),
             role.get().role() == Role.LEADER,
@@ -308,9 +308,9 @@ public final class ResultVerifier implements Actor {
     return unverifiedSinceNanos + (failureSeen ? FAILURE_DELAY_NANOS : ROUND_DELAY_NANOS);
   }
 
-  private void act(MajorityCheck.Verdict verdict, long nowNanos) {
+  private void handleVerdict(MajorityCheck.Verdict verdict, long nowNanos) {
     if (verdict instanceof MajorityCheck.Diverged outvoted) {
-      dispute = DivergenceMessages.of(outvoted);
+      mismatchMessage = DivergenceMessages.of(outvoted);
       // Save the majority's results, because the peers may have discarded them by the time this
       // replica restarts.
       file.save(check.recordOf(outvoted));
@@ -320,45 +320,47 @@ public final class ResultVerifier implements Actor {
     }
     verifiedIndex = check.confirmedIndex();
     long inherited = inheritedIndex;
-    if (check.witnessedIndex() < inherited && inherited <= verifiedIndex) {
-      unwitnessedIndex = inherited;
+    if (check.peerConfirmedIndex() < inherited && inherited <= verifiedIndex) {
+      unconfirmedByPeersIndex = inherited;
     }
-    boolean wasDisputed = dispute != null;
+    boolean wasDisputed = mismatchMessage != null;
     boolean wasWaitedFor = wantedIndex > allowedIndex;
     long before = allowedIndex;
-    dispute = verdict instanceof MajorityCheck.UnresolvedMismatch open ? explain(open) : null;
+    mismatchMessage =
+        verdict instanceof MajorityCheck.UnresolvedMismatch open ? explain(open) : null;
     long unverifiable = verdict instanceof MajorityCheck.NoMajority ? wantedIndex : 0;
     allowedIndex = Math.max(before, Math.max(verifiedIndex, unverifiable));
-    if (dispute == null) {
+    if (mismatchMessage == null) {
       suspendNanos = NEVER;
       suspension = null;
     } else if (!wasDisputed) {
       suspendNanos = nowNanos + SUSPEND_AFTER_NANOS;
     } else if (nowNanos >= suspendNanos && suspension == null) {
-      LOG.error("this replica is rejecting client requests: {}", dispute);
-      suspension = dispute;
+      LOG.error("this replica is rejecting client requests: {}", mismatchMessage);
+      suspension = mismatchMessage;
       onChange.run();
     }
-    if (dispute == null && (wasDisputed || (wasWaitedFor && allowedIndex > before))) {
+    if (mismatchMessage == null && (wasDisputed || (wasWaitedFor && allowedIndex > before))) {
       onChange.run();
     }
   }
 
   private String explain(MajorityCheck.UnresolvedMismatch open) {
     // Check the role only when the mismatch is first seen, because a suspended leader steps down.
-    if (dispute == null) {
-      answeredDisputed =
+    if (mismatchMessage == null) {
+      returnedMismatchedResult =
           role.get().role() == Role.LEADER && inheritedIndex < open.difference().through();
     }
-    return DivergenceMessages.of(open, answeredDisputed);
+    return DivergenceMessages.of(open, returnedMismatchedResult);
   }
 
   /** Saves the confirmed results if a save is due. Returns the time of the next save. */
   private long save(long nowNanos) {
-    boolean flushing = afterFlush != null && (wantedIndex <= allowedIndex || dispute != null);
+    boolean flushing =
+        afterFlush != null && (wantedIndex <= allowedIndex || mismatchMessage != null);
     // Do not persist results after an unresolved mismatch. They may be wrong, and would fail the
     // replay check once the state machine is fixed.
-    AppliedPosition confirmed = check.hadUnresolvedDispute() ? null : check.confirmed();
+    AppliedPosition confirmed = check.hadUnresolvedMismatch() ? null : check.confirmed();
     boolean unsaved = confirmed != null && confirmed.slot() > savedSlot;
     if (!flushing && (!unsaved || nowNanos < saveNanos)) {
       return unsaved ? saveNanos : NEVER;
@@ -372,7 +374,7 @@ public final class ResultVerifier implements Actor {
     if (flushing) {
       // Omit the results of an earlier leader's commands that no peer has confirmed. Other replicas
       // must not be halted for disagreeing with them.
-      finishFlush(record == null ? null : record.after(unwitnessedIndex, history));
+      finishFlush(record == null ? null : record.after(unconfirmedByPeersIndex, history));
     }
     return NEVER;
   }

@@ -48,8 +48,8 @@ public final class TimerProposer implements ReplySink {
   // times at which that last happened. Used to correct the local time estimate.
   private boolean ahead;
   private boolean wasEarly;
-  private long provedNanos;
-  private long provedAtNanos;
+  private long referenceTimeNanos;
+  private long referenceMonotonicNanos;
 
   public TimerProposer(
       Applier applier,
@@ -83,8 +83,8 @@ public final class TimerProposer implements ReplySink {
     if (wasEarly) {
       wasEarly = false;
       ahead = true;
-      provedNanos = applier.timeFloorNanos();
-      provedAtNanos = nowNanos;
+      referenceTimeNanos = applier.timeFloorNanos();
+      referenceMonotonicNanos = nowNanos;
     }
     if (nowNanos < notBeforeNanos) {
       return notBeforeNanos;
@@ -93,7 +93,7 @@ public final class TimerProposer implements ReplySink {
     long nextNanos = timers.nextNanos();
     if (nextNanos > timeNanos) {
       long waitNanos = nextNanos - timeNanos;
-      return waitNanos < 0 ? Long.MAX_VALUE : saturated(nowNanos, waitNanos);
+      return waitNanos < 0 ? Long.MAX_VALUE : saturatedAdd(nowNanos, waitNanos);
     }
     return propose(timers, timeNanos) ? Long.MAX_VALUE : nowNanos + RETRY_NANOS;
   }
@@ -106,14 +106,15 @@ public final class TimerProposer implements ReplySink {
   private long timeAt(Now now) {
     long floorNanos = applier.timeFloorNanos();
     long estimateNanos = time.at(now, floorNanos).wallNanos();
-    long passedNanos = now.monotonicNanos() - provedAtNanos;
+    long passedNanos = now.monotonicNanos() - referenceMonotonicNanos;
     return ahead
         ? Math.max(
-            floorNanos, Math.min(estimateNanos, provedNanos + passedNanos + passedNanos / 64))
+            floorNanos,
+            Math.min(estimateNanos, referenceTimeNanos + passedNanos + passedNanos / 64))
         : estimateNanos;
   }
 
-  private static long saturated(long nowNanos, long waitNanos) {
+  private static long saturatedAdd(long nowNanos, long waitNanos) {
     long atNanos = nowNanos + waitNanos;
     return atNanos < nowNanos ? Long.MAX_VALUE : atNanos;
   }

@@ -38,7 +38,7 @@ public final class CommitPipeline {
 
   // The last slot committed, and the last one passed to the apply loop: fed ≤ committed.
   private long committed;
-  private long fed;
+  private long lastQueuedSlot;
 
   public CommitPipeline(
       Batcher batcher,
@@ -51,7 +51,7 @@ public final class CommitPipeline {
     this.backlogBytesMax = backlogBytesMax;
     this.metrics = metrics;
     this.committed = appliedSlot;
-    this.fed = appliedSlot;
+    this.lastQueuedSlot = appliedSlot;
   }
 
   boolean isBacklogged() {
@@ -62,8 +62,8 @@ public final class CommitPipeline {
    * Returns true if some committed entries have not been passed to the apply loop yet because its
    * queue is full.
    */
-  boolean feedPending() {
-    return fed < committed;
+  boolean hasUnqueuedCommits() {
+    return lastQueuedSlot < committed;
   }
 
   /**
@@ -73,7 +73,7 @@ public final class CommitPipeline {
   void propose(boolean paused, ReplicaCore core, Now now, Effects out) {
     core.gathered(batcher.commands());
     while (!paused && !core.saturated(batcher.hasFull(), now)) {
-      Batch batch = batcher.cut();
+      Batch batch = batcher.pollBatch();
       if (batch == null) {
         break;
       }
@@ -96,14 +96,14 @@ public final class CommitPipeline {
   }
 
   /** Passes committed entries to the apply loop until its backlog is full. */
-  void feed(LogView log) {
+  void enqueueCommitted(LogView log) {
     boolean offered = false;
-    while (fed < committed && !isBacklogged()) {
-      long slot = fed + 1;
+    while (lastQueuedSlot < committed && !isBacklogged()) {
+      long slot = lastQueuedSlot + 1;
       Entry entry = log.get(slot);
       if (entry != null) {
         apply.offerEntry(entry, take(slot));
-        fed = slot;
+        lastQueuedSlot = slot;
       } else {
         // The entry is no longer in memory, so it is durable. The apply loop reads it from disk.
         long through = Math.min(committed, log.firstSlot() - 1);
@@ -113,7 +113,7 @@ public final class CommitPipeline {
           batches[i] = take(slot + i);
         }
         apply.offerRange(slot, batches);
-        fed = slot + batches.length - 1;
+        lastQueuedSlot = slot + batches.length - 1;
       }
       offered = true;
     }
@@ -140,8 +140,8 @@ public final class CommitPipeline {
     // The snapshot may be older than the last queued entry if it was requested to replace damaged
     // entries. The apply loop ignores the snapshot if those entries have since been repaired and
     // applied.
-    fed = Math.max(fed, snapshot.slot());
-    committed = Math.max(committed, fed);
+    lastQueuedSlot = Math.max(lastQueuedSlot, snapshot.slot());
+    committed = Math.max(committed, lastQueuedSlot);
     metrics.snapshotsInstalled().increment();
     apply.offer(new Task.Install(snapshot));
   }
@@ -150,18 +150,19 @@ public final class CommitPipeline {
    * Resets duplicate detection because batched commands may have been dropped. Their retries are
    * then appended to the log again.
    */
-  void forgetAdmitted() {
-    batcher.forgetAdmitted();
+  void resetDuplicateDetection() {
+    batcher.resetDuplicateDetection();
   }
 
   void reject(Batch batch, Refusal why) {
-    forgetAdmitted(); // Reset duplicate detection before the callers see the refusal and retry.
+    resetDuplicateDetection(); // Reset duplicate detection before the callers see the refusal and
+                               // retry.
     metrics.commandsRefused().add(batch.count());
     batcher.refuse(batch, why);
   }
 
   void rejectUnproposed(Refusal why) {
-    for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
+    for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
       reject(batch, why);
     }
   }
@@ -172,7 +173,7 @@ public final class CommitPipeline {
         "cannot reject committed slot %s: commit slot is %s",
         fromSlot,
         committed);
-    forgetAdmitted();
+    resetDuplicateDetection();
     while (!waiting.isEmpty() && waiting.getLast().slot >= fromSlot) {
       batcher.refuse(waiting.removeLast().batch, why);
     }
@@ -190,7 +191,7 @@ public final class CommitPipeline {
 
   void refuseAll(Refusal halted) {
     abandonProposed(null, halted.text());
-    for (Batch batch = batcher.cut(); batch != null; batch = batcher.cut()) {
+    for (Batch batch = batcher.pollBatch(); batch != null; batch = batcher.pollBatch()) {
       batcher.refuse(batch, halted);
     }
   }

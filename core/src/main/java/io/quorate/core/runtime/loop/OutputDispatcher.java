@@ -111,7 +111,7 @@ public final class OutputDispatcher implements Effects {
       read = false;
       reader.waker.wake();
     }
-    commits.feed(log);
+    commits.enqueueCommitted(log);
   }
 
   @Override
@@ -178,7 +178,7 @@ public final class OutputDispatcher implements Effects {
     boolean deposed =
         role.role() == Role.LEADER
             && (change.role() != Role.LEADER || change.epoch() != role.epoch());
-    commits.forgetAdmitted();
+    commits.resetDuplicateDetection();
     role = change;
     expected = null;
     roleChanged = true;

@@ -162,7 +162,7 @@ public final class ReplicaLoop implements Actor {
     boolean needsIdentity = housekeeping.needsIdentity(out.role());
     due = Math.min(due, housekeeping.afterProposals(now, lateNanos, out.role()));
     out.flush(core.log());
-    boolean wantsApplied = backlogged || commits.feedPending() || needsIdentity;
+    boolean wantsApplied = backlogged || commits.hasUnqueuedCommits() || needsIdentity;
     queue.wantApplied(wantsApplied);
     if (out.takeRoleChanged() || now.monotonicNanos() >= statusDueNanos) {
       status = core.status();

@@ -144,7 +144,7 @@ public final class VersionManager {
     if (!current || required <= nextVersion()) {
       return Refusal.of(RefusalCode.NOT_READY, problem);
     }
-    String obstacle = peers.obstacle(voters(), required, false);
+    String obstacle = peers.activationError(voters(), required, false);
     return rejected(problem + ": " + (obstacle == null ? "run quorate admin upgrade" : obstacle));
   }
 
@@ -154,7 +154,8 @@ public final class VersionManager {
     int active = progress.version();
     int wanted = request.version() > 0 ? request.version() : peers.supportedByAny(voters());
     byte[] result = new UpgradeRequest.Result(active, Math.max(active, wanted)).encode();
-    String obstacle = wanted > active ? peers.obstacle(voters(), wanted, request.force()) : null;
+    String obstacle =
+        wanted > active ? peers.activationError(voters(), wanted, request.force()) : null;
     if (role.role() != Role.LEADER) {
       sink.refused(tag, Refusal.notLeader(role.leader()));
     } else if (!current) {

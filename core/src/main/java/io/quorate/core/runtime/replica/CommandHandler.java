@@ -151,7 +151,7 @@ final class CommandHandler {
     }
     if (kind == CommandKind.SESSION) {
       long repeated =
-          batcher.appendUnlessRepeated(
+          batcher.appendUnlessDuplicate(
               session, sequence, acknowledgedBelow, payload, offset, bytes, sink, tag);
       if (repeated != 0) {
         byte[] copy = Arrays.copyOfRange(payload, offset, offset + bytes);

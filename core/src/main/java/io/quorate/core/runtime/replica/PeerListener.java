@@ -41,7 +41,7 @@ final class PeerListener implements Transport.Listener {
 
   @Override
   public void onMessage(NodeId from, ProtocolMessage message) {
-    versions.peers().heard(from);
+    versions.peers().markConnected(from);
     if (message instanceof VerifyMessage verification) {
       verifier.receive(from, verification);
     } else {

@@ -42,7 +42,7 @@ public final class IdentityTracker implements ReplySink {
       rows = latest;
       inFlight = false;
       if (latest.current().isKnown()) {
-        members.identify(latest.current());
+        members.storeGroupId(latest.current());
       }
     }
   }

@@ -43,8 +43,8 @@ public final class SnapshotLeases {
   /** Returns the snapshots that must not be pruned. */
   public synchronized List<SnapshotRef> pinned(Now now) {
     List<SnapshotRef> pinned = new ArrayList<>();
-    clientLeases.values().removeIf(loan -> loan.untilNanos <= now.monotonicNanos());
-    clientLeases.values().forEach(loan -> pinned.add(loan.snapshot));
+    clientLeases.values().removeIf(clientLease -> clientLease.untilNanos <= now.monotonicNanos());
+    clientLeases.values().forEach(clientLease -> pinned.add(clientLease.snapshot));
     for (Lease lease : leases.values()) {
       if (lease.untilNanos > now.monotonicNanos()) {
         pinned.add(lease.snapshot);

@@ -43,7 +43,7 @@ final class CrossGroupHandshakeTest {
     Node(NodeId self, GroupIdentity id) {
       this.self = self;
       replica = start();
-      replica.identify(id);
+      replica.storeGroupId(id);
     }
 
     Membership start() {
@@ -188,7 +188,7 @@ final class CrossGroupHandshakeTest {
     List<Node> group = group(GroupIdentity.UNKNOWN);
     Node survivor = group.getFirst();
     Node n2 = group.getLast();
-    n2.replica.identify(PRODUCTION);
+    n2.replica.storeGroupId(PRODUCTION);
     byte @Nullable [] copy = n2.disk;
     n2.start();
     assertThat(survivor.handshake(n2)).isNull();
@@ -269,12 +269,12 @@ final class CrossGroupHandshakeTest {
     Node survivor = group.getFirst();
     Node n2 = group.getLast();
     byte @Nullable [] copy = n2.disk;
-    n2.start().identify(PRODUCTION);
-    survivor.replica.identify(PRODUCTION);
+    n2.start().storeGroupId(PRODUCTION);
+    survivor.replica.storeGroupId(PRODUCTION);
     assertThat(survivor.handshake(n2)).isNull();
 
     n2.disk = copy;
-    n2.start().identify(TEST);
+    n2.start().storeGroupId(TEST);
 
     assertThat(survivor.handshake(n2)).isNotNull();
     assertThat(n2.replica.exclusionReason()).contains("n1 has recorded start 2");
@@ -284,10 +284,10 @@ final class CrossGroupHandshakeTest {
   void replicasOfDifferentBucketsRejectEachOther() {
     Membership production = Membership.registered(N2, 2);
     Membership other = Membership.registered(N1, 1);
-    production.identify(PRODUCTION);
+    production.storeGroupId(PRODUCTION);
     assertThat(production.onOutboundHandshake(N1, other.greeting(N2))).isNull();
 
-    other.identify(TEST);
+    other.storeGroupId(TEST);
 
     assertThat(production.onOutboundHandshake(N1, other.greeting(N2))).contains("another group");
   }

@@ -55,7 +55,7 @@ final class ApplyWatchdogTest {
   void reportsAValidationThatDoesNotReturn() {
     queue.offerSubmission(() -> {});
 
-    applier.runWatched(() -> {
+    applier.runWithWatchdog(() -> {
       for (int i = 0; i < 11; i++) {
         watchdog.turn(i * SECOND);
       }

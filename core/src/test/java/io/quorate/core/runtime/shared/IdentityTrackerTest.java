@@ -32,7 +32,7 @@ final class IdentityTrackerTest {
     tracker.applied(GroupIdRecords.NONE);
     tracker.proposeIfMissing();
 
-    Entry entry = Objects.requireNonNull(batcher.cut()).seal(1, 1, 1, 0, ChainHash.ROOT);
+    Entry entry = Objects.requireNonNull(batcher.pollBatch()).seal(1, 1, 1, 0, ChainHash.ROOT);
     assertThat(entry.body()).containsSequence(GroupIdRecords.proposal(id));
   }
 }

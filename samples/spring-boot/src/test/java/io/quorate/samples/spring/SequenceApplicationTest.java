@@ -33,7 +33,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class SequenceApplicationTest {
   private static final String READINESS = "/actuator/health/readiness";
 
-  private final List<Integer> ports = FreePorts.some(3);
+  private final List<Integer> ports = FreePorts.nextPorts(3);
   private final List<ConfigurableApplicationContext> instances = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
   @TempDir private Path directory;

@@ -82,7 +82,7 @@ public interface LogFiles extends AutoCloseable {
    *
    * @param ahead a read-ahead hint: true if much of the range will be read
    */
-  void walk(long from, long through, boolean ahead, SlotVisitor visitor);
+  void visitSlots(long from, long through, boolean ahead, SlotVisitor visitor);
 
   /**
    * Visits the entries in {@code [from, through]} in order until one is unreadable, skipping

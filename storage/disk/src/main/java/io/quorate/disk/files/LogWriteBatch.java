@@ -35,5 +35,5 @@ public interface LogWriteBatch {
    * Records that the log now starts after {@code slot}. Repaired entries and header copies up to
    * that slot may be discarded.
    */
-  void forgetThrough(long slot);
+  void compactThrough(long slot);
 }

@@ -102,7 +102,7 @@ final class Segment implements AutoCloseable {
    * After a failed sync, the operating system marks pages clean although they were not written.
    * Unreadable pages are skipped.
    */
-  void writeAgain(long from, long through) throws IOException {
+  void rewrite(long from, long through) throws IOException {
     long at = from;
     while (at < through) {
       long next = Math.min(through, WriteGroupHeader.nextPage(at + 1));

@@ -86,14 +86,14 @@ final class SegmentAllocator {
   private long lastSerial;
   private long lastBytes;
   private boolean reserved;
-  private @Nullable FilePreallocation ahead;
+  private @Nullable FilePreallocation preallocation;
   private CompletableFuture<Void> step = CompletableFuture.completedFuture(null);
 
   /**
    * Whether background preallocation of the next segment failed. The allocation is then retried
    * only when the segment is needed.
    */
-  private volatile boolean aheadFailed;
+  private volatile boolean preallocationFailed;
 
   SegmentAllocator(Path path, SegmentOptions options, Segment.ChannelOpener files) {
     this.path = path;
@@ -204,7 +204,7 @@ final class SegmentAllocator {
    * available even if the disk fills up.
    */
   private long preallocatedBytes() {
-    @Nullable FilePreallocation next = ahead;
+    @Nullable FilePreallocation next = preallocation;
     return (next == null ? 0 : next.written()) + spares.stream().mapToLong(SpareFile::bytes).sum();
   }
 
@@ -244,7 +244,7 @@ final class SegmentAllocator {
    * synced before this method returns.
    */
   Segment next(long bytes) throws IOException {
-    SpareFile spare = spareOf(bytes);
+    SpareFile spare = acquireSpare(bytes);
     lastSerial++;
     int salt = random.nextInt();
     Path file = path.resolve(String.format(Locale.ROOT, "%010d-%08x.segment", lastSerial, salt));
@@ -253,7 +253,7 @@ final class SegmentAllocator {
     return Segment.open(files, file, lastSerial << 32 | Integer.toUnsignedLong(salt), false);
   }
 
-  private SpareFile spareOf(long bytes) throws IOException {
+  private SpareFile acquireSpare(long bytes) throws IOException {
     for (int i = spares.size() - 1; i >= 0; i--) {
       if (spares.get(i).bytes >= bytes) {
         SpareFile spare = spares.remove(i);
@@ -267,7 +267,7 @@ final class SegmentAllocator {
       begun = null;
     }
     try {
-      return finished(begun == null ? allocation(Math.max(bytesOfNext(), bytes)) : begun);
+      return finished(begun == null ? allocation(Math.max(nextSegmentBytes(), bytes)) : begun);
     } catch (IOException e) {
       if (!DiskSpace.isFull(e)) {
         throw e;
@@ -280,7 +280,7 @@ final class SegmentAllocator {
     }
   }
 
-  private long bytesOfNext() {
+  private long nextSegmentBytes() {
     long wanted = Math.min(options.segmentBytes(), Math.max(FIRST_BYTES, 2 * lastBytes));
     long pages = space.forCommands() / WriteGroupHeader.PAGE_BYTES * WriteGroupHeader.PAGE_BYTES;
     return Math.min(wanted, Math.max(RESERVE_BYTES, pages));
@@ -305,10 +305,10 @@ final class SegmentAllocator {
    * blocks or fails: errors are reported when the file is needed.
    */
   void preallocate(long used, long of) {
-    if (!step.isDone() || aheadFailed || options.spares() == 0) {
+    if (!step.isDone() || preallocationFailed || options.spares() == 0) {
       return;
     }
-    @Nullable FilePreallocation next = ahead;
+    @Nullable FilePreallocation next = preallocation;
     if (next == null && spares.isEmpty() && space.forCommands() >= RESERVE_BYTES) {
       next = startPreallocation();
     }
@@ -324,18 +324,18 @@ final class SegmentAllocator {
 
   private @Nullable FilePreallocation startPreallocation() {
     try {
-      ahead = allocation(bytesOfNext());
+      preallocation = allocation(nextSegmentBytes());
     } catch (IOException e) {
-      aheadFailed = true;
+      preallocationFailed = true;
     }
-    return ahead;
+    return preallocation;
   }
 
   private void advance(FilePreallocation allocation, long through) {
     try {
       allocation.advance(through);
     } catch (IOException e) {
-      aheadFailed = true;
+      preallocationFailed = true;
     }
   }
 
@@ -345,13 +345,13 @@ final class SegmentAllocator {
    */
   private @Nullable FilePreallocation stopAllocating() {
     step.join();
-    @Nullable FilePreallocation begun = ahead;
-    ahead = null;
-    if (begun != null && aheadFailed) {
+    @Nullable FilePreallocation begun = preallocation;
+    preallocation = null;
+    if (begun != null && preallocationFailed) {
       begun.discard();
       begun = null;
     }
-    aheadFailed = false;
+    preallocationFailed = false;
     return begun;
   }
 

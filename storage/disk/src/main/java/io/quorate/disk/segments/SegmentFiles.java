@@ -208,7 +208,7 @@ public final class SegmentFiles implements LogFiles {
   }
 
   @Override
-  public void walk(long from, long through, boolean ahead, SlotVisitor visitor) {
+  public void visitSlots(long from, long through, boolean ahead, SlotVisitor visitor) {
     guarded(
         "read the log from slot " + from,
         () -> {
@@ -382,7 +382,7 @@ public final class SegmentFiles implements LogFiles {
       segment = roll(group);
     }
     if (position == 0) {
-      group.forgetThrough(index.baseSlot());
+      group.compactThrough(index.baseSlot());
     }
     WriteGroupHeader block =
         new WriteGroupHeader(

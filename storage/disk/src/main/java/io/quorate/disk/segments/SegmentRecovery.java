@@ -36,7 +36,7 @@ final class SegmentRecovery {
   private @Nullable Segment lostIn;
   private @Nullable WriteGroupHeader last;
   private @Nullable Segment active;
-  private long remainsEnd;
+  private long tornDataEnd;
   private long lastBegin;
   private long end;
 
@@ -57,7 +57,7 @@ final class SegmentRecovery {
       index.add(segment);
       scan.scan(segment);
     }
-    scan.decideLast();
+    scan.recoverLastGroup();
     return scan;
   }
 
@@ -107,7 +107,7 @@ final class SegmentRecovery {
         return block;
       }
       if (block != null && segment == active) {
-        remainsEnd = Math.max(remainsEnd, block.end());
+        tornDataEnd = Math.max(tornDataEnd, block.end());
       }
     }
     return null;
@@ -126,7 +126,7 @@ final class SegmentRecovery {
     }
     last = block;
     active = segment;
-    remainsEnd = 0;
+    tornDataEnd = 0;
     highestSeen = block.number;
   }
 
@@ -143,23 +143,23 @@ final class SegmentRecovery {
     }
   }
 
-  private void decideLast() throws IOException {
+  private void recoverLastGroup() throws IOException {
     WriteGroupHeader group = last;
     Segment segment = active;
     if (group == null || segment == null) {
       return;
     }
     lastBegin = group.offset;
-    if (group.number <= markerSequence || isWhole(group, segment)) {
+    if (group.number <= markerSequence || isIntact(group, segment)) {
       applyPending();
       end = group.end();
     } else {
-      remainsEnd = Math.max(remainsEnd, group.end());
+      tornDataEnd = Math.max(tornDataEnd, group.end());
       end = group.offset;
     }
   }
 
-  private static boolean isWhole(WriteGroupHeader group, Segment segment) throws IOException {
+  private static boolean isIntact(WriteGroupHeader group, Segment segment) throws IOException {
     BufferedSegmentReader window = new BufferedSegmentReader(segment);
     @Nullable WriteGroupHeader before =
         WriteGroupHeader.at(window, group.offset, segment.incarnation());
@@ -226,11 +226,11 @@ final class SegmentRecovery {
     if (segment == null) {
       return;
     }
-    if (remainsEnd > end) {
-      segment.write(ByteBuffer.allocate(Math.toIntExact(remainsEnd - end)), end);
+    if (tornDataEnd > end) {
+      segment.write(ByteBuffer.allocate(Math.toIntExact(tornDataEnd - end)), end);
     }
     if (sync) {
-      segment.writeAgain(lastBegin, end);
+      segment.rewrite(lastBegin, end);
       for (Segment each : segments) {
         each.force();
       }

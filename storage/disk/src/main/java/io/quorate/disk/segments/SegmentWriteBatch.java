@@ -92,7 +92,7 @@ final class SegmentWriteBatch implements LogWriteBatch {
   }
 
   @Override
-  public void forgetThrough(long slot) {
+  public void compactThrough(long slot) {
     repairedFrames.headMap(slot, true).clear();
     repairedHeaders.headMap(slot, true).clear();
     baseSlot = Math.max(baseSlot, slot);

@@ -41,7 +41,7 @@ final class FailedSyncTest {
   void detectsMutantThatSyncsWithoutRewriting() throws ReflectiveOperationException {
     SourceMutant mutant =
         SourceMutant.named("sync recovered data without rewriting it")
-            .replace(SegmentRecovery.class, "segment.writeAgain(lastBegin, end);", "");
+            .replace(SegmentRecovery.class, "segment.rewrite(lastBegin, end);", "");
     assertThat(mutant.tell(FailedSyncTest.class, "recoveryRewritesDataAfterFailedSync"))
         .contains("acknowledged entries must survive");
   }

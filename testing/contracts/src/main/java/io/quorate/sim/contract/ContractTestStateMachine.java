@@ -22,12 +22,12 @@ import java.util.TreeMap;
  *   <li>{@code fail WORD} appends a word and then throws.
  * </ul>
  *
- * <p>The queries are {@code get NAME} for a counter, {@code diary} for the words separated by
- * spaces, and {@code index} for the index of the last command.
+ * <p>The queries are {@code get NAME} for a counter, {@code appendedWords} for the words separated
+ * by spaces, and {@code index} for the index of the last command.
  */
 public final class ContractTestStateMachine implements StateMachine {
   private final TreeMap<String, Long> numbers = new TreeMap<>();
-  private final StringBuilder diary = new StringBuilder();
+  private final StringBuilder appendedWords = new StringBuilder();
   private long words;
   private long lastIndex;
 
@@ -68,7 +68,7 @@ public final class ContractTestStateMachine implements StateMachine {
   }
 
   private byte[] note(String word) {
-    diary.append(diary.isEmpty() ? "" : " ").append(word);
+    appendedWords.append(appendedWords.isEmpty() ? "" : " ").append(word);
     words++;
     return bytes("" + words);
   }
@@ -78,7 +78,7 @@ public final class ContractTestStateMachine implements StateMachine {
     List<String> words = List.of(text(query).split(" ", 2));
     return switch (words.get(0)) {
       case "get" -> bytes("" + numbers.getOrDefault(words.get(1), 0L));
-      case "diary" -> bytes(diary.toString());
+      case "diary" -> bytes(appendedWords.toString());
       case "index" -> bytes("" + lastIndex);
       default -> throw new IllegalArgumentException("unknown query " + words.get(0));
     };
@@ -87,7 +87,13 @@ public final class ContractTestStateMachine implements StateMachine {
   @Override
   public SnapshotSource capture() {
     StringBuilder state = new StringBuilder();
-    state.append(lastIndex).append('\n').append(words).append('\n').append(diary).append('\n');
+    state
+        .append(lastIndex)
+        .append('\n')
+        .append(words)
+        .append('\n')
+        .append(appendedWords)
+        .append('\n');
     for (Map.Entry<String, Long> number : numbers.entrySet()) {
       state.append(number.getKey()).append(' ').append(number.getValue()).append('\n');
     }
@@ -100,8 +106,8 @@ public final class ContractTestStateMachine implements StateMachine {
     String[] lines = text(in.readAllBytes()).split("\n", -1);
     lastIndex = Long.parseLong(lines[0]);
     words = Long.parseLong(lines[1]);
-    diary.setLength(0);
-    diary.append(lines[2]);
+    appendedWords.setLength(0);
+    appendedWords.append(lines[2]);
     numbers.clear();
     for (int i = 3; i < lines.length - 1; i++) {
       int blank = lines[i].indexOf(' ');

@@ -251,7 +251,7 @@ public abstract class DamagedLogContract {
       LogFixture old = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
-        assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
+        assumeTrue(disk.checkpointLog(), "the adapter cannot roll a log back");
         LogFixture log = old.fork().truncateFrom(6);
         try (LogStore store = opened(disk)) {
           store.write(
@@ -259,7 +259,7 @@ public abstract class DamagedLogContract {
           store.write(List.of(log.write(new byte[] {3}, 0, null, List.of())));
         }
         disk.rollBackLog();
-        assertRevived(disk, null, old, new byte[] {3});
+        assertRecoversOldLog(disk, null, old, new byte[] {3});
       }
     }
   }
@@ -274,7 +274,7 @@ public abstract class DamagedLogContract {
       LogFixture old = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
-        assumeTrue(disk.rememberLog(), "the adapter cannot roll a log back");
+        assumeTrue(disk.checkpointLog(), "the adapter cannot roll a log back");
         LogFixture log = old.fork().truncateFrom(6);
         List<Entry> replacements = log.random(2, 7, 200);
         SnapshotRef snapshot = log.snapshotDraft(snapshotSlot);
@@ -283,7 +283,7 @@ public abstract class DamagedLogContract {
           store.write(List.of(log.write(null, 0, snapshot.base(), List.of())));
         }
         disk.rollBackLog();
-        assertRevived(disk, snapshot, old, new byte[] {2});
+        assertRecoversOldLog(disk, snapshot, old, new byte[] {2});
       }
     }
   }
@@ -292,7 +292,7 @@ public abstract class DamagedLogContract {
    * Restarts the store twice. Asserts each time that it recovers the old log and the latest hard
    * state, and reports that entries may be missing from the end of the log.
    */
-  private static void assertRevived(
+  private static void assertRecoversOldLog(
       LogStoreHarness disk, @Nullable SnapshotRef snapshot, LogFixture old, byte[] hardState)
       throws IOException {
     for (int start = 1; start <= 2; start++) {

@@ -69,7 +69,7 @@ final class DisasterRecoveryClients {
   }
 
   /** Returns the acknowledged writes that a snapshot at the given index must contain. */
-  NavigableMap<Long, String> wordsUpTo(long index) {
+  NavigableMap<Long, String> acknowledgedWritesUpTo(long index) {
     return new TreeMap<>(expected.headMap(index, true));
   }
 

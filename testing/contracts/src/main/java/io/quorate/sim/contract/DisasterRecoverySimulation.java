@@ -5,7 +5,7 @@ package io.quorate.sim.contract;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.Entry;
-import io.quorate.core.log.RecoveryNumbering;
+import io.quorate.core.log.PostRecoveryIndexes;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.LogStore;
@@ -71,7 +71,7 @@ public final class DisasterRecoverySimulation {
       this.epoch = Math.max(epoch, snapshot.epoch());
       takenSecond = of.wallSecond();
       group = of.group;
-      words = of.clients.wordsUpTo(snapshot.lastIndex());
+      words = of.clients.acknowledgedWritesUpTo(snapshot.lastIndex());
     }
   }
 
@@ -202,7 +202,8 @@ public final class DisasterRecoverySimulation {
   private void restore(Backup backup, long second) throws IOException, Backend.CannotRecover {
     world.coverage().hit(backup.group.equals(group) ? "disaster.restore" : "disaster.older backup");
     SnapshotRef old = backup.snapshot;
-    long floor = RecoveryNumbering.floor(second, backup.takenSecond, backup.epoch, old.lastIndex());
+    long floor =
+        PostRecoveryIndexes.floor(second, backup.takenSecond, backup.epoch, old.lastIndex());
     SimCluster next = newGroup(random.chance(0.2) ? 1 : 3);
     RestoreBootstrap start = new RestoreBootstrap(next.group(), second, floor);
     SnapshotRef draft =
@@ -240,7 +241,7 @@ public final class DisasterRecoverySimulation {
       log.add(Objects.requireNonNull(disk.entry(slot)));
     }
     next.oracle().inherit(log, log.getLast().lastIndex());
-    replaceGroup(next, clients.wordsUpTo(lastCommittedIndex(log)), start.floor());
+    replaceGroup(next, clients.acknowledgedWritesUpTo(lastCommittedIndex(log)), start.floor());
   }
 
   /**

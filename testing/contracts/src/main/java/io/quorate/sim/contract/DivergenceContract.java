@@ -3,7 +3,7 @@
 package io.quorate.sim.contract;
 
 import static io.quorate.sim.contract.SumClusterFixture.reportOf;
-import static io.quorate.sim.contract.SumMachine.TRIGGER;
+import static io.quorate.sim.contract.SumStateMachine.TRIGGER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +17,7 @@ import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.verify.Digest;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.SumMachine.Variant;
+import io.quorate.sim.contract.SumStateMachine.Variant;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

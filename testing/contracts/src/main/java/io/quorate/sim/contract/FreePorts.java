@@ -26,7 +26,7 @@ public final class FreePorts {
   private FreePorts() {}
 
   /** Returns a port that is free at this moment, and that this JVM has not returned before. */
-  public static int one() {
+  public static int nextPort() {
     IOException failure =
         new IOException("could not find a port that this JVM has not already allocated");
     for (int attempt = 0; attempt < 100; attempt++) {
@@ -44,12 +44,12 @@ public final class FreePorts {
   }
 
   /** Returns distinct free ports in ascending order. */
-  public static List<Integer> some(int count) {
-    return Stream.generate(FreePorts::one).limit(count).sorted().toList();
+  public static List<Integer> nextPorts(int count) {
+    return Stream.generate(FreePorts::nextPort).limit(count).sorted().toList();
   }
 
   /** Returns a free address as {@code host:port}. */
   public static String address() {
-    return "127.0.0.1:" + one();
+    return "127.0.0.1:" + nextPort();
   }
 }

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
  */
 public interface GoldenTrace {
   /** The timeout for electing a new leader. */
-  Duration SOON = Duration.ofSeconds(10);
+  Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
   /** Returns the backend under test, with default options. */
   SimBackend backend();
@@ -46,7 +46,7 @@ public interface GoldenTrace {
     s.untilEqual();
     recorder.endSection("A client writes", s);
     s.crash(leader);
-    s.untilAnotherLeads(SOON, leader);
+    s.untilAnotherLeads(ELECTION_TIMEOUT, leader);
     s.await(s.client(1).put(1, 2));
     recorder.endSection("The leader crashes, and the client writes again", s);
     s.restart(leader);
@@ -68,7 +68,7 @@ public interface GoldenTrace {
     Pending write = s.client(1).put(1, 2);
     s.run(Duration.ofMillis(50));
     recorder.endSection("The leader is partitioned, and a client writes", s);
-    s.untilAnotherLeads(SOON, old);
+    s.untilAnotherLeads(ELECTION_TIMEOUT, old);
     s.await(write);
     recorder.endSection("Another replica becomes leader", s);
     s.heal();

@@ -112,11 +112,11 @@ final class GroupFaultInjector {
     leader();
     List<NodeId> now = voters();
     until(
-        () -> now.stream().map(group::node).allMatch(GroupFaultInjector::serves),
+        () -> now.stream().map(group::node).allMatch(GroupFaultInjector::isServing),
         "all voters know the leader");
   }
 
-  private static boolean serves(SimNode node) {
+  private static boolean isServing(SimNode node) {
     ReplicaStatus status = node.status();
     return status != null && status.leader() != null && status.role() != Role.RECOVERING;
   }

@@ -414,7 +414,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
   public void randomWritesBehaveAsTheModel() throws IOException {
     LogStoreHarness first = disk();
     LogStoreFuzzer.run(first, 1);
-    for (long seed = 2; seed <= first.walks(); seed++) {
+    for (long seed = 2; seed <= first.fuzzRuns(); seed++) {
       LogStoreFuzzer.run(disk(), seed);
     }
   }

@@ -28,7 +28,7 @@ public interface LogStoreHarness extends AutoCloseable {
    * Returns the number of randomized test runs. Override this to reduce the number for a store with
    * slow writes.
    */
-  default int walks() {
+  default int fuzzRuns() {
     return 3;
   }
 
@@ -75,13 +75,13 @@ public interface LogStoreHarness extends AutoCloseable {
    *
    * @return false if the adapter does not support this
    */
-  default boolean rememberLog() throws IOException {
+  default boolean checkpointLog() throws IOException {
     return false;
   }
 
   /**
-   * Discards all log writes since {@link #rememberLog}, but keeps the metadata that the store uses
-   * to detect such a loss. No store may be open.
+   * Discards all log writes since {@link #checkpointLog}, but keeps the metadata that the store
+   * uses to detect such a loss. No store may be open.
    */
   default void rollBackLog() throws IOException {
     throw new UnsupportedOperationException("the adapter cannot roll a log back");

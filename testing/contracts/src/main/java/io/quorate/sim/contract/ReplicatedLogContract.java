@@ -92,7 +92,7 @@ public abstract class ReplicatedLogContract {
       futures.add(session.submit(bytes("note w" + i)));
       expected.append(i == 0 ? "" : " ").append("w").append(i);
       if (i == 100) {
-        group.disturb();
+        group.injectFault();
       }
     }
     long before = 0;
@@ -122,7 +122,7 @@ public abstract class ReplicatedLogContract {
         }
       }
       if (round % 4 == 1) {
-        group.disturb();
+        group.injectFault();
       }
       for (CompletableFuture<Receipt> future : futures) {
         group.get(future);
@@ -141,7 +141,7 @@ public abstract class ReplicatedLogContract {
       commands.add(bytes("add x 1"));
     }
     List<CompletableFuture<Receipt>> futures = session.submitAll(commands);
-    group.disturb();
+    group.injectFault();
     for (int i = 0; i < 3000; i++) {
       assertThat(text(group.get(futures.get(i)).result())).isEqualTo("" + (i + 1));
     }
@@ -159,7 +159,7 @@ public abstract class ReplicatedLogContract {
         futures.add(session.submitRepeatable(bytes("add x 1"), tickets::add));
       }
       if (round == 1) {
-        group.disturb();
+        group.injectFault();
       }
       log.close();
 
@@ -231,7 +231,7 @@ public abstract class ReplicatedLogContract {
     int unknown = 0;
     for (int i = 0; i < 40; i++) {
       if (i == 10) {
-        group.disturb();
+        group.injectFault();
       }
       CompletableFuture<Receipt> future = log.submitAs(epoch, bytes("add x 1"));
       ConsensusException failure = failureOrNull(group, future);
@@ -301,7 +301,7 @@ public abstract class ReplicatedLogContract {
     try (Watch watch = group.client().watch(1)) {
       for (int round = 0; round < 12; round++) {
         if (round % 4 == 1) {
-          group.disturb();
+          group.injectFault();
         }
         List<CompletableFuture<Receipt>> futures = new ArrayList<>();
         for (int i = 0; i < 10; i++) {
@@ -356,7 +356,7 @@ public abstract class ReplicatedLogContract {
         futures.add(read(history, client + 4, logs.get((client + 1) % 4), key));
       }
       if (round % 13 == 5) {
-        group.disturb();
+        group.injectFault();
       }
       futures.forEach(group::get);
     }

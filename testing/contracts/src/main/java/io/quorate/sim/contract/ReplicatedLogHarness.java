@@ -39,7 +39,7 @@ public interface ReplicatedLogHarness extends AutoCloseable {
    * Injects a fault that the group and its clients must tolerate, such as pausing the leader, and
    * returns immediately. The default implementation does nothing.
    */
-  default void disturb() {}
+  default void injectFault() {}
 
   /** Stops all replicas and closes all clients. */
   @Override

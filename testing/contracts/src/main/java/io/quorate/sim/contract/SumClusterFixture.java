@@ -18,7 +18,7 @@ import io.quorate.sim.cluster.ClusterOptions;
 import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
-import io.quorate.sim.contract.SumMachine.Variant;
+import io.quorate.sim.contract.SumStateMachine.Variant;
 import io.quorate.sim.trace.TraceLog;
 import io.quorate.sim.workload.KvClient;
 import io.quorate.sim.world.World;
@@ -30,7 +30,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
-/** Three simulated replicas of a {@link SumMachine}, each of which may run different code. */
+/** Three simulated replicas of a {@link SumStateMachine}, each of which may run different code. */
 final class SumClusterFixture {
   private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
@@ -54,7 +54,7 @@ final class SumClusterFixture {
             world,
             ClusterOptions.calm(3),
             backend.ordinarily(),
-            node -> new SumMachine(installed.getOrDefault(node, code)));
+            node -> new SumStateMachine(installed.getOrDefault(node, code)));
     nodes().forEach(node -> node.useApplyOptions(options));
     cluster.start();
     client = cluster.client("c1", KvClient.PATIENT);
@@ -94,7 +94,7 @@ final class SumClusterFixture {
   /** Changes the behavior of a running replica, as a change in its environment would. */
   void breakReplica(SimNode node, Variant code) {
     node.expectHaltWithoutRestart();
-    machineOf(node).become(code);
+    machineOf(node).setVariant(code);
   }
 
   CompletableFuture<Receipt> submit(byte[] command) {
@@ -126,7 +126,8 @@ final class SumClusterFixture {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
     byte[] request = new UpgradeRequest(0, false, false).encode();
     leader()
-        .ask(replica -> replica.ask(Gateway.Subject.UPGRADE, request, new FutureReply(answer), 0));
+        .ask(replica ->
+            replica.ask(Gateway.Subject.UPGRADE, request, new FutureReplySink(answer), 0));
     return await(answer)
         .handle((result, error) -> error == null ? "done" : error.getMessage())
         .join();
@@ -153,8 +154,8 @@ final class SumClusterFixture {
     return requireNonNull(node.report());
   }
 
-  static SumMachine machineOf(SimNode node) {
-    return (SumMachine) requireNonNull(node.stateMachine());
+  static SumStateMachine machineOf(SimNode node) {
+    return (SumStateMachine) requireNonNull(node.stateMachine());
   }
 
   <T> CompletableFuture<T> await(CompletableFuture<T> call) {

@@ -18,9 +18,12 @@ public final class ClientMutants {
     return SourceMutant.named("fail a session command after one rejection")
         .replace(
             SESSION,
-            "call.openSends == 0 || ++call.rejections >= replicas",
+            "call.unresolvedSends == 0 || ++call.rejections >= replicas",
             "++call.rejections > 0")
-        .replace(CALL, "ClientErrors.afterOpenAttempt(refusal)", "ClientErrors.ofCommand(refusal)");
+        .replace(
+            CALL,
+            "ClientErrors.afterUnansweredAttempt(refusal)",
+            "ClientErrors.ofCommand(refusal)");
   }
 
   /**
@@ -38,7 +41,7 @@ public final class ClientMutants {
    */
   public static SourceMutant ticketIgnored() {
     return SourceMutant.named("report a command with a ticket as not applied")
-        .replace(SESSION, "call.ticketed = true;", "");
+        .replace(SESSION, "call.hasRetryTicket = true;", "");
   }
 
   /**

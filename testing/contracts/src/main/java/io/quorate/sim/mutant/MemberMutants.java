@@ -81,7 +81,7 @@ public final class MemberMutants {
     return SourceMutant.named("remove all voters in one step")
         .replace(
             "io.quorate.core.group.MembershipChangeRules",
-            "allGo ? Part.LEAVING : Part.OUTGOING",
+            "allVotersLeaving ? Part.LEAVING : Part.OUTGOING",
             "Part.OUTGOING");
   }
 

@@ -16,7 +16,7 @@ public final class OutboxMutants {
    * Returns a mutant in which a new leader runs effects before it has applied all entries of the
    * previous leader.
    */
-  public static SourceMutant beforeBarrier() {
+  public static SourceMutant effectsRunBeforeCatchUp() {
     return SourceMutant.named("run effects before the barrier")
         .replace(
             REQUEST_HANDLER,
@@ -25,7 +25,7 @@ public final class OutboxMutants {
   }
 
   /** Returns a mutant in which followers also run effects. */
-  public static SourceMutant onFollower() {
+  public static SourceMutant effectsRunOnFollower() {
     return SourceMutant.named("run effects on a follower")
         .replace(
             RUNNER,
@@ -54,7 +54,7 @@ public final class OutboxMutants {
    * Returns a mutant in which each retry of an effect has a different idempotency key, so the
    * receiver cannot deduplicate it.
    */
-  public static SourceMutant keyOfAttempt() {
+  public static SourceMutant newKeyPerRetry() {
     return SourceMutant.named("give a retry a new key")
         .replace(RUNNER, "effect.idempotencyKey(group)", "effect.idempotencyKey(group) + number");
   }

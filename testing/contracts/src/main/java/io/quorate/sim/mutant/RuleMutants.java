@@ -31,14 +31,14 @@ public final class RuleMutants {
    */
   public static void main(String[] args) throws IOException {
     Path directory = Path.of(args[0]);
-    for (Map.Entry<String, byte[]> each : copies().entrySet()) {
+    for (Map.Entry<String, byte[]> each : compileInstrumentedClasses().entrySet()) {
       Path file = directory.resolve(each.getKey().replace('.', '/') + ".class");
       Files.createDirectories(file.getParent());
       Files.write(file, each.getValue());
     }
   }
 
-  private static Map<String, byte[]> copies() {
+  private static Map<String, byte[]> compileInstrumentedClasses() {
     SourceMutant all = SourceMutant.named("rules that can be disabled");
     for (Rule rule : Rule.values()) {
       all = add(all, rule, Rule.class.getName() + '.' + rule.name() + ".isOff()");

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 public interface Explainer {
 
   /** Called when a replica starts, with the state recovered from its disk. */
-  void restoring(NodeId node, Configuration initialMembers, DurableState found);
+  void onRestore(NodeId node, Configuration initialMembers, DurableState found);
 
   /**
    * Called after a replica has processed an input.
    *
    * @param event the input, or null if the replica has just started
    */
-  void stepped(NodeId node, @Nullable Event event, StepOutputRecorder effects, ReplicaStatus after);
+  void onStep(NodeId node, @Nullable Event event, StepOutputRecorder effects, ReplicaStatus after);
 }

@@ -37,17 +37,17 @@ public record RefinementBackend(Backend backend, Explainer checker) implements B
 
       @Override
       public void restore(DurableState state, Now now, Effects out) {
-        checker.restoring(seat.self(), Configuration.ofVoters(seat.members()), state);
+        checker.onRestore(seat.self(), Configuration.ofVoters(seat.members()), state);
         StepOutputRecorder seen = new StepOutputRecorder();
         core.restore(state, now, seen.forwardingTo(out));
-        checker.stepped(seat.self(), null, seen, core.status());
+        checker.onStep(seat.self(), null, seen, core.status());
       }
 
       @Override
       public void step(Event event, Now now, Effects out) {
         StepOutputRecorder seen = new StepOutputRecorder();
         core.step(event, now, seen.forwardingTo(out));
-        checker.stepped(seat.self(), event, seen, core.status());
+        checker.onStep(seat.self(), event, seen, core.status());
       }
     };
   }

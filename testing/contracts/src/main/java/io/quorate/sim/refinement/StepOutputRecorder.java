@@ -44,14 +44,14 @@ public final class StepOutputRecorder {
   }
 
   /** Returns the requests to the object store, in order. */
-  public List<RecordedStoreRequest> asked() {
+  public List<RecordedStoreRequest> storeRequests() {
     return storeRequests;
   }
 
   /**
    * Returns the first slot reported as not committed, or {@code Long.MAX_VALUE} if there is none.
    */
-  public long denied() {
+  public long notCommittedFrom() {
     return notCommittedFrom;
   }
 
@@ -66,7 +66,7 @@ public final class StepOutputRecorder {
   }
 
   /** Returns the last epoch in which the replica became leader in this step, or 0 if it did not. */
-  public long led() {
+  public long leaderEpoch() {
     return leaderEpoch;
   }
 

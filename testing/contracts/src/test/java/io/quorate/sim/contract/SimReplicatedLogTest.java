@@ -89,7 +89,7 @@ final class SimReplicatedLogTest extends ReplicatedLogContract {
     }
 
     @Override
-    public void disturb() {
+    public void injectFault() {
       for (SimNode node : cluster.nodes()) {
         if (node.isLeader()) {
           node.pause(true);

@@ -49,7 +49,7 @@ final class SimLogStoreTest extends LogStoreContract {
     }
 
     @Override
-    public boolean rememberLog() {
+    public boolean checkpointLog() {
       return true; // The simulated disk remembers the log before each truncation.
     }
 

@@ -27,7 +27,7 @@ record TestGroup(Path config) {
   /** Writes the configuration file without starting any replica. */
   static TestGroup of(Path directory, String backend, int members, String more) throws IOException {
     Files.createDirectories(directory);
-    List<Integer> ports = FreePorts.some(members);
+    List<Integer> ports = FreePorts.nextPorts(members);
     StringBuilder names = new StringBuilder();
     for (int i = 0; i < members; i++) {
       names.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));

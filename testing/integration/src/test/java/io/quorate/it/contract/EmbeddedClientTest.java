@@ -75,7 +75,7 @@ class EmbeddedClientTest {
   void start() throws IOException {
     String hocon =
         "quorate { group = callers, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(tempDir, FreePorts.one());
+            .formatted(tempDir, FreePorts.nextPort());
     node = QuorateNode.start(QuorateConfig.parse(hocon, NodeId.of("n1")), machine);
   }
 

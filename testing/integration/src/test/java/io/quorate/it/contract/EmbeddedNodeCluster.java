@@ -36,7 +36,7 @@ final class EmbeddedNodeCluster implements ReplicatedLogHarness {
    * @param directory an empty directory for the data of all nodes
    */
   EmbeddedNodeCluster(String backend, Path directory) {
-    List<Integer> ports = FreePorts.some(3);
+    List<Integer> ports = FreePorts.nextPorts(3);
     StringBuilder members = new StringBuilder();
     for (int i = 0; i < 3; i++) {
       members.append("n%d = \"127.0.0.1:%d\"\n".formatted(i + 1, ports.get(i)));
@@ -62,7 +62,7 @@ final class EmbeddedNodeCluster implements ReplicatedLogHarness {
 
   /** Crashes and restarts the leader. */
   @Override
-  public void disturb() {
+  public void injectFault() {
     disturbances.add(
         CompletableFuture.runAsync(this::crashLeader, Thread.ofPlatform().daemon()::start));
   }

@@ -182,7 +182,7 @@ class LeaderTaskTest {
   private QuorateConfig singleNodeConfig() throws IOException {
     String hocon =
         "quorate { group = alone, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(tempDir, FreePorts.one());
+            .formatted(tempDir, FreePorts.nextPort());
     return QuorateConfig.parse(hocon, NodeId.of("n1"));
   }
 
@@ -204,7 +204,7 @@ class LeaderTaskTest {
 
   private void startAll(String backend) throws IOException {
     StringBuilder members = new StringBuilder();
-    List<Integer> ports = FreePorts.some(3);
+    List<Integer> ports = FreePorts.nextPorts(3);
     for (int i = 0; i < 3; i++) {
       members.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));
     }

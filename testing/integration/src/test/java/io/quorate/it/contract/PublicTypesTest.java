@@ -69,7 +69,7 @@ class PublicTypesTest {
   void start() throws IOException {
     String hocon =
         "quorate { group = types, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(tempDir, FreePorts.one());
+            .formatted(tempDir, FreePorts.nextPort());
     node = QuorateNode.start(QuorateConfig.parse(hocon, N1), machine);
   }
 
@@ -149,8 +149,8 @@ class PublicTypesTest {
   @Test
   void membersCanBeChangedWithApiTypes() throws IOException {
     NodeId n2 = NodeId.of("n2");
-    Endpoint address = Endpoint.parse("127.0.0.1:" + FreePorts.one());
-    Endpoint moved = Endpoint.parse("127.0.0.1:" + FreePorts.one());
+    Endpoint address = Endpoint.parse("127.0.0.1:" + FreePorts.nextPort());
+    Endpoint moved = Endpoint.parse("127.0.0.1:" + FreePorts.nextPort());
     node.log().openSession().join().close();
     try (QuorateClient client = QuorateClient.connect(List.of(node.address()))) {
       GroupAdmin admin = client.admin().forced();

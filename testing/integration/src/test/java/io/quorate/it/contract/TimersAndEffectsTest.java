@@ -99,7 +99,7 @@ class TimersAndEffectsTest {
         }
         """
             .formatted(
-                backend, tempDir.resolve("data"), tempDir.resolve("bucket"), FreePorts.one());
+                backend, tempDir.resolve("data"), tempDir.resolve("bucket"), FreePorts.nextPort());
     List<String> attempts = new CopyOnWriteArrayList<>();
     QuorateConfig config = QuorateConfig.parse(hocon, NodeId.of("n1"));
     try (QuorateNode node =

@@ -115,7 +115,7 @@ class TypedCallsTest {
   private void start(Accounts machine, Path directory) throws IOException {
     String hocon =
         "quorate { group = typed, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(directory, FreePorts.one());
+            .formatted(directory, FreePorts.nextPort());
     node = QuorateNode.start(QuorateConfig.parse(hocon, NodeId.of("n1")), machine);
     log = TypedLog.of(node.log(), new Accounts());
   }

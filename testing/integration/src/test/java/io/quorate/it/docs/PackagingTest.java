@@ -52,7 +52,7 @@ final class PackagingTest {
     }
     String program =
         DocumentationFiles.codeBlock(DocumentationFiles.GETTING_STARTED, "class Accounts")
-            .replace(":7301", ":" + FreePorts.one());
+            .replace(":7301", ":" + FreePorts.nextPort());
     Path source =
         Files.writeString(directory.resolve("Accounts.java"), "package example;" + program);
     Path descriptor =

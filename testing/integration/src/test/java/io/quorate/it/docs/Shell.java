@@ -101,7 +101,7 @@ final class Shell implements AutoCloseable {
   }
 
   private static int freePort() {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     return PORTS_USED.add(port) ? port : freePort();
   }
 

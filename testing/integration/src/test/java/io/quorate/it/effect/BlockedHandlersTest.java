@@ -74,7 +74,7 @@ class BlockedHandlersTest {
           }
         }
         """
-            .formatted(backend, tempDir, FreePorts.one(), store.uri());
+            .formatted(backend, tempDir, FreePorts.nextPort(), store.uri());
     NodeBuilder builder =
         QuorateNode.builder(QuorateConfig.parse(hocon, NodeId.of("n1")), new OrderEffectMachine());
     builder.effects(

@@ -69,7 +69,7 @@ final class OrderEffectMachine implements StateMachine {
       throws IOException {
     String hocon =
         "quorate { group = orders, backend = raft, data-dir = \"%s\", members { n1 = \"127.0.0.1:%s\" } }"
-            .formatted(directory, FreePorts.one());
+            .formatted(directory, FreePorts.nextPort());
     TreeMap<String, String> expected = new TreeMap<>();
     IntStream.rangeClosed(1, count).forEach(i -> expected.put("o" + i, expectedState));
     QuorateConfig config = QuorateConfig.parse(hocon, NodeId.of("n1"));

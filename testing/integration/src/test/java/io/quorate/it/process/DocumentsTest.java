@@ -161,7 +161,7 @@ class DocumentsTest {
             .matcher(Files.readString(ROOT.resolve("docs/effects.md")));
     assertThat(program.find()).isTrue();
     Path source = directory.resolve("Shop.java");
-    Files.writeString(source, program.group(1).replace("7301", "" + FreePorts.one()));
+    Files.writeString(source, program.group(1).replace("7301", "" + FreePorts.nextPort()));
     Path out = directory.resolve("out");
     Process java =
         new ProcessBuilder(

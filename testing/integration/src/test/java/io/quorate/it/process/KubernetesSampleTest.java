@@ -39,8 +39,8 @@ final class KubernetesSampleTest {
 
   private record Pod(String name, String address, ChildJvm process) {}
 
-  private final int grpcPort = FreePorts.one();
-  private final int httpPort = FreePorts.one();
+  private final int grpcPort = FreePorts.nextPort();
+  private final int httpPort = FreePorts.nextPort();
   private final List<Pod> started = new ArrayList<>();
   @TempDir private Path directory;
   private HostsFile dns;

@@ -109,7 +109,7 @@ class LargeBackupTest {
   }
 
   private Path config(String name, String backend, int members, String more) throws IOException {
-    List<Integer> ports = FreePorts.some(members);
+    List<Integer> ports = FreePorts.nextPorts(members);
     StringBuilder names = new StringBuilder();
     for (int i = 0; i < members; i++) {
       names.append("n%s = \"127.0.0.1:%s\"\n".formatted(i + 1, ports.get(i)));

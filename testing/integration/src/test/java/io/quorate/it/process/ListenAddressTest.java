@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("full")
 @Timeout(300)
 final class ListenAddressTest {
-  private final int port = FreePorts.one();
+  private final int port = FreePorts.nextPort();
   @TempDir private Path directory;
   private HostsFile dns;
 
@@ -83,7 +83,7 @@ final class ListenAddressTest {
 
   @Test
   void listenPortMayDifferFromTheAdvertisedPort() throws IOException {
-    int other = FreePorts.one();
+    int other = FreePorts.nextPort();
     try (ChildJvm replica = serve("listen = \"127.0.0.1:" + other + "\"")) {
       assertListens(replica, other);
     }

@@ -95,7 +95,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
 
   @Test
   void clientReportsWrongPortOrGroup() throws IOException {
-    int unusedPort = FreePorts.one();
+    int unusedPort = FreePorts.nextPort();
     Path otherGroup = workDir.resolve("other-group.conf");
     Files.writeString(
         otherGroup,

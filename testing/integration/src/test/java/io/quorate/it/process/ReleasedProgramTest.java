@@ -33,7 +33,7 @@ class ReleasedProgramTest {
   @ParameterizedTest
   @MethodSource("io.quorate.it.released.ReleaseArtifacts#names")
   void runsWithCurrentJars(String release) throws IOException {
-    List<Integer> ports = FreePorts.some(3);
+    List<Integer> ports = FreePorts.nextPorts(3);
     Files.writeString(
         tempDir.resolve("quorate.conf"),
         """

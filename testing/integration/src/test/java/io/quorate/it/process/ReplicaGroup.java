@@ -46,7 +46,7 @@ final class ReplicaGroup implements AutoCloseable {
     this.directory = directory;
     this.nodes = new ArrayList<>(nodes);
     this.backend = backend;
-    List<Integer> free = FreePorts.some(nodes.size());
+    List<Integer> free = FreePorts.nextPorts(nodes.size());
     for (int i = 0; i < nodes.size(); i++) {
       ports.put(nodes.get(i), free.get(i));
     }
@@ -131,7 +131,7 @@ final class ReplicaGroup implements AutoCloseable {
    * ready.
    */
   String startToJoin(String node) throws IOException {
-    ports.put(node, FreePorts.one());
+    ports.put(node, FreePorts.nextPort());
     nodes.add(node);
     processes.put(node, ReplicaProcess.start(config, node, "--join", address(node)));
     return address(node);

@@ -47,7 +47,7 @@ class S3ReplicaReplacementTest {
 
   @Test
   void replicasJoinAndLeaveUnderLoad() throws IOException {
-    ports.addAll(FreePorts.some(6));
+    ports.addAll(FreePorts.nextPorts(6));
     S3ServerProcess endpoint = S3ServerProcess.start(tempDir);
     try (endpoint) {
       Path config =

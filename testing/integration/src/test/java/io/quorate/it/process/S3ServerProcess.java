@@ -27,7 +27,7 @@ final class S3ServerProcess implements AutoCloseable {
    * directory.
    */
   static S3ServerProcess start(Path directory) throws IOException {
-    S3ServerProcess endpoint = new S3ServerProcess(directory, FreePorts.one());
+    S3ServerProcess endpoint = new S3ServerProcess(directory, FreePorts.nextPort());
     String unused = endpoint.awaitReady();
     return endpoint;
   }

@@ -51,7 +51,7 @@ class StartTimeTest {
               snapshot.every-log-bytes = 64 GiB
             }
             """
-                .formatted(tempDir.resolve("data"), FreePorts.one()));
+                .formatted(tempDir.resolve("data"), FreePorts.nextPort()));
     QuorateConfig config = QuorateConfig.load(file, NodeId.of("n1"));
     long commands = LOG_BYTES / COMMAND_BYTES;
     try (QuorateNode node = QuorateNode.start(config, new Counter())) {

@@ -137,7 +137,7 @@ class StartupErrorsTest {
     Files.writeString(
         config,
         Files.readString(Path.of(group().config()))
-            .replace(group().address("n1"), "127.0.0.1:" + FreePorts.one()));
+            .replace(group().address("n1"), "127.0.0.1:" + FreePorts.nextPort()));
 
     StoppedReplicaFixture.assertRefused(
         StoppedReplicaFixture.serve(config, "n1"),

@@ -35,7 +35,7 @@ class UnresponsiveStoreTest {
                 s3 { bucket = orders, endpoint = "http://127.0.0.1:%s", credentials = none }
               }
               """
-                  .formatted(tempDir.resolve("data"), FreePorts.one(), store.getLocalPort()));
+                  .formatted(tempDir.resolve("data"), FreePorts.nextPort(), store.getLocalPort()));
       try (ReplicaProcess replica = ReplicaProcess.start(config, "n1");
           Socket connection = store.accept()) {
         assertThat(connection.isConnected()).isTrue();

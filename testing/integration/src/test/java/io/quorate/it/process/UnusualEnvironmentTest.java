@@ -47,7 +47,7 @@ class UnusualEnvironmentTest {
           %s
         }
         """
-            .formatted(dataDir, FreePorts.some(1).getFirst(), more));
+            .formatted(dataDir, FreePorts.nextPorts(1).getFirst(), more));
   }
 
   private static void put(Path config, String key) {

@@ -77,7 +77,7 @@ class UpgradeGuideTest {
   @Tag("full")
   @Timeout(300)
   void aRollbackAndAnUpgradeUnderLoadFailNoPayment() throws IOException {
-    List<Integer> free = FreePorts.some(NODES.size());
+    List<Integer> free = FreePorts.nextPorts(NODES.size());
     NODES.forEach(node -> ports.put(node, free.get(NODES.indexOf(node))));
     Path config = writeConfig("quorate.conf", NODES);
     NODES.forEach(node -> start(node, AccountsV1.class));

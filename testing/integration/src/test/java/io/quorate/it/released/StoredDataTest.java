@@ -115,7 +115,7 @@ class StoredDataTest {
    * files.
    */
   private String config(String backend) throws IOException {
-    List<Integer> ports = FreePorts.some(3);
+    List<Integer> ports = FreePorts.nextPorts(3);
     return """
     quorate {
       group = orders

@@ -41,7 +41,7 @@ final class BucketAccessErrorsTest {
           }
         }
         """
-            .formatted(tempDir, FreePorts.one(), port, probe),
+            .formatted(tempDir, FreePorts.nextPort(), port, probe),
         NodeId.of("n1"));
   }
 
@@ -56,7 +56,7 @@ final class BucketAccessErrorsTest {
       })
   void startFailsIfStoreRejectsAllRequests(int status, String code, String expectedMessage)
       throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     try (var server = new FailingS3Server(port, status, code)) {
       assertThat(server).isNotNull();
       assertRefused(config(port, true), expectedMessage);
@@ -76,7 +76,7 @@ final class BucketAccessErrorsTest {
   @Test
   @Tag("full")
   void aNodeWaitsForAStoreThatStartsLater() throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     try (QuorateNode node = QuorateNode.start(config(port, true), new KvStateMachine())) {
       Await.until(
           () -> protocol(node).roleReason().contains("Connection refused"),
@@ -110,7 +110,7 @@ final class BucketAccessErrorsTest {
       })
   void runningNodeReportsStoreErrorAndRecovers(int status, String code, String expectedMessage)
       throws IOException {
-    int port = FreePorts.one();
+    int port = FreePorts.nextPort();
     try (QuorateNode node = startRefused(port, status, code, expectedMessage);
         S3Endpoint working = S3Endpoint.start(S3Endpoint.Options.DEFAULT.withPort(port))) {
       assertThat(working.port()).isEqualTo(port);

@@ -39,7 +39,7 @@ public final class CephGateway implements AutoCloseable {
    * @throws IOException if the script fails; the message contains its output
    */
   public static CephGateway start(Path directory) throws IOException {
-    CephGateway gateway = new CephGateway(directory, FreePorts.one(), FreePorts.one());
+    CephGateway gateway = new CephGateway(directory, FreePorts.nextPort(), FreePorts.nextPort());
     try {
       gateway.run("start", directory.toString(), Integer.toString(gateway.port));
     } catch (IOException e) {

@@ -44,7 +44,7 @@ final class EmulatedStoresTest {
   @TempDir private Path tempDir;
 
   private Path config(StoreEmulator store, String settings) throws IOException {
-    List<Integer> ports = FreePorts.some(2);
+    List<Integer> ports = FreePorts.nextPorts(2);
     return Files.writeString(
         tempDir.resolve("quorate.conf"),
         """

@@ -48,7 +48,7 @@ final class S3Proxy implements AutoCloseable {
             directory.resolve("logback.xml"),
             "<configuration><root level=\"OFF\"/></configuration>");
     Path objects = Files.createDirectories(directory.resolve("objects"));
-    URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.one());
+    URI endpoint = URI.create("http://127.0.0.1:" + FreePorts.nextPort());
     Path properties =
         Files.write(
             directory.resolve("s3proxy.properties"),

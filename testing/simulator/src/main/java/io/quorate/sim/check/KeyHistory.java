@@ -88,7 +88,7 @@ record KeyHistory(List<Operation> operations, int[] events) {
    * Returns true if the order of the reported log indexes is a valid linearization, which makes a
    * search unnecessary.
    */
-  <S> boolean isExplainedByIndexes(Model<S> model) {
+  <S> boolean isLinearizableInLogOrder(Model<S> model) {
     List<Operation> order = new ArrayList<>(operations.size());
     for (Operation operation : operations) {
       boolean ended = operation.outcome() == Outcome.OK;

@@ -71,7 +71,7 @@ public final class Linearizability {
     long steps = 0;
     for (KeyHistory key : keys) {
       operations += key.operations().size();
-      if (useFastPaths && key.isExplainedByIndexes(model)) {
+      if (useFastPaths && key.isLinearizableInLogOrder(model)) {
         steps += key.operations().size();
         continue;
       }

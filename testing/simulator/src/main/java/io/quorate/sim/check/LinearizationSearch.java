@@ -51,7 +51,7 @@ final class LinearizationSearch {
   private final int[] rank;
   private final int[] callNode;
   private final int[] endNode;
-  private final int[] sameBefore;
+  private final int[] previousIdentical;
 
   /**
    * The event of each list node, encoded as {@code 2 * i} for the invocation of operation {@code i}
@@ -102,7 +102,7 @@ final class LinearizationSearch {
     this.rank = rank;
     callNode = new int[count];
     endNode = new int[count];
-    sameBefore = new int[count];
+    previousIdentical = new int[count];
     placed = new boolean[count];
     stackOperation = new int[count];
     stackState = new int[count];
@@ -137,7 +137,7 @@ final class LinearizationSearch {
    * if they are indeterminate.
    */
   private void linkIdenticalOperations(int[] events) {
-    Arrays.fill(sameBefore, NONE);
+    Arrays.fill(previousIdentical, NONE);
     int[] lastEnded = new int[steps.symbolCount()];
     int[] lastOpen = new int[steps.symbolCount()];
     Arrays.fill(lastEnded, NONE);
@@ -146,10 +146,10 @@ final class LinearizationSearch {
       int operation = event >> 1;
       boolean open = endNode[operation] == NONE;
       if ((event & 1) == 0 && open) {
-        sameBefore[operation] = lastOpen[symbol[operation]];
+        previousIdentical[operation] = lastOpen[symbol[operation]];
         lastOpen[symbol[operation]] = operation;
       } else if ((event & 1) == 1) {
-        sameBefore[operation] = lastEnded[symbol[operation]];
+        previousIdentical[operation] = lastEnded[symbol[operation]];
         lastEnded[symbol[operation]] = operation;
       }
     }
@@ -224,8 +224,8 @@ final class LinearizationSearch {
    */
   private int candidate(int after) {
     int above = after;
-    int spare = lastPlacedIsOpen() ? stackState[depth - 1] : NONE;
-    int urgent = stuckOperation();
+    int spare = lastPlacedIsIndeterminate() ? stackState[depth - 1] : NONE;
+    int urgent = blockedOperation();
     while (true) {
       int best = NONE;
       int bestPriority = Integer.MAX_VALUE;
@@ -251,7 +251,7 @@ final class LinearizationSearch {
    * Finds the completed operation that is expected to be linearized next. Returns it if its
    * response is impossible in the current state, and {@code NONE} otherwise.
    */
-  private int stuckOperation() {
+  private int blockedOperation() {
     int urgent = NONE;
     int node = next[HEAD];
     while ((nodeEvent[node] & 1) == 0) {
@@ -286,7 +286,7 @@ final class LinearizationSearch {
     if (open && after == state) {
       return false;
     }
-    int alike = sameBefore[operation];
+    int alike = previousIdentical[operation];
     if (alike != NONE && !placed[alike] && callNode[alike] < callNode[operation]) {
       return false;
     }
@@ -304,7 +304,7 @@ final class LinearizationSearch {
         hashSecond ^ mix(~(2L * operation + 1)) ^ mix(~stateMix));
   }
 
-  private boolean lastPlacedIsOpen() {
+  private boolean lastPlacedIsIndeterminate() {
     return depth > 0 && endNode[stackOperation[depth - 1]] == NONE;
   }
 

@@ -39,7 +39,7 @@ public record ConfigurableBackend<C>(
   }
 
   /** Builds the protocol with a random configuration. */
-  public SimBackend drawn(SimRandom random, int quorum, ToLongFunction<NodeId> clocks) {
+  public SimBackend withRandomConfig(SimRandom random, int quorum, ToLongFunction<NodeId> clocks) {
     return factory.create(draw.apply(random), quorum, clocks);
   }
 
@@ -54,6 +54,6 @@ public record ConfigurableBackend<C>(
    */
   @Override
   public Backend apply(SimRandom random) {
-    return drawn(random, 0, node -> 0).create().apply(random);
+    return withRandomConfig(random, 0, node -> 0).create().apply(random);
   }
 }

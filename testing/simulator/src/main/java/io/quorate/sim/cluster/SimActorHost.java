@@ -59,7 +59,7 @@ final class SimActorHost implements ActorHost {
   }
 
   /** Stops all actors immediately, as a power failure does. */
-  void cut() {
+  void stopAll() {
     hosted.forEach(HostedActor::close);
   }
 
@@ -87,7 +87,7 @@ final class SimActorHost implements ActorHost {
     for (HostedActor each : hosted) {
       if (each.parked) {
         each.parked = false;
-        long behind = each.begun == null ? 0 : behindNanos.getAsLong();
+        long behind = each.iterationStart == null ? 0 : behindNanos.getAsLong();
         each.request(world.now() + behind + machine.delayNanos(each.name));
       }
     }
@@ -106,7 +106,7 @@ final class SimActorHost implements ActorHost {
      * The time that the actor read just before it was paused in the middle of an iteration, or null
      * if no iteration is in progress.
      */
-    private @Nullable Now begun;
+    private @Nullable Now iterationStart;
 
     /** Whether the actor was woken during its current iteration and must therefore run again. */
     private boolean woken;
@@ -119,7 +119,7 @@ final class SimActorHost implements ActorHost {
 
     @Override
     public void wake() {
-      if (begun != null) {
+      if (iterationStart != null) {
         woken = true; // Run again after the paused iteration completes.
         return;
       }
@@ -169,11 +169,11 @@ final class SimActorHost implements ActorHost {
      * hosts.
      */
     private Now beginTurn() {
-      Now known = begun;
+      Now known = iterationStart;
       if (known == null) {
         actor.gather();
         known = clock.now();
-        begun = known;
+        iterationStart = known;
       }
       return known;
     }
@@ -181,7 +181,7 @@ final class SimActorHost implements ActorHost {
     @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions are reported, not printed.
     private void turn() {
       Now now = beginTurn();
-      begun = null;
+      iterationStart = null;
       boolean again = woken;
       woken = false;
       long due;

@@ -539,7 +539,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     power.kill();
     SimActorHost running = host;
     if (running != null) {
-      running.cut();
+      running.stopAll();
     }
     SimTransport own = transport;
     if (own != null) {

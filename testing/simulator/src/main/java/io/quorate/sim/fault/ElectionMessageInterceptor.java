@@ -68,7 +68,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private boolean holdsLaterEpoch;
 
   /** The number of eligible messages to deliver normally before one is chosen for a long delay. */
-  private int passing;
+  private int messagesToSkip;
 
   private @Nullable HeldMessage longHold;
   private boolean stopped;
@@ -108,10 +108,13 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     if (withLongHold) {
       boolean leaderReturnsEarly = random.chance(earlyReturnRate);
       longHoldEvents =
-          leaderReturnsEarly ? List.of(ReleaseCondition.RECEIVER_FOLLOWS) : drawEvents();
+          leaderReturnsEarly
+              ? List.of(ReleaseCondition.RECEIVER_FOLLOWS)
+              : randomReleaseConditions();
     }
     holdsLaterEpoch = random.chance(0.7);
-    passing = holdsLaterEpoch && random.chance(0.7) ? 0 : random.below(cluster.members().size());
+    messagesToSkip =
+        holdsLaterEpoch && random.chance(0.7) ? 0 : random.below(cluster.members().size());
   }
 
   /** Cancels the long message delay planned for this round, unless it has already started. */
@@ -128,7 +131,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
 
   @Override
   public boolean keeps(NodeId from, NodeId to, Frame frame) {
-    if (holds.queues(from, to, frame)) {
+    if (holds.enqueueIfBlocked(from, to, frame)) {
       return true;
     }
     if (!views.areElecting(from, to) || !cluster.node(to).isLive()) {
@@ -136,9 +139,9 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     }
     slowDisks.onMessage(to.value());
     boolean eligible = !holdsLaterEpoch || views.isAhead(from, to);
-    if (!longHoldEvents.isEmpty() && eligible && passing-- == 0) {
+    if (!longHoldEvents.isEmpty() && eligible && messagesToSkip-- == 0) {
       List<ReleaseCondition> events =
-          outlivesSender(cluster.node(from)) ? afterRestart() : longHoldEvents;
+          shouldHoldUntilSenderRestarts(cluster.node(from)) ? afterRestart() : longHoldEvents;
       HeldMessage hold = new HeldMessage(from, to, frame, events);
       long timeoutNanos = events.size() * EVENT_NANOS_MAX;
       longHoldEvents = List.of();
@@ -166,7 +169,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    * Decides whether to hold a message until its sender restarts. Prefers senders whose disk may be
    * wiped, because a plain restart loses much less state.
    */
-  private boolean outlivesSender(SimNode sender) {
+  private boolean shouldHoldUntilSenderRestarts(SimNode sender) {
     return random.chance(restartRate) && (restarts.reserveDisk(sender) || random.chance(0.1));
   }
 
@@ -193,7 +196,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
    * Picks a random sequence of distinct events, usually one or two, that must occur before a
    * delayed message is delivered.
    */
-  private List<ReleaseCondition> drawEvents() {
+  private List<ReleaseCondition> randomReleaseConditions() {
     List<ReleaseCondition> left = new ArrayList<>(LONG_HOLDS);
     List<ReleaseCondition> events = new ArrayList<>();
     do {
@@ -218,7 +221,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
     } else if (event == ReleaseCondition.RECEIVER_CAMPAIGNS) {
       SimNode leader = cluster.leader();
       if (leader != null && !leader.id().equals(hold.to)) {
-        disruptions.hide(leader, cluster.node(hold.to));
+        disruptions.cutLinkFromLeader(leader, cluster.node(hold.to));
       }
     } else if (event == ReleaseCondition.SENDER_RECOVERS) {
       restarts.restart(cluster.node(hold.from));

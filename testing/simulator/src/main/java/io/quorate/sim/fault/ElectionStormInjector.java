@@ -96,7 +96,7 @@ final class ElectionStormInjector implements World.Listener {
     disruptions.end();
     SimNode leader = cluster.leader();
     if (leader == null) {
-      await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::letLead);
+      await(AwaitedEvent.NEW_LEADER, 1, WAIT_NANOS_MAX, this::scheduleNextRound);
       return;
     }
     world.coverage().hit("storm.round");
@@ -115,7 +115,7 @@ final class ElectionStormInjector implements World.Listener {
    */
   private void cutNextLink(SimNode leader, List<SimNode> followers) {
     if (!followers.isEmpty()) {
-      disruptions.hide(leader, followers.remove(random.below(followers.size())));
+      disruptions.cutLinkFromLeader(leader, followers.remove(random.below(followers.size())));
     }
     if (followers.isEmpty()) {
       awaitElection(random.chance(0.2)); // The delayed message usually blocks the election.
@@ -152,14 +152,14 @@ final class ElectionStormInjector implements World.Listener {
 
   private void endRound() {
     disruptions.end();
-    letLead();
+    scheduleNextRound();
   }
 
   /**
    * Lets the new leader run for a random time before the next election is forced. Some of these
    * periods are very short, which leaves the replicas with different commit slots.
    */
-  private void letLead() {
+  private void scheduleNextRound() {
     SimNode node = random.pick(cluster.nodes());
     if (random.chance(lagRate) && !node.isLeader()) {
       disruptions.isolate(node);

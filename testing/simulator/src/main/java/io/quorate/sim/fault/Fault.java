@@ -88,7 +88,9 @@ public record Fault(
    */
   public static Fault parse(String line) {
     String[] words =
-        ScriptDurations.joined(line.trim()).replaceAll(",\\s+(?!(?:for|by)\\s)", ",").split("\\s+");
+        ScriptDurations.removeSpaceBeforeUnits(line.trim())
+            .replaceAll(",\\s+(?!(?:for|by)\\s)", ",")
+            .split("\\s+");
     if (words[0].equalsIgnoreCase("when")) {
       return parseTriggered(words, line);
     }

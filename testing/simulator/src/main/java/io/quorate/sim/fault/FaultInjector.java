@@ -135,7 +135,7 @@ public final class FaultInjector {
       case LOSE_TAIL, LOSE_MARKER, LOSE_DISK ->
           forEachTarget(fault.place(), node -> damage(fault, node));
       case ROT_ENTRY, ROT_HEADER, MISDIRECT ->
-          forEachTarget(fault.place(), node -> rotEntry(fault, node));
+          forEachTarget(fault.place(), node -> corruptEntry(fault, node));
       case ROLL_BACK -> forEachTarget(fault.place(), node -> rollBack(fault, node));
       case STEP_CLOCK -> forEachTarget(fault.place(), node -> node.clock().step(fault.amount()));
       case ADD, ADD_LEARNER, REMOVE, REPLACE, CHANGE_MEMBERS -> operator.apply(fault);
@@ -199,7 +199,8 @@ public final class FaultInjector {
   private final class StormRestarter implements NodeRestarter {
     @Override
     public boolean reserveDisk(SimNode node) {
-      return (cluster.oracle().traits().repairs() || cluster.bucket() != null) && expend(node);
+      return (cluster.oracle().traits().repairs() || cluster.bucket() != null)
+          && tryAllowDiskDamage(node);
     }
 
     @Override
@@ -213,7 +214,7 @@ public final class FaultInjector {
    * Allows permanent damage to a node's disk. Returns false if the group might not survive the
    * damage.
    */
-  private boolean expend(SimNode node) {
+  private boolean tryAllowDiskDamage(SimNode node) {
     return hasMajorityQuorums() && cluster.expend(node.id());
   }
 
@@ -441,7 +442,7 @@ public final class FaultInjector {
   }
 
   private void damage(Fault fault, SimNode node) {
-    if (!expend(node)) {
+    if (!tryAllowDiskDamage(node)) {
       world.coverage().hit("fault.spared a disk");
       currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
       return;
@@ -481,7 +482,7 @@ public final class FaultInjector {
    * otherwise.
    */
   private void rollBack(Fault fault, SimNode node) {
-    if (!expend(node)) {
+    if (!tryAllowDiskDamage(node)) {
       world.coverage().hit("fault.spared a disk");
       currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
       return;
@@ -506,7 +507,7 @@ public final class FaultInjector {
    * Corrupts either a log entry or the redundant copy of its header, but never both. The replica
    * must repair the damage without halting.
    */
-  private void rotEntry(Fault fault, SimNode node) {
+  private void corruptEntry(Fault fault, SimNode node) {
     SimDisk disk = node.disk();
     long slot = Math.max(disk.base().slot() + 1, disk.lastSlot() - fault.amount());
     if (!hasMajorityQuorums() || !cluster.mayDamage(node.id(), slot) || !disk.isWhole(slot)) {
@@ -535,14 +536,14 @@ public final class FaultInjector {
    * resolve to a replica that currently has that role.
    */
   private String name(String place) {
-    String name = nameNow(place);
+    String name = resolveTarget(place);
     if (!name.equals(place)) {
       currentFault.addTarget(name);
     }
     return name;
   }
 
-  private String nameNow(String place) {
+  private String resolveTarget(String place) {
     SimNode leader = cluster.leader();
     if (place.equals("leader")) {
       return leader == null ? cluster.members().getFirst().value() : leader.id().value();

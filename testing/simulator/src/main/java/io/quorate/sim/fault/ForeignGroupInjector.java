@@ -38,7 +38,7 @@ final class ForeignGroupInjector {
       Membership started = Membership.read(this, name, names, random.nextLong());
       started.begin(
           () -> new ReplicaStatus(name, Role.FOLLOWER, "", 1, null, "", 1, 0, 0, 0, List.of()));
-      started.identify(identity);
+      started.storeGroupId(identity);
       return started;
     }
 

@@ -52,8 +52,8 @@ final class LeaderDisruptor {
         undo.add(leader::resume);
       }
       case ISOLATE -> cutAll(leader);
-      case CUT_SOME_LINKS -> someOthers(leader).forEach(other -> cut(leader, other));
-      case STALL_SOME_LINKS -> someOthers(leader).forEach(other -> stall(leader, other));
+      case CUT_SOME_LINKS -> randomPeers(leader).forEach(other -> cut(leader, other));
+      case STALL_SOME_LINKS -> randomPeers(leader).forEach(other -> stall(leader, other));
       case RESET_CONNECTIONS -> {
         leader.breakConnections(random);
         others(leader).forEach(other -> cut(leader, other));
@@ -84,7 +84,7 @@ final class LeaderDisruptor {
   }
 
   /** Cuts the link from the leader to one replica. */
-  void hide(SimNode leader, SimNode from) {
+  void cutLinkFromLeader(SimNode leader, SimNode from) {
     trace("cuts the link from " + leader.id() + " to " + from.id());
     cut(leader, from);
   }
@@ -135,7 +135,7 @@ final class LeaderDisruptor {
     return cluster.nodes().stream().filter(other -> other != node && !other.isGone()).toList();
   }
 
-  private List<SimNode> someOthers(SimNode node) {
+  private List<SimNode> randomPeers(SimNode node) {
     return others(node).stream().filter(other -> random.chance(0.8)).toList();
   }
 

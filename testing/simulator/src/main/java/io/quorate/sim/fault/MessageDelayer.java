@@ -55,7 +55,7 @@ final class MessageDelayer implements World.Listener {
   }
 
   /** Queues a frame if its connection is stalled, and returns true in that case. */
-  boolean queues(NodeId from, NodeId to, Frame frame) {
+  boolean enqueueIfBlocked(NodeId from, NodeId to, Frame frame) {
     for (HeldMessage hold : holds) {
       if (hold.blocks(from, to, frame)) {
         hold.frames.add(frame);
@@ -67,7 +67,7 @@ final class MessageDelayer implements World.Listener {
 
   /** Called when the current simulator event delivers an election message. */
   void onElectionMessage(NodeId to) {
-    happened(ReleaseCondition.RECEIVER_RECEIVES, to.value());
+    onCondition(ReleaseCondition.RECEIVER_RECEIVES, to.value());
   }
 
   void releaseAll() {
@@ -101,7 +101,7 @@ final class MessageDelayer implements World.Listener {
       return;
     }
     if (kind == TraceKind.SEND) {
-      happened(ReleaseCondition.RECEIVER_SENDS, at);
+      onCondition(ReleaseCondition.RECEIVER_SENDS, at);
     } else if (kind == TraceKind.LIFE && what.toString().startsWith("starts")) {
       List<HeldMessage> lost = holds.stream().filter(hold -> hold.to.value().equals(at)).toList();
       holds.removeAll(lost);
@@ -113,16 +113,16 @@ final class MessageDelayer implements World.Listener {
 
   private void onRole(String at, RoleChange change) {
     if (change.role() == Role.LEADER) {
-      happened(ReleaseCondition.NEW_LEADER, at);
+      onCondition(ReleaseCondition.NEW_LEADER, at);
     } else if (change.role() == Role.CANDIDATE) {
-      happened(ReleaseCondition.RECEIVER_CAMPAIGNS, at);
+      onCondition(ReleaseCondition.RECEIVER_CAMPAIGNS, at);
     } else if (change.role() == Role.FOLLOWER && change.leader() != null) {
-      happened(ReleaseCondition.RECEIVER_FOLLOWS, at);
-      happened(ReleaseCondition.SENDER_RECOVERS, at);
+      onCondition(ReleaseCondition.RECEIVER_FOLLOWS, at);
+      onCondition(ReleaseCondition.SENDER_RECOVERS, at);
     }
   }
 
-  private void happened(ReleaseCondition event, String at) {
+  private void onCondition(ReleaseCondition event, String at) {
     for (HeldMessage hold : holds) {
       if (hold.awaits(event, at)) {
         hold.awaited.removeFirst();

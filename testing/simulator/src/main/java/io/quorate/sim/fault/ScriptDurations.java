@@ -70,7 +70,7 @@ public final class ScriptDurations {
   }
 
   /** Removes the spaces between numbers and their time units. */
-  static String joined(String line) {
+  static String removeSpaceBeforeUnits(String line) {
     return SPACED.matcher(line).replaceAll("$1$2");
   }
 }

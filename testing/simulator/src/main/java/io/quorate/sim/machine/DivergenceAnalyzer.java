@@ -105,7 +105,7 @@ final class DivergenceAnalyzer {
       // also differ from the copies that are replayed later to classify the cause.
       ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
       ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
-      if (!Arrays.equals(before, StateSerializer.written(captured))) {
+      if (!Arrays.equals(before, StateSerializer.toBytes(captured))) {
         return new StateMachineDefect(
             DivergenceCause.LIVE_VIEW, "a captured snapshot was modified by " + log.text(applied));
       }

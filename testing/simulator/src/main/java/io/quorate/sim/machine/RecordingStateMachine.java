@@ -55,7 +55,7 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
   }
 
   /** Decodes a result of {@link #query(byte[], QueryContext)} into the answer and its context. */
-  static RecordedQuery question(byte[] query, byte[] answered) {
+  static RecordedQuery decodeQueryResult(byte[] query, byte[] answered) {
     ByteBuffer in = ByteBuffer.wrap(answered);
     long index = in.getLong();
     long timeNanos = in.getLong();

@@ -213,7 +213,7 @@ final class StateMachineClient<C, Q> {
             return;
           }
           completed++;
-          RecordedQuery question = RecordingStateMachine.question(query, answered);
+          RecordedQuery question = RecordingStateMachine.decodeQueryResult(query, answered);
           log.onAnswered(question);
           if (question.index() < floor) {
             world.fail(

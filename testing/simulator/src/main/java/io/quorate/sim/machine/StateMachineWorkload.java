@@ -105,12 +105,12 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   }
 
   @Override
-  public @Nullable String waiting() {
+  public @Nullable String describePendingWork() {
     return null;
   }
 
   @Override
-  public @Nullable String overdue(long timeNanos) {
+  public @Nullable String describeOverdueTimer(long timeNanos) {
     return null;
   }
 

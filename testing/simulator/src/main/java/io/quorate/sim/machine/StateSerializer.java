@@ -18,10 +18,10 @@ final class StateSerializer {
 
   /** Serializes the current state. */
   static byte[] of(StateMachine machine) {
-    return written(capture(machine));
+    return toBytes(capture(machine));
   }
 
-  /** Captures the present state, to be passed to {@link #written} later. */
+  /** Captures the present state, to be passed to {@link #toBytes} later. */
   static SnapshotSource capture(StateMachine machine) {
     int version = machine.snapshotVersion();
     SnapshotSource source = machine.capture();
@@ -40,7 +40,7 @@ final class StateSerializer {
   }
 
   /** Serializes and closes a captured state. */
-  static byte[] written(SnapshotSource captured) {
+  static byte[] toBytes(SnapshotSource captured) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (SnapshotSource source = captured) {
       source.writeTo(out);

@@ -209,7 +209,7 @@ public final class CoreObserver {
     world.tell(TraceKind.LIFE, node.value(), null, "halts: " + reason, 0);
   }
 
-  void noting(Trace trace) {
+  void onTrace(Trace trace) {
     if (trace instanceof Trace.Noted noted) {
       world.coverage().hit("note." + noted.rule());
       world.tell(TraceKind.NOTE, node.value(), null, trace, 0);
@@ -224,7 +224,7 @@ public final class CoreObserver {
     }
   }
 
-  void denying(long fromSlot) {
+  void onNotCommitted(long fromSlot) {
     for (Entry entry : proposed.tailMap(fromSlot, true).values()) {
       oracle.onDenied(node, entry);
       invariants.forEach(invariant -> invariant.onDenied(node, entry));

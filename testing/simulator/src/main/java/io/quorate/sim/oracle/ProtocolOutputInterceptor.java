@@ -59,7 +59,7 @@ final class ProtocolOutputInterceptor implements Effects {
   @Override
   public void notCommitted(long fromSlot, Refusal why) {
     observer.count("proposal.not committed");
-    observer.denying(fromSlot);
+    observer.onNotCommitted(fromSlot);
     out.notCommitted(fromSlot, why);
   }
 
@@ -145,7 +145,7 @@ final class ProtocolOutputInterceptor implements Effects {
 
   @Override
   public void trace(Trace trace) {
-    observer.noting(trace);
+    observer.onTrace(trace);
     out.trace(trace);
   }
 }

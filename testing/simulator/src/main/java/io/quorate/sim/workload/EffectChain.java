@@ -31,7 +31,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
   private static final int FIRST_KEY = 2_000;
 
   private static final int DEPTH_SHIFT = 48;
-  private static final int TWIN_SHIFT = 52;
+  private static final int ORDINAL_SHIFT = 52;
 
   /** The source of a command. */
   enum CommandSource {
@@ -120,7 +120,7 @@ record EffectChain(CommandSource cause, int name, int steps, int millis) {
   private static KvCommand next(KvCommand command, CommandSource cause, int ordinal) {
     EffectChain chain = command.chain();
     long depth = command.id() >>> DEPTH_SHIFT & STEPS_MAX - 1;
-    long id = command.id() + (1L << DEPTH_SHIFT) + ((long) ordinal << TWIN_SHIFT + depth);
+    long id = command.id() + (1L << DEPTH_SHIFT) + ((long) ordinal << ORDINAL_SHIFT + depth);
     return new KvCommand(
         KvCommand.Op.ADD,
         id,

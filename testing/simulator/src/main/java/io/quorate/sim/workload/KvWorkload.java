@@ -28,7 +28,7 @@ public final class KvWorkload implements SimWorkload {
   private final SimRandom random;
   private @Nullable SimCluster cluster;
   private @Nullable Ledger ledger;
-  private @Nullable ColocatedClients neighbours;
+  private @Nullable ColocatedClients colocatedClients;
   private @Nullable TimerAndEffectChecker effectChecker;
   private @Nullable StandbyClient standby;
   private @Nullable WatchClient watcher;
@@ -60,7 +60,7 @@ public final class KvWorkload implements SimWorkload {
     int version = cluster == null ? 1 : cluster.deployments().versionOf(node);
     SimKvStateMachine machine = new SimKvStateMachine(node, new ForwardingApplyListener(), version);
     return audit
-        ? new DeterminismAudit(machine, () -> SimKvStateMachine.unwatched(node, version))
+        ? new DeterminismAudit(machine, () -> SimKvStateMachine.withoutListener(node, version))
         : machine;
   }
 
@@ -71,7 +71,7 @@ public final class KvWorkload implements SimWorkload {
     ledger = own;
     directClient = new DirectClient(to, own);
     if (options.neighbours()) {
-      neighbours = new ColocatedClients(world, to, own, options.keys());
+      colocatedClients = new ColocatedClients(world, to, own, options.keys());
     }
     TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
     effectChecker = checker;
@@ -90,8 +90,8 @@ public final class KvWorkload implements SimWorkload {
   @Override
   public void start() {
     clients.forEach(SimClient::start);
-    if (neighbours != null) {
-      neighbours.start();
+    if (colocatedClients != null) {
+      colocatedClients.start();
     }
     if (watcher != null) {
       watcher.start();
@@ -100,7 +100,7 @@ public final class KvWorkload implements SimWorkload {
       reconfigurations.start();
     }
     if (options.adminMeanNanos() > 0) {
-      operate();
+      scheduleAdminCommand();
     }
   }
 
@@ -108,8 +108,8 @@ public final class KvWorkload implements SimWorkload {
   public void stop() {
     stopped = true;
     clients.forEach(SimClient::stop);
-    if (neighbours != null) {
-      neighbours.stop();
+    if (colocatedClients != null) {
+      colocatedClients.stop();
     }
     if (standby != null) {
       standby.stop();
@@ -134,7 +134,7 @@ public final class KvWorkload implements SimWorkload {
 
   @Override
   public int inFlight() {
-    int colocated = neighbours == null ? 0 : neighbours.inFlight();
+    int colocated = colocatedClients == null ? 0 : colocatedClients.inFlight();
     int repeated = standby == null ? 0 : standby.inFlight();
     return colocated + repeated + clients.stream().mapToInt(SimClient::inFlight).sum();
   }
@@ -193,13 +193,13 @@ public final class KvWorkload implements SimWorkload {
   }
 
   @Override
-  public @Nullable String waiting() {
+  public @Nullable String describePendingWork() {
     String errand = effectChecker == null ? null : effectChecker.waiting();
     return errand != null || watcher == null ? errand : watcher.waiting();
   }
 
   @Override
-  public @Nullable String overdue(long timeNanos) {
+  public @Nullable String describeOverdueTimer(long timeNanos) {
     return effectChecker == null ? null : effectChecker.overdue(timeNanos);
   }
 
@@ -248,7 +248,7 @@ public final class KvWorkload implements SimWorkload {
     };
   }
 
-  private void operate() {
+  private void scheduleAdminCommand() {
     world.after(
         random.exponential(options.adminMeanNanos()),
         () -> {
@@ -268,7 +268,7 @@ public final class KvWorkload implements SimWorkload {
             node = leader == null ? node : leader;
           }
           node.order(command);
-          operate();
+          scheduleAdminCommand();
         });
   }
 
@@ -282,7 +282,7 @@ public final class KvWorkload implements SimWorkload {
         NodeId node,
         long index,
         KvCommand command,
-        KvAnswer answer,
+        KvResponse answer,
         long digest,
         boolean repeated) {
       ledger().onApplied(node, index, command, answer, digest, repeated);
@@ -309,7 +309,7 @@ public final class KvWorkload implements SimWorkload {
     }
 
     @Override
-    public void onErrand(
+    public void onEffectChainStep(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {
       TimerAndEffectChecker checker = effectChecker;
       if (checker != null) {

@@ -54,7 +54,7 @@ final class Operation {
   Status status = Status.OPEN;
   long endedNanos;
   long index;
-  @Nullable KvAnswer answer;
+  @Nullable KvResponse answer;
 
   Operation(
       String client,
@@ -121,7 +121,7 @@ final class Operation {
   }
 
   /** Returns the response in the format of the key-value model. */
-  @Nullable String modelAnswer(KvAnswer given) {
+  @Nullable String modelAnswer(KvResponse given) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
     return switch (op) {
@@ -157,7 +157,7 @@ final class Operation {
 
   @Override
   public String toString() {
-    KvAnswer found = answer;
+    KvResponse found = answer;
     String end =
         found == null
             ? status.name()

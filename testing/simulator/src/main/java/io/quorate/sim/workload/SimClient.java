@@ -123,9 +123,9 @@ final class SimClient {
       } else if (!probe && random.chance(options.readRate())) {
         read();
       } else if (!probe && random.chance(options.plainRate())) {
-        plain();
+        submitIdempotent();
       } else if (!probe && options.advanced() && lastEpoch > 0 && callRandom.chance(EPOCH_RATE)) {
-        underEpoch();
+        submitWithEpoch();
       } else {
         write(session, probe);
       }
@@ -222,7 +222,8 @@ final class SimClient {
     StandbyClient standbyClient = standby;
     CompletableFuture<Receipt> answer =
         standbyClient != null && !probe && callRandom.chance(TICKET_RATE)
-            ? in.submitRepeatable(command.encode(), ticket -> standbyClient.keep(operation, ticket))
+            ? in.submitRepeatable(
+                command.encode(), ticket -> standbyClient.scheduleResubmit(operation, ticket))
             : in.submit(command.encode());
     answer.whenComplete((receipt, failure) -> onWritten(operation, in, receipt, failure));
   }
@@ -231,7 +232,7 @@ final class SimClient {
       Operation operation, Session in, @Nullable Receipt receipt, @Nullable Throwable failure) {
     inFlight--;
     if (receipt != null) {
-      KvAnswer answer = KvAnswer.decode(receipt.result());
+      KvResponse answer = KvResponse.decode(receipt.result());
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
       lastEpoch = receipt.epoch();
@@ -272,7 +273,7 @@ final class SimClient {
     }
   }
 
-  private void plain() {
+  private void submitIdempotent() {
     long id = nextId();
     KvCommand command =
         new KvCommand(KvCommand.Op.PUT, id, false, 1_000 + random.below(options.keys()), id, 0, 0);
@@ -283,7 +284,7 @@ final class SimClient {
    * Submits a command that is valid only in the epoch of the last receipt. That epoch may already
    * have ended.
    */
-  private void underEpoch() {
+  private void submitWithEpoch() {
     world.coverage().hit("submitted.under an epoch");
     long id = nextId();
     long epoch = lastEpoch;
@@ -341,7 +342,7 @@ final class SimClient {
     answer.whenComplete((bytes, failure) -> {
       inFlight--;
       if (bytes != null) {
-        KvAnswer decoded = KvAnswer.decode(bytes);
+        KvResponse decoded = KvResponse.decode(bytes);
         lastSeen = decoded.value();
         ledger.done(operation, decoded.index(), decoded);
       } else {

@@ -36,7 +36,12 @@ public final class SimKvStateMachine implements StateMachine {
      * @param repeated whether this is an at-most-once operation that had already been applied
      */
     void onApplied(
-        NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
+        NodeId node,
+        long index,
+        KvCommand command,
+        KvResponse answer,
+        long digest,
+        boolean repeated);
 
     /** Reports the epoch in which a command was applied. */
     default void onEpoch(long index, KvCommand command, long epoch) {}
@@ -58,7 +63,7 @@ public final class SimKvStateMachine implements StateMachine {
      *
      * @param cancelled whether the command cancelled a timer
      */
-    default void onErrand(
+    default void onEffectChainStep(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
   }
 
@@ -83,7 +88,7 @@ public final class SimKvStateMachine implements StateMachine {
    * Creates an empty state machine that reports no events, for use as the second copy in a
    * determinism audit.
    */
-  static SimKvStateMachine unwatched(NodeId node, int codeVersion) {
+  static SimKvStateMachine withoutListener(NodeId node, int codeVersion) {
     return new SimKvStateMachine(
         node,
         new ApplyListener() {
@@ -92,7 +97,7 @@ public final class SimKvStateMachine implements StateMachine {
               NodeId at,
               long index,
               KvCommand command,
-              KvAnswer answer,
+              KvResponse answer,
               long digest,
               boolean twice) {}
 
@@ -169,7 +174,7 @@ public final class SimKvStateMachine implements StateMachine {
       context.publish(PublishedEvents.payloadOf(decoded, ordinal));
     }
     watcher.onEpoch(lastIndex, decoded, context.epoch());
-    KvAnswer answer = new KvAnswer(ok, value, lastIndex);
+    KvResponse answer = new KvResponse(ok, value, lastIndex);
     watcher.onApplied(node, lastIndex, decoded, answer, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
@@ -193,13 +198,13 @@ public final class SimKvStateMachine implements StateMachine {
       }
     }
     mix(cancelled ? 1 : 0);
-    watcher.onErrand(node, context.index(), context.timeNanos(), command, cancelled);
+    watcher.onEffectChainStep(node, context.index(), context.timeNanos(), command, cancelled);
   }
 
   @Override
   public byte[] query(byte[] query) {
     int key = Bytes.getInt(query, 0);
-    return new KvAnswer(true, values.getOrDefault(key, 0L), lastIndex).encode();
+    return new KvResponse(true, values.getOrDefault(key, 0L), lastIndex).encode();
   }
 
   static byte[] queryOf(int key) {

@@ -44,13 +44,13 @@ public interface SimWorkload extends ScriptedClient {
    * Describes work still pending after all faults are healed, excluding client calls. Returns null
    * if there is none.
    */
-  @Nullable String waiting();
+  @Nullable String describePendingWork();
 
   /**
    * Describes a timer that is overdue at the given consensus time, or returns null if there is
    * none.
    */
-  @Nullable String overdue(long timeNanos);
+  @Nullable String describeOverdueTimer(long timeNanos);
 
   /**
    * Returns the index of the last command that changed a replica's state, or -1 if it is not live.

@@ -47,7 +47,7 @@ final class StandbyClient {
   }
 
   /** Stores the ticket of an operation, and resubmits it after a random delay. */
-  void keep(Operation operation, byte[] ticket) {
+  void scheduleResubmit(Operation operation, byte[] ticket) {
     world.after(random.logBetween(MILLI, 5_000 * MILLI), () -> repeat(operation, ticket));
   }
 

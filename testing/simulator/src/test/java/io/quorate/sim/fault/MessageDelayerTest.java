@@ -60,8 +60,8 @@ final class MessageDelayerTest {
   @Test
   void aConnectionKeepsItsOrderAndOthersPass() {
     hold(ReleaseCondition.NEW_LEADER);
-    assertThat(holds.queues(SENDER, RECEIVER, frame("second"))).isTrue();
-    assertThat(holds.queues(OTHER, RECEIVER, frame("another link"))).isFalse();
+    assertThat(holds.enqueueIfBlocked(SENDER, RECEIVER, frame("second"))).isTrue();
+    assertThat(holds.enqueueIfBlocked(OTHER, RECEIVER, frame("another link"))).isFalse();
 
     world.runUntil(TIMEOUT_NANOS);
     assertThat(arrived).containsExactly("first", "second");

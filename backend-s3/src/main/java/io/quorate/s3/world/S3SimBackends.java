@@ -12,11 +12,11 @@ import java.util.List;
  * Factory methods that set up the S3 backend for the simulator, with a fixed or random
  * configuration and the bucket invariant checks.
  */
-public final class S3Worlds {
-  private S3Worlds() {}
+public final class S3SimBackends {
+  private S3SimBackends() {}
 
   /** Returns a backend with a random configuration derived from the seed. */
-  public static SimBackend swarm() {
+  public static SimBackend randomized() {
     return new SimBackend(
         "s3",
         random -> new S3Backend(S3ConfigGenerator.generate(random).with("")),
@@ -29,7 +29,7 @@ public final class S3Worlds {
    * Returns a randomly configured backend that uses the SENT read barrier. The simulator checks the
    * barrier's guarantee.
    */
-  public static SimBackend swarmWithBarrier() {
+  public static SimBackend randomizedWithBarrier() {
     return new SimBackend(
         "s3",
         random -> {

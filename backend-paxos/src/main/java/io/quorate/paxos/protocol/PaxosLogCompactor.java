@@ -11,7 +11,7 @@ import java.util.List;
  * Compacts the log up to the previous snapshot, so that an acceptor that lags a little can catch up
  * from the log. If the disk is full, it compacts up to the newest snapshot.
  */
-final class Compaction {
+final class PaxosLogCompactor {
   private final PaxosLog log;
 
   /**
@@ -20,7 +20,7 @@ final class Compaction {
    */
   private final List<SnapshotRef> pending = new ArrayList<>();
 
-  Compaction(PaxosLog log) {
+  PaxosLogCompactor(PaxosLog log) {
     this.log = log;
   }
 

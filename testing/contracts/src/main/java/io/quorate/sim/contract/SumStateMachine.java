@@ -15,7 +15,7 @@ import java.nio.ByteBuffer;
  * A test state machine that keeps the sum of its one-byte commands. Once version 2 is active, each
  * value is multiplied by ten before it is added.
  */
-final class SumMachine implements StateMachine {
+final class SumStateMachine implements StateMachine {
   /** The command on which a faulty {@link Variant} misbehaves. */
   static final byte TRIGGER = 7;
 
@@ -51,11 +51,11 @@ final class SumMachine implements StateMachine {
   private long sum;
   private long hidden;
 
-  SumMachine(Variant code) {
+  SumStateMachine(Variant code) {
     this.code = code;
   }
 
-  void become(Variant other) {
+  void setVariant(Variant other) {
     code = other;
   }
 

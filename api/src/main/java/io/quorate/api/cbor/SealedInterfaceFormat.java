@@ -7,14 +7,14 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Encodes a value of a sealed interface as the record's simple name and its components. */
-final class SealedFormat extends CborFormat {
+final class SealedInterfaceFormat extends CborFormat {
   private record Subtype(String name, RecordFormat format) {}
 
   private final Class<?> type;
   private final Map<Class<?>, Subtype> byClass = new HashMap<>();
   private final Map<String, Subtype> byName = new TreeMap<>();
 
-  SealedFormat(Class<?> type) {
+  SealedInterfaceFormat(Class<?> type) {
     this.type = type;
   }
 

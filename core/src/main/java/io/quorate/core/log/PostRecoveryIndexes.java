@@ -16,7 +16,7 @@ package io.quorate.core.log;
  * more than a million commands or, with VSR, one change of voters per second. It stays below 2^53,
  * and thus exact in JSON and Prometheus, until the year 2255.
  */
-public final class RecoveryNumbering {
+public final class PostRecoveryIndexes {
   /** The number of indexes and epochs reserved for each second of wall clock time. */
   public static final long PER_SECOND = 1_000_000;
 
@@ -28,7 +28,7 @@ public final class RecoveryNumbering {
 
   private static final long MARGIN_SECONDS_MAX = 86_400;
 
-  private RecoveryNumbering() {}
+  private PostRecoveryIndexes() {}
 
   /**
    * Returns the number above which the indexes and epochs of a recovered group continue.
@@ -60,7 +60,7 @@ public final class RecoveryNumbering {
    * Returns true if the gap between two consecutive indexes can be explained by the renumbering of
    * a disaster recovery.
    */
-  public static boolean isJump(long lastIndex, long nextIndex) {
+  public static boolean isRecoveryGap(long lastIndex, long nextIndex) {
     long floor = nextIndex - 1;
     return floor > lastIndex && floor % PER_SECOND == 0;
   }

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
  * A reply sink that completes a future with the result of a call, or exceptionally if the call is
  * rejected.
  */
-public record FutureReply(CompletableFuture<byte[]> result) implements ReplySink {
+public record FutureReplySink(CompletableFuture<byte[]> result) implements ReplySink {
   @Override
   public void done(long tag, long index, long epoch, byte[] bytes) {
     result.complete(bytes);

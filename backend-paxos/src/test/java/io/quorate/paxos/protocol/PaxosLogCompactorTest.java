@@ -15,7 +15,7 @@ import io.quorate.sim.contract.LogFixture;
 import org.junit.jupiter.api.Test;
 
 /** Tests which entries the leader retains for an acceptor that needs a snapshot. */
-public final class CompactionTest {
+public final class PaxosLogCompactorTest {
   private final PaxosFixture leader = PaxosFixture.ofThree().lead();
 
   /** Commits one more slot without n3, takes a snapshot, and returns the slot. */
