@@ -88,7 +88,7 @@ final class EventDescriptions {
       return "{at} starts and recovers its state from disk.";
     }
     if (what.startsWith("crashes")) {
-      return "{at} crashes and loses all data that was not synced.";
+      return "{at} crashes. It keeps only what is safely on its disk.";
     }
     if (what.startsWith("freezes")) {
       return "{at} is paused, as in a long garbage collection.";
