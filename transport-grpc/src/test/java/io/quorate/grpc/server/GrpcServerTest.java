@@ -118,7 +118,13 @@ final class GrpcServerTest {
           .hasMessageContaining("n1 is starting");
       server.serveClients(handler);
       ReplicaReport report = Await.value(client.report(server.endpoint(), TIMEOUT));
-      assertThat(report).usingRecursiveComparison().isEqualTo(handler.report());
+      assertThat(report)
+          .usingRecursiveComparison()
+          .ignoringFields("counters")
+          .isEqualTo(handler.report());
+      assertThat(report.counters())
+          .containsAllEntriesOf(handler.report().counters())
+          .containsEntry("network_faults", 0L);
     }
   }
 

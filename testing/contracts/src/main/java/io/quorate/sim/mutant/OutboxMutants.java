@@ -56,7 +56,7 @@ public final class OutboxMutants {
    */
   public static SourceMutant newKeyPerRetry() {
     return SourceMutant.named("give a retry a new key")
-        .replace(RUNNER, "effect.idempotencyKey(group)", "effect.idempotencyKey(group) + number");
+        .replace(RUNNER, "idempotencyKey(group), epoch", "idempotencyKey(group) + number, epoch");
   }
 
   /** Returns a mutant in which timers use the leader's wall clock instead of consensus time. */
