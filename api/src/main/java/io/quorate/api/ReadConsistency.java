@@ -49,11 +49,12 @@ public sealed interface ReadConsistency {
 
   /** See {@link #bounded(Duration)}. */
   record Bounded(Duration maxStaleness) implements ReadConsistency {
-    /** Checks that the bound is positive. */
+    /** Checks that the bound is positive, and caps it at 100 years. */
     public Bounded {
       if (maxStaleness.isNegative() || maxStaleness.isZero()) {
         throw new IllegalArgumentException("max staleness must be positive, was " + maxStaleness);
       }
+      maxStaleness = DurationLimit.cap(maxStaleness);
     }
   }
 

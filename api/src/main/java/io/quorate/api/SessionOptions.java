@@ -30,10 +30,14 @@ public record SessionOptions(Order order, Duration expireAfter) {
    */
   public static final SessionOptions DEFAULT = new SessionOptions(Order.SUBMISSION, GROUP_EXPIRY);
 
-  /** Rejects an expiry below one second, which is too short for keep-alives to be reliable. */
+  /**
+   * Rejects an expiry below one second, which is too short for keep-alives to be reliable. The
+   * expiry is capped at 100 years.
+   */
   public SessionOptions {
     if (!expireAfter.equals(GROUP_EXPIRY) && expireAfter.compareTo(Duration.ofSeconds(1)) < 0) {
       throw new IllegalArgumentException("expireAfter must be at least 1 s, was " + expireAfter);
     }
+    expireAfter = DurationLimit.cap(expireAfter);
   }
 }

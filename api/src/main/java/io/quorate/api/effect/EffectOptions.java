@@ -16,6 +16,9 @@ import java.time.Duration;
 public record EffectOptions(
     int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
 
+  /** A longer pause could overflow when it is added to a nanosecond timestamp. */
+  private static final Duration MAX_PAUSE = Duration.ofDays(36_500);
+
   /**
    * The defaults: 8 concurrent attempts, a 30 s timeout, and 25 attempts with a backoff from 200 ms
    * to 5 minutes (about 70 minutes in total).
@@ -24,7 +27,9 @@ public record EffectOptions(
       new EffectOptions(
           8, Duration.ofSeconds(30), 25, Duration.ofMillis(200), Duration.ofMinutes(5));
 
-  /** Checks that all counts and durations are positive. */
+  /**
+   * Checks that all counts and durations are positive. The longest pause is capped at 100 years.
+   */
   public EffectOptions {
     if (atOnce < 1 || attempts < 1) {
       throw new IllegalArgumentException(
@@ -33,6 +38,9 @@ public record EffectOptions(
     positive(timeout, "timeout");
     positive(firstPause, "firstPause");
     positive(longestPause, "longestPause");
+    if (longestPause.compareTo(MAX_PAUSE) > 0) {
+      longestPause = MAX_PAUSE;
+    }
   }
 
   /** Returns a copy with the given maximum number of concurrent attempts. */
