@@ -44,6 +44,16 @@ final class InputFilesTest {
   }
 
   @Test
+  void repairPrintsConfigurationWarnings() throws IOException {
+    Path file =
+        write("quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\" }\ntls.key = a");
+
+    CommandResult result = run("admin repair --node n1 --config", file);
+
+    assertThat(result.err()).startsWith("quorate: warning: tls.key (line 2 of input) is ignored");
+  }
+
+  @Test
   void printsConfigurationWarnings() throws IOException {
     Path file =
         write("quorate { group = g, backend = raft, members.n1 = \"127.0.0.1:1\" }\ntls.key = a");

@@ -31,6 +31,7 @@ final class ConfigMistakesTest {
       textBlock =
           """
           tls { key = a, authority = b } | tls.authority (line 2 of q.conf) is ignored
+          tls { key = a, authority = b } | Move all Quorate settings in tls { ... } into
           limits.command = 4 MiB | limits.command (line 2 of q.conf) is ignored
           Quorate.sessions.max = 5 | Quorate.sessions.max (line 2 of q.conf) is ignored
           include "absent.conf" | line 2 includes absent.conf, which does not exist

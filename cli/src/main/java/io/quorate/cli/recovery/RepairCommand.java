@@ -68,8 +68,9 @@ public final class RepairCommand extends Subcommand {
     if (peer.equals(Optional.of(self))) {
       throw CommandException.usageError("--from and --node must name different replicas");
     }
-    ReplicaRepair.Result result =
-        ReplicaRepair.run(QuorateConfig.load(config, self, overrides), peer, BackupProgress.NONE);
+    QuorateConfig effective = QuorateConfig.load(config, self, overrides);
+    effective.warnings().forEach(this::warn);
+    ReplicaRepair.Result result = ReplicaRepair.run(effective, peer, BackupProgress.NONE);
     PrintWriter out = out();
     out.printf(
         Locale.ROOT,

@@ -267,18 +267,26 @@ public final class ServeCommand extends Subcommand {
         + status.roleReason();
   }
 
+  /** Describes the replica's address, which may not be the bound one if {@code listen} is set. */
+  static String addressLabel(QuorateConfig config) {
+    boolean hasListenAddress =
+        config.effective().lines().anyMatch(line -> line.strip().startsWith("listen = "));
+    return hasListenAddress ? "advertised as" : "listening at";
+  }
+
   private static String readyLine(QuorateNode replica, ReplicaReport report) {
     QuorateConfig config = replica.config();
     ReplicaStatus status = report.protocol();
     return String.format(
         Locale.ROOT,
-        "%s is ready: %s in epoch %d, leader %s, group %s (%s), listening at %s, data in %s",
+        "%s is ready: %s in epoch %d, leader %s, group %s (%s), %s %s, data in %s",
         config.node(),
         FormatUtils.role(status.role()),
         status.epoch(),
         status.leader(),
         config.group(),
         config.backend(),
+        addressLabel(config),
         replica.address(),
         config.dataDirectory());
   }

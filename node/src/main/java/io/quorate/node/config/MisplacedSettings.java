@@ -43,10 +43,12 @@ final class MisplacedSettings {
       String key = misspelledRoot ? ConfigUtil.joinPath(parts.subList(1, parts.size())) : path;
       boolean isSetting = known.contains(root + "." + key) || OPTIONAL_KEYS.matcher(key).matches();
       if (isSetting && !isSetInside(config, root, key)) {
+        String toMove =
+            parts.size() == 1 ? "it" : "all Quorate settings in " + parts.getFirst() + " { ... }";
         warnings.putIfAbsent(
             parts.getFirst(),
-            "%s%s is ignored, because it is outside %s { ... }. Move it into that section"
-                .formatted(path, ConfigDocument.location(value.origin()), root));
+            "%s%s is ignored, because it is outside %s { ... }. Move %s into that section"
+                .formatted(path, ConfigDocument.location(value.origin()), root, toMove));
       }
     });
     return List.copyOf(warnings.values());

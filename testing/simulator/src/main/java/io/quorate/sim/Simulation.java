@@ -157,10 +157,9 @@ public final class Simulation {
    * equivalent command-line option.
    */
   public Simulation nodes(int number) {
-    String command = "a test with " + number + " replicas and seed " + seed;
     return with(
         new RunOptions(
-            runOptions.capture, runOptions.audit, command, number, runOptions.workloadFactory));
+            runOptions.capture, runOptions.audit, null, number, runOptions.workloadFactory));
   }
 
   /**
@@ -267,6 +266,9 @@ public final class Simulation {
   public String reproduce() {
     if (runOptions.command != null) {
       return runOptions.command;
+    }
+    if (runOptions.nodes != 0) {
+      return "a test with " + runOptions.nodes + " replicas and seed " + seed;
     }
     return "./quorate sim --backend "
         + (storageModel == StorageModel.ALL ? "all" : backend.name())

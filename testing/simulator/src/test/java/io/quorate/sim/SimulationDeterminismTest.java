@@ -46,6 +46,12 @@ final class SimulationDeterminismTest {
   }
 
   @Test
+  void reportsSeedThatIsSetAfterGroupSize() {
+    assertThat(Simulation.of(TOY).nodes(5).seed(42).reproduce())
+        .isEqualTo("a test with 5 replicas and seed 42");
+  }
+
+  @Test
   void differentSeedsGiveDifferentTraces() {
     assertThat(simulation(1).run().hash()).isNotEqualTo(simulation(2).run().hash());
   }
