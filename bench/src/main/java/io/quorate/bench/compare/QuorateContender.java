@@ -85,7 +85,7 @@ final class QuorateContender implements Contender {
     if (store == null) {
       return setup.durability();
     }
-    return store.embedded() ? "fsync of the embedded store" : "the object store's";
+    return store.embedded() ? "fsync (embedded S3 server)" : "provided by the object store";
   }
 
   private SortedMap<String, String> effectiveSettings(GroupSetup setup) {

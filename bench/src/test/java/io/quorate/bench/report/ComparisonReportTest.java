@@ -319,7 +319,8 @@ final class ComparisonReportTest {
 
     assertThatThrownBy(() -> check(ParameterSweep.none(SampleRuns.options(16, 1)), old))
         .hasMessageContaining("different options (clients changed from 64 to 16)");
-    assertThatThrownBy(() -> check(swept(), old)).hasMessageContaining("sweep was not set");
+    assertThatThrownBy(() -> check(swept(), old))
+        .hasMessageContaining("sweep changed from not set");
     check(ParameterSweep.none(SampleRuns.options(64, 3)), old);
   }
 

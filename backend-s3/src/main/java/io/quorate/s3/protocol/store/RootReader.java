@@ -231,7 +231,8 @@ public final class RootReader {
     if (confirmation.isConfirmed(reason, sentNanos)) {
       out.halt(reason);
     } else {
-      requests.recordError("retrying to confirm this error: " + reason, out);
+      requests.recordError(
+          "reading the root again to check whether the error persists: " + reason, out);
     }
   }
 }

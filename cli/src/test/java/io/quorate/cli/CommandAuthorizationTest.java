@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the commands with authorized and unauthorized clients. */
-class AccessCommandsTest {
+class CommandAuthorizationTest {
   private static EmbeddedCluster group;
 
   @TempDir private static Path shared;
