@@ -122,7 +122,7 @@ Accept(n, b) ==
         taken == IF links THEN 1..slot ELSE {slot}
         goes(s) == s > slot /\ links /\ accepted[n][s].in > 0 /\ ~IsPrefix(entry, accepted[n][s].entry)
     IN
-    /\ b >= promised[n] \/ ~Keeps("Accept nothing below the promise")
+    /\ b >= promised[n] \/ ~Keeps("Reject proposals below the promised ballot")
     /\ promised' = [promised EXCEPT ![n] = Max({@, b})]
     /\ leads' = [leads EXCEPT ![n] = IF b > promised[n] THEN 0 ELSE @]
     /\ accepted' = [accepted EXCEPT ![n] = [s \in Slot |->

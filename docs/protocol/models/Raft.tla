@@ -130,7 +130,7 @@ OnAppend(n, prev, count) ==
       matches == \/ count = 0
                  \/ /\ Len(log[n]) >= through
                     /\ TermAt(log[n], through) = leaders[through].term
-                    /\ Keeps("Truncate only what conflicts")
+                    /\ Keeps("Truncate the log only at a conflicting entry")
   IN
   /\ role[n] # "leader" /\ through <= Len(leaders) /\ prev <= Len(log[n])
   /\ TermAt(log[n], prev) = TermAt(leaders, prev) \/ ~Keeps("Entries behind what matches (5.3)")
@@ -152,7 +152,7 @@ OnPersisted(n) ==
 
 AdvanceCommit(n, slot) ==
   /\ role[n] = "leader" /\ slot \in commit[n] + 1 .. Len(log[n])
-  /\ log[n][slot].term = term[n] \/ ~Keeps("Count only entries of your own term")
+  /\ log[n][slot].term = term[n] \/ ~Keeps("Count replicas only for entries of the current term")
   /\ Quorum({v \in Node : acked[term[n]][v] >= slot}, Members(log[n]))
   /\ commit' = [commit EXCEPT ![n] = slot] /\ announcedCommits' = [announcedCommits EXCEPT ![term[n]] = slot]
   /\ decided' = IF slot > Len(decided) THEN Prefix(log[n], slot) ELSE decided
@@ -164,10 +164,10 @@ AdvanceCommit(n, slot) ==
 (* Joint consensus: first the old and new voters decide together, then the new voters alone. *)
 Configure(n) ==
   LET now == Members(log[n])
-      joint == now.old = now.new /\ Keeps("Ask old and new voters")
+      joint == now.old = now.new /\ Keeps("Require both majorities during joint consensus")
   IN
   /\ role[n] = "leader" /\ TermAt(log[n], commit[n]) = term[n]
-  /\ Members(Prefix(log[n], commit[n])) = now \/ ~Keeps("Finish one change before the next")
+  /\ Members(Prefix(log[n], commit[n])) = now \/ ~Keeps("Allow only one membership change at a time")
   /\ \E next \in IF now.old = now.new THEN OtherVoters ELSE {now.new} :
        /\ next # now.old /\ n \in next
        /\ Appends(n, Entry(term[n], [old |-> IF joint THEN now.old ELSE next, new |-> next]))

@@ -119,7 +119,7 @@ ReadBack(n, slot) ==
        ELSE [replica EXCEPT ![n].durable = @ \cup {slot}]
   /\ UNCHANGED <<root, slots, sent, log, ghosts, budgets>>
 
-(* Rule: Acknowledge without gaps. *)
+(* Rule: Acknowledge a slot only after all earlier slots are durable. *)
 OnStored(n) ==
   LET slot == Applied(n) + 1 IN
   /\ Leads(n) /\ slot \in replica[n].durable
@@ -129,11 +129,11 @@ OnStored(n) ==
   /\ UNCHANGED <<root, slots, sent, log, denied, staleRead, budgets>>
 
 (* The root determines which of the leader's commands are committed and which never will be. Rule: *)
-(* Ask the root about seals and gaps.                                                              *)
+(* Reread the root object after finding a seal or a log gap.                                                              *)
 Resolve(n) ==
   LET over == root.epoch > replica[n].epoch
       sealed == replica[n].sealed # 0 /\ replica[n].sealed = Applied(n) + 1
-      end == IF sealed /\ (~over \/ ~Keeps("Ask the root about seals and gaps"))
+      end == IF sealed /\ (~over \/ ~Keeps("Reread the root object after finding a seal or a log gap"))
              THEN replica[n].sealed ELSE root.ends[replica[n].epoch]
   IN
   /\ Leads(n) /\ (over \/ sealed)
@@ -224,7 +224,7 @@ BeginClaim(n) ==
 
 SendSeal(n, slot) ==
   /\ replica[n].role = "sealing" /\ slot \in Applied(n) + 1 .. Smaller(MaxSlot, Applied(n) + Window)
-  /\ Keeps("Seal before taking over")
+  /\ Keeps("Seal the log before becoming leader")
   /\ Send([kind |-> "create", from |-> n, epoch |-> replica[n].epoch, slot |-> slot, object |-> SEAL])
   /\ sent' # sent
   /\ UNCHANGED <<root, slots, replica, log, ghosts, budgets>>
@@ -233,10 +233,10 @@ SendSeal(n, slot) ==
 OnSealedEnd(n) ==
   LET end == Applied(n) + 1
       found == slots[<<replica[n].epoch, end>>]
-      basis == IF Keeps("Replace the root that you read first") THEN View(n) ELSE root
+      basis == IF Keeps("Take over only if the root is unchanged since before the log scan") THEN View(n) ELSE root
   IN
   /\ replica[n].role = "sealing" /\ end <= MaxSlot
-  /\ found = SEAL \/ (found = ABSENT /\ ~Keeps("Seal before taking over"))
+  /\ found = SEAL \/ (found = ABSENT /\ ~Keeps("Seal the log before becoming leader"))
   /\ basis.epoch = replica[n].epoch
   /\ versions' = versions + 1
   /\ Send([kind |-> "take over", ifMatch |-> basis.version, version |-> versions + 1, end |-> end])

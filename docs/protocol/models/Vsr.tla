@@ -83,7 +83,7 @@ Denies(offer, op, v) ==
 (* provably uncommitted.                                                                   *)
 Longest(given) ==
   LET latest == Max({o.lastNormal : o \in given})
-      canon == IF Keeps("Choose the log by view before length")
+      canon == IF Keeps("Compare logs by last normal view before length")
                THEN {o \in given : o.lastNormal = latest} ELSE given
   IN (CHOOSE o \in canon : \A other \in canon : Len(other.log) <= Len(o.log)).log
 Unheld(given, l) == {op \in 1..Len(l) : \A o \in given : ~Holds(o, op, l[op])}
@@ -122,7 +122,7 @@ Fetch(n) ==
 
 Lead(n) ==
   /\ status[n] = "completing"
-  /\ here[n] = Len(log[n]) \/ ~Keeps("Complete the log before the view begins")
+  /\ here[n] = Len(log[n]) \/ ~Keeps("Fetch missing ops before starting a view")
   /\ \A op \in damaged[n] : op <= commit[n]
   /\ status' = [status EXCEPT ![n] = "primary"]
   /\ ledger' = [ledger EXCEPT ![view[n]] = log[n]]
@@ -182,7 +182,7 @@ AdvanceCommit(n, op) ==
   /\ status[n] = "primary" /\ op \in commit[n] + 1 .. Len(log[n])
   /\ Cardinality({other \in Node : \E v \in 1..view[n] :
        /\ acked[v][other] >= op
-       /\ v = view[n] \/ ~Keeps("Count acknowledgements in their own view")}) >= Quorum
+       /\ v = view[n] \/ ~Keeps("Count only acknowledgements from the current view")}) >= Quorum
   /\ commit' = [commit EXCEPT ![n] = op] /\ announcedCommits' = [announcedCommits EXCEPT ![view[n]] = op]
   /\ decided' = IF op > Len(decided) THEN Prefix(log[n], op) ELSE decided
   /\ UNCHANGED <<view, lastNormal, status, log, here, damaged, durable, offers, ledger, acked, restarts, damages>>
@@ -193,7 +193,7 @@ AdvanceCommit(n, op) ==
 (* A restarted primary may have lost ops that backups have, so it must not reuse their numbers. *)
 Restart(n) ==
   LET kept == IF status[n] = "primary" THEN Prefix(log[n], durable[n]) ELSE log[n]
-      resumes == status[n] = "primary" /\ ~Keeps("Never lead a view twice")
+      resumes == status[n] = "primary" /\ ~Keeps("Never resume as primary in the same view after a restart")
   IN
   /\ restarts < MaxRestarts /\ restarts' = restarts + 1
   /\ log' = [log EXCEPT ![n] = kept] /\ here' = [here EXCEPT ![n] = durable[n]]

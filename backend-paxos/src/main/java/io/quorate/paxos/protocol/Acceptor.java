@@ -55,7 +55,7 @@ final class Acceptor {
 
   /**
    * Phase 2b: accepts entries from the current leader, and acknowledges them once they are durable.
-   * Rule: Accept nothing below the promise.
+   * Rule: Reject proposals below the promised ballot.
    */
   void accept(NodeId from, Accept message, boolean withholdAck, Now now, Effects out) {
     long parentEpoch = message.parentEpoch();

@@ -24,7 +24,8 @@ import java.util.TreeSet;
  * lost, it must also learn the highest ballot of every other possible proposer, and does not
  * acknowledge proposals or heartbeats until it has recovered.
  *
- * <p>Rule: Promise only with intact state. Rule: Ask twice after a lost disk.
+ * <p>Rule: Do not promise a ballot until recovery completes. Rule: Query peers twice when
+ * recovering from disk loss.
  */
 final class AcceptorRecovery {
   private final PaxosLog log;

@@ -186,7 +186,7 @@ final class Leader implements LeaderProtocol {
   private boolean isDecided(long slot, long configurationSlot) {
     Configuration voters = log.activeConfigurations().after(configurationSlot);
     if (log.configurations().at(slot).slot() == slot) {
-      // Rule: Change members only with the log before the change.
+      // Rule: Commit a membership change only after a quorum has all preceding entries.
       return quorums.reached(voters, peers::match) >= slot;
     }
     return quorums.reached(voters, node -> hasAccepted(node, slot) ? 1 : 0) == 1;

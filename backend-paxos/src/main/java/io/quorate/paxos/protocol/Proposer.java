@@ -157,7 +157,7 @@ final class Proposer {
    * abandoned attempts are included, because a promise from an older release does not identify the
    * attempt it answers.
    *
-   * <p>Rule: Count a promise only for the attempt that asked for it.
+   * <p>Rule: Ignore promises from earlier phase 1 attempts.
    */
   long highest() {
     return Math.max(log.promised(), highestRequested);
@@ -302,7 +302,7 @@ final class Proposer {
   /** Phase 1a: sends Prepare with a ballot higher than any promised or seen. */
   void startPhase1(boolean transfer, Now now, Effects out) {
     long decided = log.activeConfigurations().finalizedJointSlot();
-    if (decided > log.commit()) { // Rule: End a change without the old voters.
+    if (decided > log.commit()) { // Rule: Require only the new voters for the final configuration.
       log.commitTo(decided);
       out.commit(decided);
     }
@@ -359,8 +359,8 @@ final class Proposer {
 
   /**
    * Handles a promise. A promise for an earlier attempt at the same ballot is ignored, because the
-   * acceptor may have lost its disk since then. Rule: Count a promise only for the attempt that
-   * asked for it.
+   * acceptor may have lost its disk since then. Rule: Ignore promises from earlier phase 1
+   * attempts.
    */
   void onPromise(NodeId from, Promise promise, Now now, Effects out) {
     Campaign current = campaign;
@@ -382,7 +382,7 @@ final class Proposer {
   /**
    * Handles entries from an acceptor. Entries above the commit slot in that acceptor's promise
    * count as accepted but not decided, even if another acceptor has reported these slots as
-   * decided. Rule: Learn only what the sender knows to be decided.
+   * decided. Rule: Commit a fetched entry only if its sender has committed it.
    */
   void onFetched(NodeId from, FetchResponse response, Now now, Effects out) {
     Campaign current = campaign;
@@ -410,7 +410,8 @@ final class Proposer {
 
   /**
    * Selects the value accepted in the highest ballot for each slot, once a quorum has promised.
-   * Rule: Propose the value with the highest ballot. Rule: Ask every configuration that may decide.
+   * Rule: Propose the value with the highest ballot. Rule: Require a phase 1 quorum in every active
+   * configuration.
    */
   private void selectValues(Campaign current, Now now, Effects out) {
     if (current.configurationsSlot != log.commit()) {
@@ -461,8 +462,8 @@ final class Proposer {
   }
 
   /**
-   * Returns the latest configuration in the log that this replica would propose. Rule: Lead only as
-   * a voter.
+   * Returns the latest configuration in the log that this replica would propose. Rule: Allow only
+   * voters to become leader.
    *
    * @param kept the last slot of the local log that is proposed unchanged
    */
@@ -477,7 +478,8 @@ final class Proposer {
 
   /**
    * Returns true if a value is known not to continue the hash chain from the value selected for the
-   * previous slot. Such a value was never committed. Rule: Drop a value that does not link.
+   * previous slot. Such a value was never committed. Rule: Discard values that break the hash
+   * chain.
    */
   private boolean breaksChain(Entry value, TreeMap<Long, Entry> chosen) {
     Entry before = chosen.get(value.slot() - 1);
@@ -526,7 +528,7 @@ final class Proposer {
    * may have proposed different values for them. No working leader is deposed, since a quorum has
    * already promised the requested ballot.
    *
-   * <p>Rule: Refuse leaders older than what was learned.
+   * <p>Rule: Reject earlier leaders after learning committed entries.
    */
   private void fenceEarlierLeaders(Campaign current) {
     log.promise(Math.max(log.promised(), current.ballot - 1), null);

@@ -108,8 +108,8 @@ public final class BallotInvariant implements ProtocolInvariant {
 
   /**
    * Checks that if other voters accepted a membership change, at least one of them has every entry
-   * up to that change. This holds for any quorum size. Rule: Change members only with the log
-   * before the change.
+   * up to that change. This holds for any quorum size. Rule: Commit a membership change only after
+   * a quorum has all preceding entries.
    */
   private void checkSecondCopy(NodeId leader, Entry change) {
     boolean helped = false;

@@ -20,10 +20,13 @@ final class PaxosMutants {
     return SourceMutant.named(rule).replace(type, before, after);
   }
 
-  /** An acceptor accepts a value in a ballot lower than the one it has promised. */
+  /**
+   * Returns a mutant in which an acceptor accepts a value in a ballot lower than the one it has
+   * promised.
+   */
   static SourceMutant acceptBelowPromise() {
     return mutant(
-            "accept below the promise (rule: Accept nothing below the promise)",
+            "accept below the promise (rule: Reject proposals below the promised ballot)",
             REPLICA,
             "if (message.ballot() < log.promised()) {",
             "if (false) {")
@@ -34,7 +37,7 @@ final class PaxosMutants {
         .replace(LOG, "Check.that(ballot >= promised, \"cannot accept in", "Check.that(true, \"in");
   }
 
-  /** A promise is sent but not persisted, so a restart loses it. */
+  /** Returns a mutant in which a promise is sent but not persisted, so a restart loses it. */
   static SourceMutant promiseNotWritten() {
     return mutant(
         "promise before it is durable (rule: Persist before responding)",
@@ -43,7 +46,7 @@ final class PaxosMutants {
         "    promisedTo = to;");
   }
 
-  /** Two proposers win the same ballot. */
+  /** Returns a mutant in which two proposers win the same ballot. */
   static SourceMutant ballotForTwo() {
     return mutant(
         "promise a ballot to two proposers (rule: One proposer per ballot)",
@@ -52,7 +55,7 @@ final class PaxosMutants {
         "!state.leads()");
   }
 
-  /** A restart loses the entries accepted after a gap. */
+  /** Returns a mutant in which a restart loses the entries accepted after a gap. */
   static SourceMutant bufferedVotesLost() {
     return mutant(
         "forget votes at a restart (rule: Persist before responding)",
@@ -61,12 +64,15 @@ final class PaxosMutants {
         "");
   }
 
-  /** A proposer selects the first value it finds, regardless of its ballot. */
+  /**
+   * Returns a mutant in which a proposer selects the first value it finds, regardless of its
+   * ballot.
+   */
   static SourceMutant anyValue() {
     return RuleMutants.without(Rule.HIGHEST_BALLOT);
   }
 
-  /** The leader counts votes from other ballots. */
+  /** Returns a mutant in which the leader counts votes from other ballots. */
   static SourceMutant ballotsAddedUp() {
     return mutant(
         "count acceptances of different ballots together (rule: Count votes within one ballot)",
@@ -75,7 +81,7 @@ final class PaxosMutants {
         "peer == null");
   }
 
-  /** A new leader does not fill a gap with a no-op. */
+  /** Returns a mutant in which a new leader does not fill a gap with a no-op. */
   static SourceMutant gapLeft() {
     return mutant(
         "leave a gap (rule: Fill gaps with no-ops)",
@@ -88,7 +94,9 @@ final class PaxosMutants {
             + "      if (value == null) {");
   }
 
-  /** A decided slot is applied while an earlier slot is still undecided. */
+  /**
+   * Returns a mutant in which a decided slot is applied while an earlier slot is still undecided.
+   */
   static SourceMutant appliedOutOfOrder() {
     return mutant(
         "apply a slot before an earlier one (rule: Apply in order)",
@@ -97,7 +105,7 @@ final class PaxosMutants {
         "node -> hasAccepted(node, log.last()) ? 1 : 0");
   }
 
-  /** The quorums of phase 1 and phase 2 need not intersect. */
+  /** Returns a mutant in which the quorums of phase 1 and phase 2 need not intersect. */
   static SourceMutant disjointQuorums() {
     return mutant(
         "allow disjoint quorums (rule: Make the quorums of both phases intersect)",
@@ -106,7 +114,7 @@ final class PaxosMutants {
         "voters / 2 + 1");
   }
 
-  /** A learner assumes that its log matches the leader's. */
+  /** Returns a mutant in which a learner assumes that its log matches the leader's. */
   static SourceMutant otherBallotCommitted() {
     return mutant(
         "commit a value from another ballot (rule: Learn only what was accepted in the leader's"
@@ -116,25 +124,32 @@ final class PaxosMutants {
         "Math.min(commit, log.last())");
   }
 
-  /** A replica that has lost votes still sends promises. */
+  /** Returns a mutant in which a replica that has lost votes still sends promises. */
   static SourceMutant promiseWhileRecovering() {
     return mutant(
-        "promise while recovering (rule: Promise only with intact state)",
+        "promise while recovering (rule: Do not promise a ballot until recovery completes)",
         REPLICA,
         "if (!state.isIntact()) {\n      return \"the acceptor",
         "if (false) {\n      return \"the acceptor");
   }
 
-  /** A proposer ignores the voters of an accepted but undecided configuration. */
+  /**
+   * Returns a mutant in which a proposer ignores the voters of an accepted but undecided
+   * configuration.
+   */
   static SourceMutant votersNotAsked() {
     return mutant(
-        "send Prepare only to the old voters (rule: Ask every configuration that may decide)",
+        "send Prepare only to the old voters (rule: Require a phase 1 quorum in every active"
+            + " configuration)",
         PROPOSER,
         "          known = false;",
         "          known = true;");
   }
 
-  /** A corrupt value is discarded although another replica may have a copy. */
+  /**
+   * Returns a mutant in which a corrupt value is discarded although another replica may have a
+   * copy.
+   */
   static SourceMutant corruptEntryDiscarded() {
     return mutant(
         "discard a corrupt value too early (rule: Discard only entries that never reached a"
@@ -144,7 +159,7 @@ final class PaxosMutants {
         "} else if (false) {");
   }
 
-  /** The leader counts its own vote before it is durable. */
+  /** Returns a mutant in which the leader counts its own vote before it is durable. */
   static SourceMutant ownDiskNotAwaited() {
     return mutant(
         "count a vote before it is durable (rule: Persist before responding)",
@@ -153,7 +168,7 @@ final class PaxosMutants {
         "log.last()");
   }
 
-  /** A leader keeps its lease after starting a leadership transfer. */
+  /** Returns a mutant in which a leader keeps its lease after starting a leadership transfer. */
   static SourceMutant leaseKept() {
     return mutant(
         "keep the lease after a leadership transfer (rule: Drop the lease on a leadership"
@@ -164,8 +179,8 @@ final class PaxosMutants {
   }
 
   /**
-   * An acceptor promises a new ballot immediately after a restart, although a lease that it granted
-   * may still be valid.
+   * Returns a mutant in which an acceptor promises a new ballot immediately after a restart,
+   * although a lease that it granted may still be valid.
    */
   static SourceMutant leaseForgotten() {
     return mutant(
@@ -175,28 +190,31 @@ final class PaxosMutants {
         "}\n    restartTimer");
   }
 
-  /** New voters take over without the entries that the old voters decided. */
+  /**
+   * Returns a mutant in which new voters take over without the entries that the old voters decided.
+   */
   static SourceMutant membersBeyondGap() {
     return mutant(
-        "commit a membership change accepted after a gap (rule: Change members only with the log"
-            + " before the change)",
+        "commit a membership change accepted after a gap (rule: Commit a membership change only"
+            + " after a quorum has all preceding entries)",
         LEADER,
         "log.configurations().at(slot).slot() == slot",
         "false");
   }
 
-  /** Quorums still require voters that have been removed. */
+  /** Returns a mutant in which quorums still require voters that have been removed. */
   static SourceMutant oldVotersAwaited() {
     return mutant(
-        "wait for voters that have left (rule: End a change without the old voters)",
+        "wait for voters that have left (rule: Require only the new voters for the final"
+            + " configuration)",
         PROTOCOL + "log.ActiveConfigurations",
         "return views.get(i).slot();",
         "return 0;");
   }
 
   /**
-   * The only replica that can become leader never raises its ballot above one that is already
-   * promised, so no leader is elected.
+   * Returns a mutant in which the only replica that can become leader never raises its ballot above
+   * one that is already promised, so no leader is elected.
    */
   static SourceMutant rejectedBallotIgnored() {
     return mutant(
@@ -206,7 +224,7 @@ final class PaxosMutants {
         "");
   }
 
-  /** A leader ignores a corrupt entry that only its followers need. */
+  /** Returns a mutant in which a leader ignores a corrupt entry that only its followers need. */
   static SourceMutant followerRepairIgnored() {
     return mutant(
         "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot be"
@@ -217,36 +235,36 @@ final class PaxosMutants {
   }
 
   /**
-   * A proposer commits undecided entries fetched from one acceptor, because a different acceptor
-   * reported those slots as decided.
+   * Returns a mutant in which a proposer commits undecided entries fetched from one acceptor,
+   * because a different acceptor reported those slots as decided.
    */
   static SourceMutant fetchedVotesLearned() {
     return mutant(
-        "commit fetched votes (rule: Learn only what the sender knows to be decided)",
+        "commit fetched votes (rule: Commit a fetched entry only if its sender has committed it)",
         PROPOSER,
         "promise == null ? 0 : Math.min(promise.commit(), response.commit())",
         "commitOf(promiseWithHighestCommit(current))");
   }
 
   /**
-   * A proposer applies the higher commit slot of a repeated promise to entries that the acceptor
-   * sent earlier, when they were still undecided.
+   * Returns a mutant in which a proposer applies the higher commit slot of a repeated promise to
+   * entries that the acceptor sent earlier, when they were still undecided.
    */
   static SourceMutant repeatedPromiseCounted() {
     return mutant(
-        "replace a promise (rule: Learn only what the sender knows to be decided)",
+        "replace a promise (rule: Commit a fetched entry only if its sender has committed it)",
         PROPOSER,
         "current.promises.putIfAbsent(from, promise);",
         "current.promises.put(from, promise);");
   }
 
   /**
-   * A proposer that retries a ballot counts a promise that the acceptor made before losing its
-   * disk.
+   * Returns a mutant in which a proposer that retries a ballot counts a promise that the acceptor
+   * made before losing its disk.
    */
   static SourceMutant stalePromiseCounted() {
     return SourceMutant.named(
-            "count a stale promise (rule: Count a promise only for the attempt that asked for it)")
+            "count a stale promise (rule: Ignore promises from earlier phase 1 attempts)")
         .replace(PROPOSER, "promise.attempt() != current.attempt", "false")
         .replace(
             PROPOSER,
@@ -255,20 +273,25 @@ final class PaxosMutants {
   }
 
   /**
-   * A proposer does not report the ballot of an abandoned phase 1 attempt to a recovering replica.
+   * Returns a mutant in which a proposer does not report the ballot of an abandoned phase 1 attempt
+   * to a recovering replica.
    */
   static SourceMutant abandonedBallotNotReported() {
     return mutant(
-        "hide an abandoned ballot (rule: Count a promise only for the attempt that asked for it)",
+        "hide an abandoned ballot (rule: Ignore promises from earlier phase 1 attempts)",
         PROPOSER,
         "Math.max(log.promised(), highestRequested)",
         "Math.max(log.promised(), campaign == null ? 0 : highestRequested)");
   }
 
-  /** The commands of a value that breaks the hash chain are proposed again in the new ballot. */
+  /**
+   * Returns a mutant in which the commands of a value that breaks the hash chain are proposed again
+   * in the new ballot.
+   */
   static SourceMutant oldAttemptRevived() {
     return mutant(
-            "re-propose a value that breaks the hash chain (rule: Drop a value that does not link)",
+            "re-propose a value that breaks the hash chain (rule: Discard values that break the"
+                + " hash chain)",
             PROPOSER,
             "if (breaksChain(value, values)) {",
             "if (false) {")
@@ -286,12 +309,12 @@ final class PaxosMutants {
   }
 
   /**
-   * After lost writes bring back overwritten entries, a replica still trusts its stored accepted
-   * prefixes and commit marker.
+   * Returns a mutant in which after lost writes bring back overwritten entries, a replica still
+   * trusts its stored accepted prefixes and commit marker.
    */
   static SourceMutant lostTruncationTrusted() {
     return mutant(
-            "trust the log after a lost tail (rule: Distrust the log after lost writes)",
+            "trust the log after a lost tail (rule: Ignore stored log metadata after lost writes)",
             LOG,
             "memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()",
             "hard.renewals()")
@@ -301,137 +324,157 @@ final class PaxosMutants {
             "entries.everCommitted()");
   }
 
-  /** After lost writes, a replica treats overwritten entries as committed. */
+  /**
+   * Returns a mutant in which after lost writes, a replica treats overwritten entries as committed.
+   */
   static SourceMutant commitMarkerTrusted() {
     return mutant(
-        "trust the commit marker after a lost tail (rule: Distrust the log after lost writes)",
+        "trust the commit marker after a lost tail (rule: Ignore stored log metadata after lost"
+            + " writes)",
         LOG,
         "memory.isWhole() ? entries.everCommitted() : commit()",
         "entries.everCommitted()");
   }
 
   /**
-   * After lost writes bring back overwritten entries, an acceptor sends those entries to a
-   * proposer.
+   * Returns a mutant in which after lost writes bring back overwritten entries, an acceptor sends
+   * those entries to a proposer.
    */
   static SourceMutant replacedEntrySupplied() {
     return mutant(
-        "answer a Fetch after a lost tail (rule: Distrust the log after lost writes)",
+        "answer a Fetch after a lost tail (rule: Ignore stored log metadata after lost writes)",
         REPLICA,
         "from.equals(log.promisedTo()) && state.isIntact()",
         "from.equals(log.promisedTo())");
   }
 
-  /** A slot that was acknowledged in one ballot is reported as accepted in an earlier one. */
+  /**
+   * Returns a mutant in which a slot that was acknowledged in one ballot is reported as accepted in
+   * an earlier one.
+   */
   static SourceMutant voteUnderstated() {
     return mutant(
-        "report the ballot that created an entry (rule: Report every vote in the ballot that"
-            + " counted it)",
+        "report the ballot that created an entry (rule: Report the latest ballot in which each"
+            + " value was accepted)",
         LOG,
         "Math.max(entries.lastEpoch(), renewal == null",
         "Math.max(epochAt(slot), renewal == null");
   }
 
   /**
-   * An acceptor discards the ballot in which it accepted an entry before the commit marker that
-   * covers the entry is durable.
+   * Returns a mutant in which an acceptor discards the ballot in which it accepted an entry before
+   * the commit marker that covers the entry is durable.
    */
   static SourceMutant renewalDroppedAtCommit() {
     return mutant(
-        "drop renewals at a commit (rule: Report every vote in the ballot that counted it)",
+        "drop renewals at a commit (rule: Report the latest ballot in which each value was"
+            + " accepted)",
         LOG,
         "entries.commitTo(slot);",
         "entries.commitTo(slot); acceptedPrefixes.headMap(slot, true).clear();");
   }
 
   /**
-   * Installing a snapshot discards the ballots in which the entries after the snapshot were
-   * accepted.
+   * Returns a mutant in which installing a snapshot discards the ballots in which the entries after
+   * the snapshot were accepted.
    */
   static SourceMutant renewalDroppedAtSnapshot() {
     return mutant(
-        "drop renewals at a snapshot (rule: Report every vote in the ballot that counted it)",
+        "drop renewals at a snapshot (rule: Report the latest ballot in which each value was"
+            + " accepted)",
         LOG,
         "if (!entries.beginBehind(received)) {",
         "if (!entries.beginBehind(received) || true) {");
   }
 
-  /** A proposer keeps using the old voters after a snapshot has changed the configuration. */
+  /**
+   * Returns a mutant in which a proposer keeps using the old voters after a snapshot has changed
+   * the configuration.
+   */
   static SourceMutant snapshotVotersNotAsked() {
     return mutant(
-        "ignore the voters of a snapshot (rule: Ask every configuration that may decide)",
+        "ignore the voters of a snapshot (rule: Require a phase 1 quorum in every active"
+            + " configuration)",
         PROPOSER,
         "if (current.configurationsSlot != log.commit()) {",
         "if (false) {");
   }
 
   /**
-   * A replica still follows a deposed leader after learning of entries that were decided in a later
-   * ballot.
+   * Returns a mutant in which a replica still follows a deposed leader after learning of entries
+   * that were decided in a later ballot.
    */
   static SourceMutant deposedLeaderFollowed() {
     return mutant(
-        "follow a deposed leader (rule: Refuse leaders older than what was learned)",
+        "follow a deposed leader (rule: Reject earlier leaders after learning committed entries)",
         PROPOSER,
         "log.promise(Math.max(log.promised(), current.ballot - 1), null);",
         "");
   }
 
-  /** A replica recovers from disk loss without a reply from a joining member. */
+  /**
+   * Returns a mutant in which a replica recovers from disk loss without a reply from a joining
+   * member.
+   */
   static SourceMutant joiningMemberNotAsked() {
     return mutant(
-        "ask only the voters for their ballots (rule: Promise only with intact state)",
+        "ask only the voters for their ballots (rule: Do not promise a ballot until recovery"
+            + " completes)",
         PROTOCOL + "AcceptorRecovery",
         "member.part() != Part.LEARNER",
         "member.part().votes()");
   }
 
-  /** A proposer counts a promise that answers a different phase 1 attempt with the same ballot. */
+  /**
+   * Returns a mutant in which a proposer counts a promise that answers a different phase 1 attempt
+   * with the same ballot.
+   */
   static SourceMutant attemptIgnored() {
     return mutant(
-        "ignore the attempt (rule: Count a promise only for the attempt that asked for it)",
+        "ignore the attempt (rule: Ignore promises from earlier phase 1 attempts)",
         PROPOSER,
         "promise.attempt() != current.attempt",
         "false");
   }
 
   /**
-   * A proposer commits undecided entries that it fetched in an earlier attempt, based on the commit
-   * slot in a newer promise.
+   * Returns a mutant in which a proposer commits undecided entries that it fetched in an earlier
+   * attempt, based on the commit slot in a newer promise.
    */
   static SourceMutant earlierFetchLearned() {
     return mutant(
-        "commit an old FetchResponse (rule: Learn only what the sender knows to be decided)",
+        "commit an old FetchResponse (rule: Commit a fetched entry only if its sender has committed"
+            + " it)",
         PROPOSER,
         "Math.min(promise.commit(), response.commit())",
         "promise.commit()");
   }
 
   /**
-   * A replica that has lost its disk completes recovery after querying each member only once
-   * instead of twice.
+   * Returns a mutant in which a replica that has lost its disk completes recovery after querying
+   * each member only once instead of twice.
    */
   static SourceMutant peersQueriedOnce() {
     return mutant(
-        "ask each member once (rule: Ask twice after a lost disk)",
+        "ask each member once (rule: Query peers twice when recovering from disk loss)",
         PROTOCOL + "AcceptorRecovery",
         "pendingPeers.removeAll(confirmed);",
         "pendingPeers.removeAll(answered);");
   }
 
   /**
-   * A duplicate of a member's reply to the first recovery request is counted as its reply to the
-   * second request.
+   * Returns a mutant in which a duplicate of a member's reply to the first recovery request is
+   * counted as its reply to the second request.
    */
   static SourceMutant duplicateResponseCounted() {
     return mutant(
-        "count an answer twice (rule: Ask twice after a lost disk)",
+        "count an answer twice (rule: Query peers twice when recovering from disk loss)",
         PROTOCOL + "AcceptorRecovery",
         "} else if (round == answered.size()) {",
         "} else {");
   }
 
-  /** A preempted proposer resets its backoff. */
+  /** Returns a mutant in which a preempted proposer resets its backoff. */
   static SourceMutant backOffForgotten() {
     return mutant(
         "reset the backoff after a rejection (rule: Back off until a leader is known)",
@@ -441,18 +484,21 @@ final class PaxosMutants {
   }
 
   /**
-   * A proposer does not load the preceding entry from disk, so it lacks the hash that it needs to
-   * append a no-op.
+   * Returns a mutant in which a proposer does not load the preceding entry from disk, so it lacks
+   * the hash that it needs to append a no-op.
    */
   static SourceMutant predecessorNotLoaded() {
     return mutant(
         "give up if an entry is only on disk", PROPOSER, "loadPredecessor(slot, out);", "");
   }
 
-  /** A proposer becomes leader although the selected configuration excludes it from the voters. */
+  /**
+   * Returns a mutant in which a proposer becomes leader although the selected configuration
+   * excludes it from the voters.
+   */
   static SourceMutant nonVoterLeads() {
     return mutant(
-        "lead without being a voter (rule: Lead only as a voter)",
+        "lead without being a voter (rule: Allow only voters to become leader)",
         PROPOSER,
         "membersAfter(kept, values).isVoter",
         "log.activeConfigurations().widest().isVoter");

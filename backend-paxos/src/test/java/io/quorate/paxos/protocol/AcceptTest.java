@@ -33,7 +33,7 @@ public final class AcceptTest {
     return new Heartbeat(ballot, last, commit, 1, Long.MAX_VALUE, 0);
   }
 
-  @Test // Rule: Accept nothing below the promise
+  @Test // Rule: Reject proposals below the promised ballot
   public void nothingIsAcceptedBelowThePromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N3, new Prepare(3, 0, 0, false)).persist();
     f.receive(N2, accept(2, 1, 2)).persist();
@@ -114,7 +114,7 @@ public final class AcceptTest {
         .endsWith(LearnerLogFixture.MEMBERS);
   }
 
-  @Test // Rule: Report every vote in the ballot that counted it
+  @Test // Rule: Report the latest ballot in which each value was accepted
   public void anOlderEntryThatFillsAGapIsReportedInTheAcknowledgedBallot() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(3, 2, 1, 3));
     f.receive(N3, accept(5, 3, 1, 3, 5)).receive(N3, accept(5, 1, 1)).persist();
@@ -127,7 +127,7 @@ public final class AcceptTest {
         .containsExactly(vote(1, 5, 1), vote(2, 5, 3), vote(3, 5, 5));
   }
 
-  @Test // Rule: Report every vote in the ballot that counted it
+  @Test // Rule: Report the latest ballot in which each value was accepted
   public void aVoteKeepsItsBallotIfTheCommitMarkerIsLost() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N3, accept(5, 1, 1)).receive(N3, heartbeat(5, 2, 1));
@@ -138,7 +138,7 @@ public final class AcceptTest {
     assertThat(f.lastTo(N2, Promise.class).votes()).containsExactly(vote(1, 5, 1));
   }
 
-  @Test // Rule: Report every vote in the ballot that counted it
+  @Test // Rule: Report the latest ballot in which each value was accepted
   public void aVoteKeepsItsBallotIfASnapshotReplacesADamagedEntry() {
     SnapshotRef snapshot =
         PaxosFixture.snapshot(

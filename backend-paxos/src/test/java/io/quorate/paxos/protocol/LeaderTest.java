@@ -89,7 +89,7 @@ public final class LeaderTest {
     assertThat(f.sentTo(N3, TakeOver.class)).hasSize(1);
   }
 
-  @Test // Rule: Change members only with the log before the change
+  @Test // Rule: Commit a membership change only after a quorum has all preceding entries
   public void removalWaitsUntilRemainingVotersHaveTheLog() {
     PaxosFixture f = PaxosFixture.ofThree().lead();
     long before = f.status().lastSlot();

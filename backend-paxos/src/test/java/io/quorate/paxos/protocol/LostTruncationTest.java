@@ -38,7 +38,7 @@ public final class LostTruncationTest {
     return f.receive(N3, accept(3, 3, 1, 2, 3)).persist();
   }
 
-  @Test // Rule: Distrust the log after lost writes
+  @Test // Rule: Ignore stored log metadata after lost writes
   public void aReplacedEntryIsNeitherAcknowledgedNorCommitted() {
     PaxosFixture f = afterTruncation().revertLogTo(entries(1, 1));
 
@@ -49,7 +49,7 @@ public final class LostTruncationTest {
     }
   }
 
-  @Test // Rule: Distrust the log after lost writes
+  @Test // Rule: Ignore stored log metadata after lost writes
   public void aReplacedEntryBelowTheCommitMarkerIsReplacedAgain() {
     // After the second restart, only the hard state records that writes were lost.
     PaxosFixture f = afterCommit().revertLogTo(entries(1, 1)).start().persist().start();
@@ -63,7 +63,7 @@ public final class LostTruncationTest {
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // Rule: Distrust the log after lost writes
+  @Test // Rule: Ignore stored log metadata after lost writes
   public void aReplacedEntryIsNotSentToAProposer() {
     PaxosFixture f = afterCommit().pass(5_000).receive(N2, new Prepare(4, 0, 0, false)).persist();
 

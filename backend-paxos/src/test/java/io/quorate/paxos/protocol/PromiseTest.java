@@ -91,7 +91,7 @@ public final class PromiseTest {
     assertThat(f.sentTo(N3, Promise.class)).hasSize(1);
   }
 
-  @Test // Rule: Promise only with intact state
+  @Test // Rule: Do not promise a ballot until recovery completes
   public void recoveringAcceptorDoesNotPromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();
     f.memory(Memory.END_LOST).start();
@@ -107,7 +107,7 @@ public final class PromiseTest {
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // Rule: Promise only with intact state
+  @Test // Rule: Do not promise a ballot until recovery completes
   public void diskLossRecoveryWaitsForAllBallots() {
     PaxosFixture f =
         PaxosFixture.ofThree().memory(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);
@@ -120,7 +120,7 @@ public final class PromiseTest {
     assertThat(f.receive(N2, HEARTBEAT).lastTo(N2, Nack.class)).isEqualTo(new Nack(1, 4));
   }
 
-  @Test // Rule: Promise only with intact state
+  @Test // Rule: Do not promise a ballot until recovery completes
   public void aJoiningMemberIsAskedForItsBallotToo() {
     NodeId n4 = NodeId.of("n4");
     Configuration joining =
@@ -141,7 +141,7 @@ public final class PromiseTest {
     assertThat(f.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // Rule: Ask twice after a lost disk
+  @Test // Rule: Query peers twice when recovering from disk loss
   public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
     PaxosFixture f =
         PaxosFixture.ofThree().memory(Memory.PROMISES_LOST).start().receive(N2, HEARTBEAT);

@@ -131,7 +131,7 @@ public final class ProposerTest {
         .isEqualTo(f.status().lastSlot());
   }
 
-  @Test // Rule: Ask every configuration that may decide
+  @Test // Rule: Require a phase 1 quorum in every active configuration
   public void preparesVotersOfAcceptedConfiguration() {
     NodeId n4 = NodeId.of("n4");
     NodeId n5 = NodeId.of("n5");
@@ -192,7 +192,7 @@ public final class ProposerTest {
     assertThat(f.entry(3).epoch()).isEqualTo(ballot);
   }
 
-  @Test // Rule: End a change without the old voters
+  @Test // Rule: Require only the new voters for the final configuration
   public void finalConfigurationNeedsOnlyNewVoters() {
     PaxosFixture f = PaxosFixture.ofGroup(2).start().lead();
     f.accepted(N2, f.status().lastSlot());
@@ -240,7 +240,7 @@ public final class ProposerTest {
         .isEqualTo(10);
   }
 
-  @Test // Rule: Learn only what the sender knows to be decided
+  @Test // Rule: Commit a fetched entry only if its sender has committed it
   public void fetchedVotesAreNotDecidedByAnotherAcceptorsPromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
@@ -256,7 +256,7 @@ public final class ProposerTest {
     assertThat(text(f.entry(1))).isEqualTo("slot 1 of epoch 2");
   }
 
-  @Test // Rule: Learn only what the sender knows to be decided
+  @Test // Rule: Commit a fetched entry only if its sender has committed it
   public void fetchedVotesAreNotDecidedByARepeatedPromise() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
@@ -268,7 +268,7 @@ public final class ProposerTest {
     assertThat(f.out().commits).as("n2 sent this before it learned slot 1").isEmpty();
   }
 
-  @Test // Rule: Drop a value that does not link
+  @Test // Rule: Discard values that break the hash chain
   public void anOldAttemptBeyondAGapIsNotRevived() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist();
     f.receive(N3, accept(2, 1, 1, 2)).receive(N3, new Heartbeat(2, 2, 2, 1, Long.MAX_VALUE, 0));
@@ -280,7 +280,7 @@ public final class ProposerTest {
     assertThat(f.entry(3).kind()).as("stale value after the gap").isEqualTo(EntryKind.TAKEOVER);
   }
 
-  @Test // Rule: Drop a value that does not link
+  @Test // Rule: Discard values that break the hash chain
   public void aValueBeyondAGapIsKeptIfAnotherAcceptorFillsTheGap() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, accept(1, 3, 1, 1, 1)).persist().pass(5_000);
@@ -292,7 +292,7 @@ public final class ProposerTest {
     assertThat(f.entry(3).hash()).isEqualTo(entries(1, 1, 1).getLast().hash());
   }
 
-  @Test // Rule: Drop a value that does not link
+  @Test // Rule: Discard values that break the hash chain
   public void aDamagedValueBeyondAGapIsNotWaitedFor() {
     PaxosFixture f = PaxosFixture.ofThree();
 
@@ -301,7 +301,7 @@ public final class ProposerTest {
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // Rule: Ask every configuration that may decide
+  @Test // Rule: Require a phase 1 quorum in every active configuration
   public void votersOfASnapshotThatArrivesDuringPhaseOneAreAsked() {
     NodeId n4 = NodeId.of("n4");
     Configuration next = Configuration.ofVoters(List.of(PaxosFixture.N1, n4, NodeId.of("n5")));
@@ -318,7 +318,7 @@ public final class ProposerTest {
     assertThat(f.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // Rule: Refuse leaders older than what was learned
+  @Test // Rule: Reject earlier leaders after learning committed entries
   public void aDeposedLeaderIsRefusedAfterALaterCommitWasLearned() {
     // Ballot 3 has committed the values of ballot 1, which the leader of ballot 2 never saw.
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Prepare(2, 0, 0, false)).persist();
@@ -335,7 +335,7 @@ public final class ProposerTest {
     assertThat(f.sentTo(N2, Nack.class)).containsExactly(new Nack(2, 3), new Nack(2, 3));
   }
 
-  @Test // Rule: Learn only what the sender knows to be decided
+  @Test // Rule: Commit a fetched entry only if its sender has committed it
   public void votesFetchedForAnEarlierAttemptAreNotDecided() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Nack(0, 2));
     long ballot = f.startPhase1();
@@ -350,7 +350,7 @@ public final class ProposerTest {
     assertThat(f.out().commits).containsExactly(1L);
   }
 
-  @Test // Rule: Count a promise only for the attempt that asked for it
+  @Test // Rule: Ignore promises from earlier phase 1 attempts
   public void anAbandonedBallotIsReportedToARecoveringReplica() {
     Heartbeat heartbeat = new Heartbeat(1, 0, 0, 1, Long.MAX_VALUE, 0);
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, heartbeat).persist().pass(5_000);
@@ -362,7 +362,7 @@ public final class ProposerTest {
         .isEqualTo(new RecoveryResponse(ballot, 42, -1));
   }
 
-  @Test // Rule: Lead only as a voter
+  @Test // Rule: Allow only voters to become leader
   public void aProposerThatFindsItsOwnRemovalDoesNotLead() {
     Configuration three = Configuration.ofVoters(List.of(PaxosFixture.N1, N2, N3));
     Configuration joint =
@@ -379,7 +379,7 @@ public final class ProposerTest {
     assertThat(f.status().role()).as("n3 may have recovered without n1").isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // Rule: Lead only as a voter
+  @Test // Rule: Allow only voters to become leader
   public void aJoiningMemberWhosePromotionWasReplacedDoesNotLead() {
     Configuration others = Configuration.ofVoters(List.of(N2, N3, NodeId.of("n4")));
     Configuration joining =

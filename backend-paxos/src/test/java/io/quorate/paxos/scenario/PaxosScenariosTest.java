@@ -32,7 +32,7 @@ public final class PaxosScenariosTest implements QuorumContract {
         PaxosConfig.defaults().with(new PaxosConfig.Pipeline(1, 0, 32, 16 << 20, 64 << 20)));
   }
 
-  @Test // Rule: Promise only with intact state
+  @Test // Rule: Do not promise a ballot until recovery completes
   public void recoverySurvivesRestartsAfterLostMarker() {
     restartTwiceAfter("lose-marker");
   }

@@ -26,7 +26,7 @@ public final class StalePromiseTest {
   private final SimNode proposer = s.follower(1);
   private final SimNode acceptor = s.follower(2);
 
-  @Test // Rule: Count a promise only for the attempt that asked for it
+  @Test // Rule: Ignore promises from earlier phase 1 attempts
   public void aPromiseFromALostDiskDoesNotElectALaterAttempt() {
     long ballot = startAttempt();
 
@@ -35,7 +35,7 @@ public final class StalePromiseTest {
     checkThatAWriteSurvivesThePromise();
   }
 
-  @Test // Rule: Count a promise only for the attempt that asked for it
+  @Test // Rule: Ignore promises from earlier phase 1 attempts
   public void aPromiseFromALostDiskDoesNotElectARestartedProposer() {
     long ballot = startAttemptWithDelayedPrepare();
     s.crash(proposer);
@@ -46,7 +46,7 @@ public final class StalePromiseTest {
     checkThatAWriteSurvivesThePromise();
   }
 
-  @Test // Rule: Count a promise only for the attempt that asked for it
+  @Test // Rule: Ignore promises from earlier phase 1 attempts
   public void aPromiseFromALostDiskDoesNotElectAProposerThatLostItsDisk() {
     long ballot = startAttemptWithDelayedPrepare();
     proposer.loseDisk();

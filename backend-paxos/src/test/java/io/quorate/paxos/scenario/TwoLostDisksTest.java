@@ -27,7 +27,7 @@ public final class TwoLostDisksTest {
   private final SimNode survivor = s.follower(3);
   private final SimNode bystander = s.follower(4);
 
-  @Test // Rule: Ask twice after a lost disk
+  @Test // Rule: Query peers twice when recovering from disk loss
   public void aBallotThatOnlyOneSurvivorRemembersIsNotMissed() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));

@@ -41,8 +41,9 @@ import java.util.TreeSet;
  *
  * <p>The hard state records the loss until recovery completes, so a restart cannot skip recovery.
  *
- * <p>Rule: Vote only with an intact log. Rule: Learn all terms before voting again. Rule: Ask the
- * voters of a committed configuration. Rule: Ask twice after a lost disk.
+ * <p>Rule: Do not vote until log recovery completes. Rule: Learn the highest term before voting
+ * after disk loss. Rule: Recover from disk loss using a committed configuration. Rule: Query peers
+ * twice when recovering from disk loss.
  */
 final class DataLossRecovery {
   /**

@@ -143,7 +143,8 @@ final class LeaderState implements LeaderProtocol {
   }
 
   /**
-   * Commits the entries that are durable on a majority. Rule: Count only entries of your own term.
+   * Commits the entries that are durable on a majority. Rule: Count replicas only for entries of
+   * the current term.
    */
   void advanceCommit(Now now, Effects out) {
     long reached = quorumReached(this::durableOn);
@@ -155,7 +156,7 @@ final class LeaderState implements LeaderProtocol {
     if (reached >= firstSlotOfTerm) {
       // Reads can now be served, because the commit slot covers everything that earlier leaders
       // committed.
-      // Rule: Commit an entry of your term before reading.
+      // Rule: Commit an entry in the current term before serving reads.
       heartbeats.startServing(now, out);
     }
     coordinator.answerMemberChange(out);

@@ -27,7 +27,10 @@ final class RaftMutants {
 
   private RaftMutants() {}
 
-  /** Sessions expire while the leader is paused and cannot receive keep-alives. */
+  /**
+   * Returns a mutant in which sessions expire while the leader is paused and cannot receive
+   * keep-alives.
+   */
   static SourceMutant pauseExpiresSessions() {
     return SourceMutant.named("count a leader pause as client inactivity")
         .replace(
@@ -36,14 +39,20 @@ final class RaftMutants {
             "time.at(apply.timeFloorNanos(), nowNanos)");
   }
 
-  /** A replica campaigns with a stale configuration because the latest one is corrupt. */
+  /**
+   * Returns a mutant in which a replica campaigns with a stale configuration because the latest one
+   * is corrupt.
+   */
   static SourceMutant votersUnread() {
     return SourceMutant.named(
-            "campaign among old voters (rule: Know the voters before you campaign)")
+            "campaign among old voters (rule: Repair damaged configuration entries before starting"
+                + " an election)")
         .replace(ELECTIONS, "log.membersUnread()", "false");
   }
 
-  /** A candidate with a slow disk times out before any voter can reply. */
+  /**
+   * Returns a mutant in which a candidate with a slow disk times out before any voter can reply.
+   */
   static SourceMutant timeoutBeforeOwnVote() {
     return SourceMutant.named("include the candidate's fsync in the election timeout")
         .replace(
@@ -53,7 +62,10 @@ final class RaftMutants {
             "votes.count(state.self(), true);");
   }
 
-  /** The clock is read before the queues are drained, so new inputs get a stale timestamp. */
+  /**
+   * Returns a mutant in which the clock is read before the queues are drained, so new inputs get a
+   * stale timestamp.
+   */
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before draining the queues")
         .replace(
@@ -62,7 +74,7 @@ final class RaftMutants {
             "public long turn(Now read) { gather();");
   }
 
-  /** Consensus time jumps with the leader's wall clock. */
+  /** Returns a mutant in which consensus time jumps with the leader's wall clock. */
   static SourceMutant wallClockTrusted() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
@@ -71,31 +83,42 @@ final class RaftMutants {
             "Now steady = new ConsensusClock(read).at(read, ");
   }
 
-  /** Acknowledgements are sent before the write is durable. */
+  /** Returns a mutant in which acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Persist before responding)")
         .replace(APPENDS, "log.release(new Outgoing(from, ok(", "out.send(new Outgoing(from, ok(");
   }
 
-  /** Paper, §5.2: two candidates win the same term. */
+  /**
+   * Returns a mutant in which two candidates win the same term, violating §5.2 of the Raft paper.
+   */
   static SourceMutant twoVotes() {
     return SourceMutant.named("vote twice in a term")
         .replace(ELECTIONS, "given != null && !given.equals(from)", "given == from");
   }
 
-  /** Paper, §5.4.1: a candidate that lacks committed entries can be elected. */
+  /**
+   * Returns a mutant in which a candidate that lacks committed entries can be elected, violating
+   * §5.4.1 of the Raft paper.
+   */
   static SourceMutant votesForShorterLogs() {
     return SourceMutant.named("vote for a shorter log")
         .replace(LOG, "return otherLastTerm > lastTerm()", "return otherLastTerm >= 0");
   }
 
-  /** Paper, §5.3: a follower appends entries without checking the term of the previous entry. */
+  /**
+   * Returns a mutant in which a follower appends entries without checking the term of the previous
+   * entry, violating §5.3 of the Raft paper.
+   */
   static SourceMutant previousUnchecked() {
     return SourceMutant.named("skip the log consistency check")
         .replace(APPENDS, "!log.matches(prev, message.prevTerm())", "!log.has(prev)");
   }
 
-  /** Paper, §5.3: a follower keeps a conflicting entry from an earlier leader. */
+  /**
+   * Returns a mutant in which a follower keeps a conflicting entry from an earlier leader,
+   * violating §5.3 of the Raft paper.
+   */
   static SourceMutant conflictsKept() {
     return SourceMutant.named("keep entries that conflict")
         .replace(
@@ -104,7 +127,10 @@ final class RaftMutants {
             "if (log.termAt(slot) <= entry.epoch()) {");
   }
 
-  /** Paper, §5.3: a follower commits entries that the leader's message has not verified. */
+  /**
+   * Returns a mutant in which a follower commits entries that the leader's message has not
+   * verified, violating §5.3 of the Raft paper.
+   */
   static SourceMutant commitBeyondMessage() {
     return SourceMutant.named("commit past the last verified entry")
         .replace(
@@ -113,7 +139,10 @@ final class RaftMutants {
             "Math.min(message.commit(), log.last())");
   }
 
-  /** Paper, §5.3: an entry is committed when only a minority has it. */
+  /**
+   * Returns a mutant in which an entry is committed when only a minority has it, violating §5.3 of
+   * the Raft paper.
+   */
   static SourceMutant minorityCommits() {
     return SourceMutant.named("commit on a minority")
         .replace(
@@ -122,9 +151,13 @@ final class RaftMutants {
             "return ascending[Math.min(n - 1, n / 2 + 1)];");
   }
 
-  /** Paper, §5.3: a delayed append truncates later entries that do not conflict. */
+  /**
+   * Returns a mutant in which a delayed append truncates later entries that do not conflict,
+   * violating §5.3 of the Raft paper.
+   */
   static SourceMutant truncateOnShortAppend() {
-    return SourceMutant.named("truncate on a short append (rule: Truncate only what conflicts)")
+    return SourceMutant.named(
+            "truncate on a short append (rule: Truncate the log only at a conflicting entry)")
         .replace(
             APPENDS,
             "    return appended;\n",
@@ -139,20 +172,24 @@ final class RaftMutants {
             """);
   }
 
-  /** Paper, §8: a new leader serves reads before an entry of its own is committed. */
+  /**
+   * Returns a mutant in which a new leader serves reads before an entry of its own is committed,
+   * violating §8 of the Raft paper.
+   */
   static SourceMutant readBeforeNoop() {
     return SourceMutant.named(
-            "skip the no-op before a read (rule: Commit an entry of your term before reading)")
+            "skip the no-op before a read (rule: Commit an entry in the current term before serving"
+                + " reads)")
         .replace(ROUNDS, "private boolean servable;", "private boolean servable = true;");
   }
 
-  /** A retried command is executed twice. */
+  /** Returns a mutant in which a retried command is executed twice. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
         .replace(SESSIONS, "if (kept != EntryState.NOTHING) {", "if (false) {");
   }
 
-  /** A bounded read is served regardless of how stale the replica is. */
+  /** Returns a mutant in which a bounded read is served regardless of how stale the replica is. */
   static SourceMutant boundedWithoutBound() {
     return SourceMutant.named("serve a bounded read without its bound")
         .replace(
@@ -161,30 +198,38 @@ final class RaftMutants {
             "bounded.maxStaleness().toNanos();");
   }
 
-  /** A local read is served before the client's minimum index is applied. */
+  /**
+   * Returns a mutant in which a local read is served before the client's minimum index is applied.
+   */
   static SourceMutant localBeforeIndex() {
     return SourceMutant.named("serve a local read before its index")
         .replace(REQUEST_HANDLER, "local.minIndex()", "0");
   }
 
-  /** Restoring a snapshot drops the client sessions. */
+  /** Returns a mutant in which restoring a snapshot drops the client sessions. */
   static SourceMutant sessionsLost() {
     return SourceMutant.named("lose sessions in a snapshot")
         .replace(
             EXECUTOR, "sessions = restored;", "sessions = new SessionTable(restored.limits());");
   }
 
-  /** Messages are sent before the fsync. Only a crash between the two reveals this. */
+  /**
+   * Returns a mutant in which messages are sent before the fsync. Only a crash between the two
+   * reveals this.
+   */
   static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("send messages before fsync (rule: Persist before responding)")
         .replace(
             WRITER, "    store.write(group);\n", "    sender.flush();\n    store.write(group);\n");
   }
 
-  /** The recovery state is not persisted, so a second restart skips recovery. */
+  /**
+   * Returns a mutant in which the recovery state is not persisted, so a second restart skips
+   * recovery.
+   */
   static SourceMutant recoveryForgotten() {
     return SourceMutant.named(
-            "lose the recovery state on restart (rule: Vote only with an intact log)")
+            "lose the recovery state on restart (rule: Do not vote until log recovery completes)")
         .replace(
             LOG,
             "new HardState(term, votedFor, memory).encode()",
@@ -192,35 +237,40 @@ final class RaftMutants {
   }
 
   /**
-   * Truncated entries that reappear because the disk lost later writes are wrongly treated as
-   * committed.
+   * Returns a mutant in which truncated entries that reappear because the disk lost later writes
+   * are wrongly treated as committed.
    */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
-            "trust the commit marker after a lost tail (rule: Distrust the metadata of a log that"
-                + " lost its tail)")
+            "trust the commit marker after a lost tail (rule: Ignore stored log metadata after lost"
+                + " writes)")
         .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 
   /**
-   * The commit marker of a log that lost its tail is trusted again after a second restart, because
-   * the store reports the loss only until the next hard state is written.
+   * Returns a mutant in which the commit marker of a log that lost its tail is trusted again after
+   * a second restart, because the store reports the loss only until the next hard state is written.
    */
   static SourceMutant commitMarkerBelievedAfterRestart() {
     return SourceMutant.named(
-            "trust the commit marker at the second start after a lost tail (rule: Distrust the"
-                + " metadata of a log that lost its tail)")
+            "trust the commit marker at the second start after a lost tail (rule: Ignore stored log"
+                + " metadata after lost writes)")
         .replace(LOG, "if (!memory.isWhole()) {", "if (!state.headCertain()) {");
   }
 
-  /** §5.4.3: entries committed before a restart can be truncated after it. */
+  /**
+   * Returns a mutant in which entries committed before a restart can be truncated after it,
+   * violating §5.4.3 of the Raft paper.
+   */
   static SourceMutant commitsForgotten() {
-    return SourceMutant.named(
-            "forget the commit slot on restart (rule: Remember what is committed)")
+    return SourceMutant.named("forget the commit slot on restart (rule: Persist the commit index)")
         .replace(ENTRIES, "return Math.max(commit, committedBefore);", "return commit;");
   }
 
-  /** A vote is sent before it is durable, so a voter that restarts can vote twice in a term. */
+  /**
+   * Returns a mutant in which a vote is sent before it is durable, so a voter that restarts can
+   * vote twice in a term.
+   */
   static SourceMutant voteBeforePersist() {
     return SourceMutant.named("vote before persist (rule: Persist before responding)")
         .replace(
@@ -229,7 +279,10 @@ final class RaftMutants {
             "out.send(new Outgoing(from, new VoteReply(");
   }
 
-  /** §5.2: a vote is not persisted unless the term changes too. */
+  /**
+   * Returns a mutant in which a vote is not persisted unless the term changes too, violating §5.2
+   * of the Raft paper.
+   */
   static SourceMutant voteNotWritten() {
     return SourceMutant.named("forget a vote in a known term (rule: Persist before responding)")
         .replace(
@@ -239,7 +292,8 @@ final class RaftMutants {
   }
 
   /**
-   * Dissertation, §6.4: a read is confirmed by a heartbeat round that started before it arrived.
+   * Returns a mutant in which a read is confirmed by a heartbeat round that started before it
+   * arrived, violating §6.4 of the Raft dissertation.
    */
   static SourceMutant joinedRound() {
     return SourceMutant.named(
@@ -251,12 +305,15 @@ final class RaftMutants {
             "(inFlight.isEmpty() ? queued : inFlight).add(new PendingRead(null, readId));");
   }
 
-  /** Entries of earlier terms are committed by counting replicas (Figure 8 of the paper). */
+  /**
+   * Returns a mutant in which entries of earlier terms are committed by counting replicas (Figure 8
+   * of the Raft paper).
+   */
   static SourceMutant oldTermsCounted() {
     return RuleMutants.without(Rule.OWN_TERM);
   }
 
-  /** A deposed leader serves reads without confirming its leadership. */
+  /** Returns a mutant in which a deposed leader serves reads without confirming its leadership. */
   static SourceMutant readWithoutRound() {
     return SourceMutant.named(
             "serve a read without a heartbeat round (rule: Confirm leadership after a read"
@@ -268,8 +325,8 @@ final class RaftMutants {
   }
 
   /**
-   * A corrupt entry is reported as absent. Detecting this takes two corrupt copies and a replica
-   * that never had the entry.
+   * Returns a mutant in which a corrupt entry is reported as absent. Detecting this takes two
+   * corrupt copies and a replica that never had the entry.
    */
   static SourceMutant corruptEntryDiscarded() {
     return SourceMutant.named("nack a corrupt slot (rule: Never report a damaged entry as absent)")
@@ -277,13 +334,19 @@ final class RaftMutants {
             REPAIR_HANDLER, "response.damaged().add(wanted);", "response.absent().add(wanted);");
   }
 
-  /** A leader with a full disk stays leader although its followers have free space. */
+  /**
+   * Returns a mutant in which a leader with a full disk stays leader although its followers have
+   * free space.
+   */
   static SourceMutant fullLeaderStays() {
     return SourceMutant.named("keep leading with a full disk")
         .replace(FULL_DISKS, "return quorumHasSpace && full.contains(self);", "return false;");
   }
 
-  /** The old leader serves lease reads until it learns that its successor was elected. */
+  /**
+   * Returns a mutant in which the old leader serves lease reads until it learns that its successor
+   * was elected.
+   */
   static SourceMutant leaseKeptAcrossTransfer() {
     return SourceMutant.named(
             "keep a lease across transfer (rule: Drop the lease on a leadership transfer)")
@@ -291,16 +354,18 @@ final class RaftMutants {
   }
 
   /**
-   * A voter checks the leader's lease only if the vote request raises its term, so it can vote
-   * while the lease is still valid.
+   * Returns a mutant in which a voter checks the leader's lease only if the vote request raises its
+   * term, so it can vote while the lease is still valid.
    */
   static SourceMutant voteDuringLease() {
-    return SourceMutant.named("vote during a lease (rule: Grant no vote during a lease)")
+    return SourceMutant.named(
+            "vote during a lease (rule: Do not vote until the leader lease expires)")
         .replace(ELECTIONS, "} else if (leaseMayHold(request, now)) {", "} else if (false) {");
   }
 
   /**
-   * A restarted follower underestimates a heartbeat's age, because it echoes the same round twice.
+   * Returns a mutant in which a restarted follower underestimates a heartbeat's age, because it
+   * echoes the same round twice.
    */
   static SourceMutant echoFromBeforeRestart() {
     return SourceMutant.named("measure staleness from the first round after a restart")
@@ -308,43 +373,46 @@ final class RaftMutants {
   }
 
   /**
-   * A replica that has lost its disk acknowledges heartbeat rounds, which lets a deposed leader
-   * serve stale reads.
+   * Returns a mutant in which a replica that has lost its disk acknowledges heartbeat rounds, which
+   * lets a deposed leader serve stale reads.
    */
   static SourceMutant lostDiskEchoesRounds() {
     return SourceMutant.named(
-            "echo a round after a lost disk (rule: Count no replica that may have lost its votes)")
+            "echo a round after a lost disk (rule: Exclude a replica from quorums while it recovers"
+                + " from disk loss)")
         .replace(APPENDS, "log.votesLost() ? 0 : message.round()", "message.round()");
   }
 
   /**
-   * A replica that has lost its disk counts toward the commit quorum, which lets a deposed leader
-   * commit writes.
+   * Returns a mutant in which a replica that has lost its disk counts toward the commit quorum,
+   * which lets a deposed leader commit writes.
    */
   static SourceMutant lostDiskCounted() {
     return SourceMutant.named(
-            "commit with a lost disk (rule: Count no replica that may have lost its votes)")
+            "commit with a lost disk (rule: Exclude a replica from quorums while it recovers from"
+                + " disk loss)")
         .replace(LEADERSHIP, "follower.countedMatch()", "follower.match()");
   }
 
   /**
-   * Recovery completes too early, while a member that was not queried for its term can still be
-   * elected.
+   * Returns a mutant in which recovery completes too early, while a member that was not queried for
+   * its term can still be elected.
    */
   static SourceMutant recoveredBeforeCommit() {
     return SourceMutant.named(
-            "recover under an uncommitted configuration (rule: Ask the voters of a committed"
-                + " configuration)")
+            "recover under an uncommitted configuration (rule: Recover from disk loss using a"
+                + " committed configuration)")
         .replace("io.quorate.raft.protocol.DataLossRecovery", "|| awaitsCommit()", "");
   }
 
   /**
-   * Two recovering replicas deadlock, because both wait for a joint configuration that cannot
-   * commit until one of them has recovered.
+   * Returns a mutant in which two recovering replicas deadlock, because both wait for a joint
+   * configuration that cannot commit until one of them has recovered.
    */
   static SourceMutant jointConfigurationAwaited() {
     return SourceMutant.named(
-            "wait for a joint configuration (rule: Ask the voters of a committed configuration)")
+            "wait for a joint configuration (rule: Recover from disk loss using a committed"
+                + " configuration)")
         .replace(
             "io.quorate.raft.protocol.DataLossRecovery",
             "configurations.current().isJoint()",
@@ -352,11 +420,12 @@ final class RaftMutants {
   }
 
   /**
-   * A recovering replica queries each voter for its term only once, so it can miss a term in which
-   * it voted.
+   * Returns a mutant in which a recovering replica queries each voter for its term only once, so it
+   * can miss a term in which it voted.
    */
   static SourceMutant termsAskedOnce() {
-    return SourceMutant.named("ask for terms once (rule: Ask twice after a lost disk)")
+    return SourceMutant.named(
+            "ask for terms once (rule: Query peers twice when recovering from disk loss)")
         .replace(
             "io.quorate.raft.protocol.DataLossRecovery",
             "pendingPeers.removeAll(confirmed);",
@@ -364,23 +433,25 @@ final class RaftMutants {
   }
 
   /**
-   * A duplicate of a voter's reply to the first term query is counted as its reply to the second
-   * query.
+   * Returns a mutant in which a duplicate of a voter's reply to the first term query is counted as
+   * its reply to the second query.
    */
   static SourceMutant repeatedTermReplyCounted() {
-    return SourceMutant.named("count a repeated TermReply (rule: Ask twice after a lost disk)")
+    return SourceMutant.named(
+            "count a repeated TermReply (rule: Query peers twice when recovering from disk loss)")
         .replace("io.quorate.raft.protocol.DataLossRecovery", "round == answered.size()", "true");
   }
 
-  /** A candidate counts a vote that it requested before it lost its disk. */
+  /**
+   * Returns a mutant in which a candidate counts a vote that it requested before it lost its disk.
+   */
   static SourceMutant voteNonceIgnored() {
     return SourceMutant.named(
-            "count a vote for an earlier start (rule: Count a vote only for the process that asked"
-                + " for it)")
+            "count a vote for an earlier start (rule: Ignore votes requested before a restart)")
         .replace(ELECTIONS, "reply.nonce() != 0 && reply.nonce() != nonce", "false");
   }
 
-  /** A member that has lost its data rejoins without being detected. */
+  /** Returns a mutant in which a member that has lost its data rejoins without being detected. */
   static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
         .replace(
@@ -390,9 +461,13 @@ final class RaftMutants {
             "if (handshake != null) {");
   }
 
-  /** Dissertation, §4.3: joint consensus ignores the old voters. */
+  /**
+   * Returns a mutant in which joint consensus ignores the old voters, violating §4.3 of the Raft
+   * dissertation.
+   */
   static SourceMutant oldVotersNotAsked() {
-    return SourceMutant.named("do not ask the old voters (rule: Ask old and new voters)")
+    return SourceMutant.named(
+            "do not ask the old voters (rule: Require both majorities during joint consensus)")
         .replace(
             CONFIGURATION,
             "return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;",
@@ -403,21 +478,28 @@ final class RaftMutants {
             "majorityHolds(next, holds)");
   }
 
-  /** Dissertation, §4.3: joint consensus ignores the new voters. */
+  /**
+   * Returns a mutant in which joint consensus ignores the new voters, violating §4.3 of the Raft
+   * dissertation.
+   */
   static SourceMutant newVotersNotAsked() {
-    return SourceMutant.named("do not ask the new voters (rule: Ask old and new voters)")
+    return SourceMutant.named(
+            "do not ask the new voters (rule: Require both majorities during joint consensus)")
         .replace(
             CONFIGURATION,
             "return isJoint() ? Math.min(reached, majorityReached(last, valueOf)) : reached;",
             "return isJoint() ? majorityReached(last, valueOf) : reached;");
   }
 
-  /** Dissertation, §4.1: a configuration takes effect only once it is known to be committed. */
+  /**
+   * Returns a mutant in which a configuration takes effect only once it is known to be committed,
+   * violating §4.1 of the Raft dissertation.
+   */
   static SourceMutant configuredAtApply() {
     String latest = "return log.configurations().current();";
     String applied = "return log.configurations().at(log.commit()).configuration();";
     return SourceMutant.named(
-            "use a configuration only after it is committed (rule: Obey the latest configuration in"
+            "use a configuration only after it is committed (rule: Use the latest configuration in"
                 + " the log)")
         .replace(LEADERSHIP, latest, applied)
         .replace(ELECTIONS, latest, applied)
@@ -428,11 +510,14 @@ final class RaftMutants {
         .replace(MemberMutants.PEER_CHECK, MemberMutants.ADMIT, MemberMutants.ADMIT_ALL);
   }
 
-  /** Dissertation, §4.1: a leader changes the membership before it commits an entry of its term. */
+  /**
+   * Returns a mutant in which a leader changes the membership before it commits an entry of its
+   * term, violating §4.1 of the Raft dissertation.
+   */
   static SourceMutant changedBeforeFirstEntry() {
     return SourceMutant.named(
-            "change the members before the term's first entry (rule: Commit an entry of your term"
-                + " before reading)")
+            "change the members before the term's first entry (rule: Commit an entry in the current"
+                + " term before serving reads)")
         .replace(
             "io.quorate.core.quorum.LeaderCoordinator",
             "members.refusal(wanted, isReady(), now)",
@@ -440,8 +525,8 @@ final class RaftMutants {
   }
 
   /**
-   * Dissertation, §4.2.3: a replica that gets no heartbeats, such as a removed one, deposes the
-   * leader.
+   * Returns a mutant in which a replica that gets no heartbeats, such as a removed one, deposes the
+   * leader, violating §4.2.3 of the Raft dissertation.
    */
   static SourceMutant removedReplicaRaisesTerm() {
     return SourceMutant.named(
@@ -450,7 +535,7 @@ final class RaftMutants {
         .replace(ELECTIONS, "return !request.transfer()", "return false");
   }
 
-  /** A leader ignores a corrupt entry that only its followers need. */
+  /** Returns a mutant in which a leader ignores a corrupt entry that only its followers need. */
   static SourceMutant followerRepairIgnored() {
     return SourceMutant.named(
             "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot"

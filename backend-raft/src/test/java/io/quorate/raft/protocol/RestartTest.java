@@ -245,7 +245,7 @@ public final class RestartTest {
     assertThat(replica.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  @Test // Rule: Ask twice after a lost disk
+  @Test // Rule: Query peers twice when recovering from disk loss
   public void aRepeatedAnswerDoesNotCountAsTheSecondOne() {
     RaftFixture replica = RaftFixture.ofThree().diskLost().start().persist();
     replica.receive(N2, append(3, 0, 0, 3)).persist();

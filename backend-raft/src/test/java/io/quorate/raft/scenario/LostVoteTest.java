@@ -23,7 +23,7 @@ public final class LostVoteTest {
 
   private Scenario s = group(3);
 
-  @Test // Rule: Count no replica that may have lost its votes
+  @Test // Rule: Exclude a replica from quorums while it recovers from disk loss
   public void aLostDiskDoesNotConfirmAReadOfADeposedLeader() {
     deposeLeaderAndLoseAVotersDisk();
 
@@ -36,7 +36,7 @@ public final class LostVoteTest {
     s.check();
   }
 
-  @Test // Rule: Count no replica that may have lost its votes
+  @Test // Rule: Exclude a replica from quorums while it recovers from disk loss
   public void aLostDiskDoesNotCommitAWriteOfADeposedLeader() {
     deposeLeaderAndLoseAVotersDisk();
 
@@ -66,7 +66,7 @@ public final class LostVoteTest {
     s.resume(old);
   }
 
-  @Test // Rule: Count a vote only for the process that asked for it
+  @Test // Rule: Ignore votes requested before a restart
   public void aVoteFromALostDiskDoesNotElectACandidateThatLostItsDisk() {
     SimNode leader = s.leader();
     SimNode candidate = s.follower(1);
@@ -115,7 +115,7 @@ public final class LostVoteTest {
    * The candidate is no longer a member according to the leader's log, so the recovering replica
    * does not query it for its term.
    */
-  @Test // Rule: Ask the voters of a committed configuration
+  @Test // Rule: Recover from disk loss using a committed configuration
   public void aVoteFromALostDiskDoesNotElectALeavingMemberOverAWrite() {
     s = group(4);
     SimNode leader = s.leader();

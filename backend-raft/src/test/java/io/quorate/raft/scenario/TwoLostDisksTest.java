@@ -29,7 +29,7 @@ public final class TwoLostDisksTest {
   private final SimNode survivor = s.follower(3);
   private final SimNode bystander = s.follower(4);
 
-  @Test // Rule: Ask twice after a lost disk
+  @Test // Rule: Query peers twice when recovering from disk loss
   public void aTermThatOnlyOneSurvivorRemembersIsNotMissed() {
     s.await(s.client(1).put(1, 1));
     s.run(Duration.ofMillis(200));
@@ -69,7 +69,7 @@ public final class TwoLostDisksTest {
    * Two of the four remaining voters are recovering, so the membership change cannot commit until
    * one of them has recovered.
    */
-  @Test // Rule: Ask the voters of a committed configuration
+  @Test // Rule: Recover from disk loss using a committed configuration
   public void recoveriesDoNotWaitForAJointConfigurationThatNeedsThem() {
     s.await(s.client(1).put(1, 1));
     for (SimNode node : List.of(candidate, voter)) {

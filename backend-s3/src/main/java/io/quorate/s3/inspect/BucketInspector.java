@@ -57,10 +57,10 @@ public final class BucketInspector {
   }
 
   /**
-   * Passes the undamaged entries of the log to {@code entries}, in order.
+   * Passes the undamaged entries of the log to {@code entries}, in order. If the group is running,
+   * objects that it deletes during the scan are reported as missing.
    *
-   * @return descriptions of the damage. Objects that a running group deletes meanwhile count as
-   *     missing
+   * @return descriptions of the damage found
    * @throws IOException if the store does not answer
    */
   public static List<String> readLog(

@@ -99,7 +99,7 @@ final class EpochEndResolver {
     }
     // Reread the root manifest before trusting the seal. A delayed request may have written the
     // seal to a committed slot after the next leader deleted that slot's entry.
-    // Rule: Ask the root about seals and gaps.
+    // Rule: Reread the root object after finding a seal or a log gap.
     confirming = true;
     reader.read(
         (sentNanos, then, effects) -> {

@@ -53,7 +53,7 @@ final class FollowerReads {
     if (leader == null || context.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
       // Entries fetched from the bucket may be ahead of what the leader knows to be stored. A read
       // here could see an entry that a later read on the leader misses.
-      // Rule: Wait for what was sent before a read.
+      // Rule: Wait for pending writes before serving a read.
       out.rejectRead(readId, Refusal.notLeader(leader));
     } else {
       forwarded.add(readId, leader, state.epoch(), now, out);

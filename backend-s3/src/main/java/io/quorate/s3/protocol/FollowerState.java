@@ -113,7 +113,7 @@ final class FollowerState implements TakeoverAttempt.Listener {
     if (root.leader().node().equals(context.self())) {
       // Requests still in flight from this node's previous process must be treated as those of
       // another writer.
-      // Rule: Take a new epoch at each start.
+      // Rule: Claim a new epoch after every restart.
       startTakeover("epoch " + root.epoch() + " was previously led by this node", now, out);
     } else {
       follow(reason, now, out);

@@ -14,7 +14,7 @@ import io.quorate.s3.protocol.store.StoreContext;
 /**
  * Checks whether a silent leader has really failed. It asks all members whether they hear from the
  * leader, and reads the log twice, one heartbeat interval apart, to see whether it grows. Rule:
- * Take over only from a silent leader.
+ * Take over only from an unresponsive leader.
  */
 final class LeaderLivenessCheck {
   private final StoreContext store;

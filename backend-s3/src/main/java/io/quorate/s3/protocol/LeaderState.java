@@ -39,8 +39,9 @@ import org.jspecify.annotations.Nullable;
  * is sealed or superseded, it determines the exact outcome of every in-flight slot. Each epoch has
  * its own instance.
  *
- * <p>Rule: Wait out the old lease. Invariants: proposals and reads are accepted only in LEADING;
- * every acknowledged slot is below the end of the epoch, however late it is acknowledged.
+ * <p>Rule: Wait for the previous lease to expire before writing. Invariants: proposals and reads
+ * are accepted only in LEADING; every acknowledged slot is below the end of the epoch, however late
+ * it is acknowledged.
  */
 final class LeaderState implements AppendPipeline.Listener {
   private final ReplicaContext context;
@@ -437,7 +438,9 @@ final class LeaderState implements AppendPipeline.Listener {
       publisher.stop();
       resolvingSinceNanos = now.monotonicNanos();
       state.enter(ReplicaPhase.RESOLVING, reason);
-      out.trace(new Trace.Noted("s3 rule: Ask the root about seals and gaps", reason));
+      out.trace(
+          new Trace.Noted(
+              "s3 rule: Reread the root object after finding a seal or a log gap", reason));
     }
     end.tryResolve(now, out);
   }

@@ -116,12 +116,12 @@ public final class S3BucketInvariant implements BucketInvariant {
       case ObjectRequest.Put put ->
           require(
               !(named instanceof ParsedKey.SlotKey) && !(named instanceof ParsedKey.RootKey),
-              "rule: Send the same bytes again; unconditional write:",
+              "rule: Retry writes with identical content; unconditional write:",
               sent);
       case ObjectRequest.Replace replace ->
           require(
               !(named instanceof ParsedKey.SlotKey),
-              "rule: Send the same bytes again; a slot was overwritten:",
+              "rule: Retry writes with identical content; a slot was overwritten:",
               sent);
       case ObjectRequest.Get get -> {}
       case ObjectRequest.List list -> {}
@@ -134,13 +134,13 @@ public final class S3BucketInvariant implements BucketInvariant {
       hit("data resent");
       require(
           Arrays.equals(first, bytes),
-          "rule: Send the same bytes again; a retry has different content:",
+          "rule: Retry writes with identical content; a retry has different content:",
           sent);
     }
     UUID owner = owners.get(data.epoch());
     require(
         data.writer().equals(owner),
-        "rule: Take a new epoch at each start; epoch "
+        "rule: Claim a new epoch after every restart; epoch "
             + data.epoch()
             + " belongs to "
             + owner
@@ -151,7 +151,8 @@ public final class S3BucketInvariant implements BucketInvariant {
     Long earliest = notBefore.get(data.epoch());
     require(
         earliest == null || world().now() >= earliest,
-        "rule: Wait out the old lease; the new leader wrote before the lease expired:",
+        "rule: Wait for the previous lease to expire before writing; the new leader wrote before"
+            + " the lease expired:",
         sent);
   }
 
@@ -269,7 +270,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     owners.putIfAbsent(now.epoch(), now.leader().incarnation());
     require(
         owners.get(now.epoch()).equals(now.leader().incarnation()),
-        "rule: Take a new epoch at each start; two incarnations lead epoch",
+        "rule: Claim a new epoch after every restart; two incarnations lead epoch",
         now.epoch());
     root = now;
     grow();
@@ -326,7 +327,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     require( // if the rule is disabled, let the run continue to show the consequences
         Rule.SEAL.isOff()
             || (existing != null && object(key, slot, existing) instanceof LogObject.Seal),
-        "rule: Seal before taking over; no seal at the recorded end",
+        "rule: Seal the log before becoming leader; no seal at the recorded end",
         key);
     notBefore.put(now.epoch(), world().now() + before.leaseMillis() * 1_000_000);
     hit("take-over");
@@ -414,7 +415,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     boolean own = Arrays.equals(before, sent.bytes());
     require(
         own || existing instanceof LogObject.Seal,
-        "rule: Send the same bytes again; the slot already holds different data:",
+        "rule: Retry writes with identical content; the slot already holds different data:",
         sent,
         "by",
         existing);
@@ -444,7 +445,7 @@ public final class S3BucketInvariant implements BucketInvariant {
       ChainHash hash = ((LogObject.Data) wanted).entry().hash();
       require(
           hash.equals(log.get((int) slot.slot() - 1)),
-          "rule: Send the same bytes again; the data differs from the log:",
+          "rule: Retry writes with identical content; the data differs from the log:",
           sent);
     }
     grow();

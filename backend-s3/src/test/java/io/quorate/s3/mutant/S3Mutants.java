@@ -19,7 +19,10 @@ final class S3Mutants {
 
   private S3Mutants() {}
 
-  /** Reads the clock before polling the queues, so that new inputs get a stale timestamp. */
+  /**
+   * Returns a mutant that reads the clock before polling the queues, so that new inputs get a stale
+   * timestamp.
+   */
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before polling the queues")
         .replace(
@@ -28,7 +31,7 @@ final class S3Mutants {
             "public long turn(Now read) { gather();");
   }
 
-  /** Makes consensus time follow jumps of the leader's wall clock. */
+  /** Returns a mutant that makes consensus time follow jumps of the leader's wall clock. */
   static SourceMutant followsWallClock() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
@@ -38,8 +41,8 @@ final class S3Mutants {
   }
 
   /**
-   * Halts the replica on the first response that indicates a fatal error, instead of retrying to
-   * confirm the error.
+   * Returns a mutant that halts the replica on the first response that indicates a fatal error,
+   * instead of retrying to confirm the error.
    */
   static SourceMutant haltWithoutConfirmation() {
     return SourceMutant.named(
@@ -50,7 +53,10 @@ final class S3Mutants {
             "return true;");
   }
 
-  /** Makes a new member start its failure timeout before it has discovered the leader. */
+  /**
+   * Returns a mutant that makes a new member start its failure timeout before it has discovered the
+   * leader.
+   */
   static SourceMutant undiscoveredLeaderSuspected() {
     return SourceMutant.named(
             "suspect the leader before discovering it (rule: Discover the leader before suspecting"
@@ -61,12 +67,12 @@ final class S3Mutants {
             "long listensSince = lastContactNanos;");
   }
 
-  /** Makes a candidate take over without sealing the log. */
+  /** Returns a mutant that makes a candidate take over without sealing the log. */
   static SourceMutant noSeal() {
     return RuleMutants.without(Rule.SEAL);
   }
 
-  /** Deletes an epoch's seal together with its entries. */
+  /** Returns a mutant that deletes an epoch's seal together with its entries. */
   static SourceMutant sealsDeleted() {
     return SourceMutant.named("delete seals (rule: Keep the seal that ends an epoch)")
         .replace(
@@ -80,7 +86,7 @@ final class S3Mutants {
             """);
   }
 
-  /** Deletes slots before the root's watermark has advanced past them. */
+  /** Returns a mutant that deletes slots before the root's watermark has advanced past them. */
   static SourceMutant deletedBeforeWatermark() {
     return SourceMutant.named("delete before watermark (rule: Raise the watermark before deleting)")
         .replace(
@@ -98,10 +104,13 @@ final class S3Mutants {
             """);
   }
 
-  /** Replaces the root using an ETag that was read after the log was scanned. */
+  /**
+   * Returns a mutant that replaces the root using an ETag that was read after the log was scanned.
+   */
   static SourceMutant freshEtag() {
     return SourceMutant.named(
-            "take over with a fresh ETag (rule: Replace the root that you read first)")
+            "take over with a fresh ETag (rule: Take over only if the root is unchanged since"
+                + " before the log scan)")
         .replace(CLAIM, "return !ended && view.isCurrent(baseRoot);", "return !ended;")
         .replace(
             CLAIM,
@@ -125,20 +134,24 @@ final class S3Mutants {
             "new RootUpdate(store, view.known(), String.valueOf(view.etag()), next, this);");
   }
 
-  /** Acknowledges a durable slot without waiting for earlier slots. */
+  /** Returns a mutant that acknowledges a durable slot without waiting for earlier slots. */
   static SourceMutant anyDurableSlot() {
     return RuleMutants.without(Rule.NO_GAPS);
   }
 
-  /** Treats a 412 response as proof that another writer owns the slot. */
+  /** Returns a mutant that treats a 412 response as proof that another writer owns the slot. */
   static SourceMutant failure412() {
     return RuleMutants.without(Rule.READ_BACK);
   }
 
-  /** Treats a seal as the end of the epoch without reading the root afterwards. */
+  /**
+   * Returns a mutant that treats a seal as the end of the epoch without reading the root
+   * afterwards.
+   */
   static SourceMutant unconfirmedSeal() {
     return SourceMutant.named(
-            "trust a seal without reading the root (rule: Ask the root about seals and gaps)")
+            "trust a seal without reading the root (rule: Reread the root object after finding a"
+                + " seal or a log gap)")
         .replace(
             EPOCH_END,
             "    confirming = true;\n",
@@ -150,7 +163,7 @@ final class S3Mutants {
             """);
   }
 
-  /** Serves linearizable reads on the leader without reading the root. */
+  /** Returns a mutant that serves linearizable reads on the leader without reading the root. */
   static SourceMutant readWithoutRoot() {
     return SourceMutant.named(
             "serve a read without the root (rule: Check the root after a read arrives)")
@@ -161,12 +174,12 @@ final class S3Mutants {
   }
 
   /**
-   * Serves leader reads without waiting for in-flight entries that followers may already have
-   * served to clients.
+   * Returns a mutant that serves leader reads without waiting for in-flight entries that followers
+   * may already have served to clients.
    */
   static SourceMutant noBarrier() {
     return SourceMutant.named(
-            "read without the barrier (rule: Wait for what was sent before a read)")
+            "read without the barrier (rule: Wait for pending writes before serving a read)")
         .replace(
             READS,
             "return sent ? sentSlot.getAsLong() :",
@@ -174,46 +187,57 @@ final class S3Mutants {
   }
 
   /**
-   * Serves bounded-staleness reads at the commit slot, however long a later slot has been in
-   * flight.
+   * Returns a mutant that serves bounded-staleness reads at the commit slot, however long a later
+   * slot has been in flight.
    */
   static SourceMutant boundedWithoutBarrier() {
     return SourceMutant.named(
-            "serve bounded reads without the barrier (rule: Wait for what was sent before a read)")
+            "serve bounded reads without the barrier (rule: Wait for pending writes before serving"
+                + " a read)")
         .replace(READS, "|| isOlderThanBound(consistency, now));", ");");
   }
 
-  /** Makes a new leader skip the wait for the previous leader's lease. */
+  /** Returns a mutant that makes a new leader skip the wait for the previous leader's lease. */
   static SourceMutant noLeaseWait() {
-    return SourceMutant.named("skip the lease wait (rule: Wait out the old lease)")
+    return SourceMutant.named(
+            "skip the lease wait (rule: Wait for the previous lease to expire before writing)")
         .replace(
             LEADERSHIP,
             "long wait = context.config().leaseWaitNanos(leaseMillis);",
             "long wait = 0;");
   }
 
-  /** Starts the lease when the response arrives instead of when the write was first sent. */
+  /**
+   * Returns a mutant that starts the lease when the response arrives instead of when the write was
+   * first sent.
+   */
   static SourceMutant leaseFromRetry() {
     return SourceMutant.named(
-            "renew a lease from a retry (rule: Start a lease at the first attempt)")
+            "renew a lease from a retry (rule: Measure a lease from the first attempt to renew it)")
         .replace(
             PIPELINE,
             "leader.onStored(oldest.slot, oldest.firstSentNanos, now, out);",
             "leader.onStored(oldest.slot, now.monotonicNanos(), now, out);");
   }
 
-  /** Accepts the entry in the next slot without checking its epoch and parent hash. */
+  /**
+   * Returns a mutant that accepts the entry in the next slot without checking its epoch and parent
+   * hash.
+   */
   static SourceMutant pullBelowEpoch() {
-    return SourceMutant.named("accept an entry from an older epoch (rule: Link by hash and epoch)")
+    return SourceMutant.named(
+            "accept an entry from an older epoch (rule: Validate the parent hash and epoch of each"
+                + " entry)")
         .replace(
             PROTOCOL + "log.LogPosition",
             "&& entry.epoch() >= epoch && entry.parentHash().equals(hash)",
             "");
   }
 
-  /** Retries a write with different content. */
+  /** Returns a mutant that retries a write with different content. */
   static SourceMutant otherBytes() {
-    return SourceMutant.named("retry with different content (rule: Send the same bytes again)")
+    return SourceMutant.named(
+            "retry with different content (rule: Retry writes with identical content)")
         .replace(
             PIPELINE,
             "new ObjectRequest.Create(slot.key, slot.bytes),",
@@ -248,7 +272,7 @@ final class S3Mutants {
             """);
   }
 
-  /** Updates the root without a fresh nonce. */
+  /** Returns a mutant that updates the root without a fresh nonce. */
   static SourceMutant noNonce() {
     return SourceMutant.named("no nonce (rule: Give each root a new nonce)")
         .replace(
@@ -256,9 +280,10 @@ final class S3Mutants {
         .replace(PUBLISHER, "context.randomId()", "new java.util.UUID(0, 0)");
   }
 
-  /** Makes a restarted process resume its node's previous epoch. */
+  /** Returns a mutant that makes a restarted process resume its node's previous epoch. */
   static SourceMutant oldEpoch() {
-    return SourceMutant.named("restart into the old epoch (rule: Take a new epoch at each start)")
+    return SourceMutant.named(
+            "restart into the old epoch (rule: Claim a new epoch after every restart)")
         .replace(
             PROTOCOL + "store.ReplicaContext",
             "        randomId(seat.random()),\n",
@@ -283,10 +308,13 @@ final class S3Mutants {
         .replace(LEADERSHIP, "            && log.head().slot() + 1 == root.open().start(),", ",");
   }
 
-  /** Treats a snapshot published before the leader crashed as evidence that it is alive. */
+  /**
+   * Returns a mutant that treats a snapshot published before the leader crashed as evidence that it
+   * is alive.
+   */
   static SourceMutant rootCountsAsHeartbeat() {
     return SourceMutant.named(
-            "treat a new root as a heartbeat (rule: Take over only from a silent leader)")
+            "treat a new root as a heartbeat (rule: Take over only from an unresponsive leader)")
         .replace(
             FOLLOWING,
             "if (root.epoch() > state.epoch()) {",

@@ -93,7 +93,7 @@ final class S3MutantsTest implements MutantSuite {
             S3Mutants.noLeaseWait(),
             ReaderInterleavingsTest.class,
             "staleReadByLease",
-            "Wait out the old lease"),
+            "Wait for the previous lease to expire before writing"),
         story(
             S3Mutants.leaseFromRetry(),
             ReaderInterleavingsTest.class,

@@ -235,15 +235,15 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Commits the entries that are durable on a quorum. Rule: Count acknowledgements in their own
-   * view.
+   * Commits the entries that are durable on a quorum. Rule: Count only acknowledgements from the
+   * current view.
    */
   void advanceCommit(Now now, Effects out) {
     commitTo(replicated(), out);
     if (log.commit() >= lastInheritedOp) {
       // Reads can now be served, because the commit-number covers every op that earlier primaries
       // committed.
-      // Rule: Commit what was inherited before reading.
+      // Rule: Commit ops from earlier views before serving reads.
       heartbeats.startServing(now, out);
     }
   }
@@ -257,8 +257,8 @@ final class Primary implements LeaderProtocol {
 
   /**
    * Returns the last op that is durable on a quorum. An entry that changes the voters is included
-   * only once a quorum of the new voters also has the log up to that entry. Rule: Let the old
-   * voters end with the change.
+   * only once a quorum of the new voters also has the log up to that entry. Rule: Prepare no ops in
+   * the old configuration after a reconfiguration op.
    */
   private long replicated() {
     long reached = group.replicated(peers::match);
@@ -365,7 +365,7 @@ final class Primary implements LeaderProtocol {
    * a change of voters that is not known to be committed, an earlier primary may nevertheless have
    * committed it, and the replica may have taken part in views of the new voters. That is ruled out
    * once half of the new voters have acknowledged a heartbeat round that began after the replica's
-   * first request. Rule: Do not recover in a configuration that may have ended.
+   * first request. Rule: Delay recovery while the configuration may be obsolete.
    *
    * @param nonce the random value that the recovering replica generated at startup
    */
@@ -430,7 +430,7 @@ final class Primary implements LeaderProtocol {
 
   /**
    * Sends heartbeats and compacts the log, or steps down if this replica can no longer lead. Rule:
-   * Yield if you cannot lead.
+   * Step down when unable to make progress.
    */
   void tick(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     // Transfer leadership if the disk is full. If the transfer fails, this replica remains primary

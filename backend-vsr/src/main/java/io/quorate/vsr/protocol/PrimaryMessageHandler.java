@@ -198,7 +198,7 @@ final class PrimaryMessageHandler {
   void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
     NodeId primary = state.status() == ViewStatus.PRIMARY ? null : state.primary();
     // A recovering replica may trust only the log that the primary sent in reply to its request.
-    // Rule: Do not vote with an uncertain log.
+    // Rule: Do not count toward a quorum until log recovery completes.
     boolean follows =
         log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
     SnapshotRef complete = snapshots.onWritten(received, primary, out);

@@ -423,7 +423,7 @@ public final class VsrReplica implements ReplicaCore {
     } else if (log.isRecovering() && group.leads(log.view())) {
       // Do not serve ops while recovering as this view's former primary. Lost writes may have
       // restored ops that were truncated, and backups do not verify ops from their primary.
-      // Rule: Distrust the metadata of a log that lost its tail.
+      // Rule: Ignore stored log metadata after lost writes.
       out.trace(
           new Trace.Ignored(from, request.name(), "the local log may differ from the view's log"));
     } else {

@@ -25,7 +25,10 @@ final class VsrMutants {
 
   private VsrMutants() {}
 
-  /** A primary with a full disk stays primary although its backups have free space. */
+  /**
+   * Returns a mutant in which a primary with a full disk stays primary although its backups have
+   * free space.
+   */
   static SourceMutant fullPrimaryStays() {
     return SourceMutant.named("keep leading with a full disk")
         .replace(
@@ -34,7 +37,10 @@ final class VsrMutants {
             "return false;");
   }
 
-  /** The clock is read before the queues are drained, so new inputs get a stale timestamp. */
+  /**
+   * Returns a mutant in which the clock is read before the queues are drained, so new inputs get a
+   * stale timestamp.
+   */
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before draining the queues")
         .replace(
@@ -43,7 +49,10 @@ final class VsrMutants {
             "public long turn(Now read) { gather();");
   }
 
-  /** Consensus time jumps when the wall clocks of a majority of replicas are changed. */
+  /**
+   * Returns a mutant in which consensus time jumps when the wall clocks of a majority of replicas
+   * are changed.
+   */
   static SourceMutant wallClockTrusted() {
     return SourceMutant.named("follow wall clock jumps")
         .replace(
@@ -56,7 +65,10 @@ final class VsrMutants {
             "shownNanos");
   }
 
-  /** A backup enters a later view while its primary may still hold a lease. */
+  /**
+   * Returns a mutant in which a backup enters a later view while its primary may still hold a
+   * lease.
+   */
   static SourceMutant promiseForgotten() {
     return SourceMutant.named(
             "enter a later view within a lease (rule: Wait for lease expiry before entering a later"
@@ -64,17 +76,23 @@ final class VsrMutants {
         .replace(REPLICA, "if (viewChange.postpones(from, message, now)) {", "if (false) {");
   }
 
-  /** VRR §4.1 step 5: the primary commits ops without waiting for any backup. */
+  /**
+   * Returns a mutant in which the primary commits ops without waiting for any backup, violating
+   * §4.1 step 5 of Viewstamped Replication Revisited.
+   */
   static SourceMutant commitBeforeQuorum() {
     return SourceMutant.named(
-            "commit before a quorum (rule: Count acknowledgements in their own view)")
+            "commit before a quorum (rule: Count only acknowledgements from the current view)")
         .replace(
             PRIMARY,
             "long reached = group.replicated(peers::match);",
             "long reached = log.durable();");
   }
 
-  /** A replica truncates uncommitted ops of the new view's log and then fetches them again. */
+  /**
+   * Returns a mutant in which a replica truncates uncommitted ops of the new view's log and then
+   * fetches them again.
+   */
   static SourceMutant truncateThenFetch() {
     return SourceMutant.named(
             "truncate, then fetch (rule: Keep the old log until the new one is installed)")
@@ -87,7 +105,7 @@ final class VsrMutants {
             """);
   }
 
-  /** Acknowledgements are sent before the write is durable. */
+  /** Returns a mutant in which acknowledgements are sent before the write is durable. */
   static SourceMutant acknowledgeBeforeSync() {
     return SourceMutant.named("acknowledge before sync (rule: Persist before responding)")
         .replace(
@@ -96,21 +114,25 @@ final class VsrMutants {
             "out.persist(write, List.of());\n    released.forEach(out::send);");
   }
 
-  /** A retried command is executed twice. */
+  /** Returns a mutant in which a retried command is executed twice. */
   static SourceMutant noDedupe() {
     return SourceMutant.named("skip deduplication on apply")
         .replace(SESSIONS, "if (kept != EntryState.NOTHING) {", "if (false) {");
   }
 
-  /** VRR §4.2 step 3: the longest log is selected, regardless of its last normal view. */
+  /**
+   * Returns a mutant in which the longest log is selected, regardless of its last normal view,
+   * violating §4.2 step 3 of Viewstamped Replication Revisited.
+   */
   static SourceMutant longestLog() {
     return RuleMutants.without(Rule.LAST_NORMAL_VIEW);
   }
 
-  /** A view change ignores logs whose commit-number is 0. */
+  /** Returns a mutant in which a view change ignores logs whose commit-number is 0. */
   static SourceMutant noCommitNoLog() {
     return SourceMutant.named(
-            "ignore logs with commit-number 0 (rule: Choose the log by view before length)")
+            "ignore logs with commit-number 0 (rule: Compare logs by last normal view before"
+                + " length)")
         .replace(
             CHOICE,
             "LogSummary log = longest(candidates);",
@@ -122,10 +144,14 @@ final class VsrMutants {
             """);
   }
 
-  /** VRR §4.1 step 5: the primary counts acknowledgements that were sent in other views. */
+  /**
+   * Returns a mutant in which the primary counts acknowledgements that were sent in other views,
+   * violating §4.1 step 5 of Viewstamped Replication Revisited.
+   */
   static SourceMutant acknowledgedInAnyView() {
     return SourceMutant.named(
-            "ignore the view of a PrepareOk (rule: Count acknowledgements in their own view)")
+            "ignore the view of a PrepareOk (rule: Count only acknowledgements from the current"
+                + " view)")
         .replace(
             REPLICA,
             "if (message.view() < log.view()) {",
@@ -138,7 +164,7 @@ final class VsrMutants {
         .replace(PRIMARY, "own == null || own.equals(hash),", "true,");
   }
 
-  /** DoViewChange is sent before the new view is durable. */
+  /** Returns a mutant in which DoViewChange is sent before the new view is durable. */
   static SourceMutant offerBeforePersist() {
     return SourceMutant.named("persist the view after sending (rule: Persist before responding)")
         .replace(
@@ -158,13 +184,19 @@ final class VsrMutants {
             """);
   }
 
-  /** A replica sends messages in a new view without persisting the view-number. */
+  /**
+   * Returns a mutant in which a replica sends messages in a new view without persisting the
+   * view-number.
+   */
   static SourceMutant viewNotWritten() {
     return SourceMutant.named("forget a view (rule: Persist before responding)")
         .replace(LOG, "    view = later;\n    superblockChanged = true;", "    view = later;");
   }
 
-  /** A replica installs a view's log without persisting the last normal view. */
+  /**
+   * Returns a mutant in which a replica installs a view's log without persisting the last normal
+   * view.
+   */
   static SourceMutant normalViewNotWritten() {
     return SourceMutant.named(
             "do not persist the last normal view (rule: Persist before responding)")
@@ -177,7 +209,10 @@ final class VsrMutants {
             "    lastNormalView = view;\n  }\n\n  private void truncateAfter");
   }
 
-  /** A read is confirmed by a heartbeat round that started before it arrived. */
+  /**
+   * Returns a mutant in which a read is confirmed by a heartbeat round that started before it
+   * arrived.
+   */
   static SourceMutant joinedRound() {
     return SourceMutant.named(
             "confirm a read with a round already in flight (rule: Confirm leadership after a read"
@@ -188,24 +223,32 @@ final class VsrMutants {
             "(inFlight.isEmpty() ? queued : inFlight).add(new PendingRead(null, readId));");
   }
 
-  /** A replica that times out enters the next view without a quorum of votes. */
+  /**
+   * Returns a mutant in which a replica that times out enters the next view without a quorum of
+   * votes.
+   */
   static SourceMutant viewEnteredWithoutQuorum() {
     return SourceMutant.named(
-            "enter a view without a quorum (rule: Vote without changing the view)")
+            "enter a view without a quorum (rule: Stay in the current view when voting for a view"
+                + " change)")
         .replace(
             VIEW_CHANGE,
             "propose(Math.max(proposedView, log.view() + 1), now, out);",
             "enter(log.view() + 1, \"on its own\", now, out);");
   }
 
-  /** A replica that may have lost ops still counts in quorums. */
+  /** Returns a mutant in which a replica that may have lost ops still counts in quorums. */
   static SourceMutant recoveringVotes() {
     return SourceMutant.named(
-            "a recovering replica votes (rule: Do not vote with an uncertain log)")
+            "a recovering replica votes (rule: Do not count toward a quorum until log recovery"
+                + " completes)")
         .replace(LOG, "    return recovering;\n", "    return false;\n");
   }
 
-  /** VRR §4.3: a replica that has lost its disk rejoins without recovery. */
+  /**
+   * Returns a mutant in which a replica that has lost its disk rejoins without recovery, violating
+   * §4.3 of Viewstamped Replication Revisited.
+   */
   static SourceMutant lostDiskVotes() {
     return SourceMutant.named(
             "a replica without its disk votes (rule: Recover a lost disk from a quorum)")
@@ -216,7 +259,10 @@ final class VsrMutants {
             "if (log.isRecovering()) {\n      viewChange.explain");
   }
 
-  /** The runtime sends messages before the write that they depend on is durable. */
+  /**
+   * Returns a mutant in which the runtime sends messages before the write that they depend on is
+   * durable.
+   */
   static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("send messages before fsync (rule: Persist before responding)")
         .replace(
@@ -226,12 +272,13 @@ final class VsrMutants {
   }
 
   /**
-   * Receiving a snapshot completes a replica's recovery, even if the primary has not yet reported
-   * its last op.
+   * Returns a mutant in which receiving a snapshot completes a replica's recovery, even if the
+   * primary has not yet reported its last op.
    */
   static SourceMutant snapshotEndsRecovery() {
     return SourceMutant.named(
-            "end recovery with a snapshot (rule: Do not vote with an uncertain log)")
+            "end recovery with a snapshot (rule: Do not count toward a quorum until log recovery"
+                + " completes)")
         .replace(
             PROTOCOL + "PrimaryMessageHandler",
             "log.lastNormalView() == log.view() && (!log.isRecovering() ||"
@@ -241,8 +288,8 @@ final class VsrMutants {
   }
 
   /**
-   * VRR §4.3 step 3: recovery uses the first response, although other replicas may be in a later
-   * view.
+   * Returns a mutant in which recovery uses the first response, although other replicas may be in a
+   * later view, violating §4.3 step 3 of Viewstamped Replication Revisited.
    */
   static SourceMutant anyAnswerSuffices() {
     return SourceMutant.named(
@@ -253,14 +300,18 @@ final class VsrMutants {
             "!responses.isEmpty()");
   }
 
-  /** A DoViewChange sent before a disk loss still counts. VRR §4.3 alone does not prevent this. */
+  /**
+   * Returns a mutant in which a DoViewChange sent before a disk loss still counts. VRR §4.3 alone
+   * does not prevent this.
+   */
   static SourceMutant incarnationsForgotten() {
     return SourceMutant.named(
-            "count a DoViewChange from an earlier incarnation (rule: Number each recovery)")
+            "count a DoViewChange from an earlier incarnation (rule: Assign a new incarnation"
+                + " number to each recovery)")
         .replace(COLLECTOR, "    dropOutdated(out);\n", "");
   }
 
-  /** A corrupt op is nacked as if it had never been received. */
+  /** Returns a mutant in which a corrupt op is nacked as if it had never been received. */
   static SourceMutant corruptNacks() {
     return SourceMutant.named("nack a corrupt slot (rule: Never nack a damaged op)")
         .replace(
@@ -279,7 +330,10 @@ final class VsrMutants {
             """);
   }
 
-  /** The primary serves linearizable reads without confirming its leadership with a quorum. */
+  /**
+   * Returns a mutant in which the primary serves linearizable reads without confirming its
+   * leadership with a quorum.
+   */
   static SourceMutant readWithoutRound() {
     return SourceMutant.named(
             "serve a read without a heartbeat round (rule: Confirm leadership after a read"
@@ -290,15 +344,18 @@ final class VsrMutants {
             "case ReadConsistency.Linearizable linearizable -> true;");
   }
 
-  /** A new primary serves reads before it has committed the ops of earlier views. */
+  /**
+   * Returns a mutant in which a new primary serves reads before it has committed the ops of earlier
+   * views.
+   */
   static SourceMutant servableAtOnce() {
     return SourceMutant.named(
-            "serve a read before inherited ops are committed (rule: Commit what was inherited"
-                + " before reading)")
+            "serve a read before inherited ops are committed (rule: Commit ops from earlier views"
+                + " before serving reads)")
         .replace(PRIMARY, "if (log.commit() >= lastInheritedOp) {", "if (true) {");
   }
 
-  /** A member that has lost its data rejoins without being detected. */
+  /** Returns a mutant in which a member that has lost its data rejoins without being detected. */
   static SourceMutant handshakeUnchecked() {
     return SourceMutant.named("skip the handshake check")
         .replace(
@@ -308,10 +365,14 @@ final class VsrMutants {
             "if (handshake != null) {");
   }
 
-  /** VRR §7: a reconfiguration commits without a quorum of the old voters. */
+  /**
+   * Returns a mutant in which a reconfiguration commits without a quorum of the old voters,
+   * violating §7 of Viewstamped Replication Revisited.
+   */
   static SourceMutant oldVotersNotAsked() {
     return SourceMutant.named(
-            "do not ask the old voters (rule: Let the old voters end with the change)")
+            "do not ask the old voters (rule: Prepare no ops in the old configuration after a"
+                + " reconfiguration op)")
         .replace(
             PRIMARY,
             "return next == null || reached < at || group",
@@ -320,42 +381,59 @@ final class VsrMutants {
                 + "        : next == null || reached < at || group");
   }
 
-  /** VRR §7: the new voters take over although they may lack committed ops. */
+  /**
+   * Returns a mutant in which the new voters take over although they may lack committed ops,
+   * violating §7 of Viewstamped Replication Revisited.
+   */
   static SourceMutant newVotersNotAsked() {
     return SourceMutant.named(
-            "do not ask the new voters (rule: Let the old voters end with the change)")
+            "do not ask the new voters (rule: Prepare no ops in the old configuration after a"
+                + " reconfiguration op)")
         .replace(PRIMARY, "return next == null || reached < at", "return next != null || true");
   }
 
-  /** VRR §7: a primary changes the membership before it has committed the ops of earlier views. */
+  /**
+   * Returns a mutant in which a primary changes the membership before it has committed the ops of
+   * earlier views, violating §7 of Viewstamped Replication Revisited.
+   */
   static SourceMutant changedBeforeInherited() {
     return SourceMutant.named(
-            "reconfigure before inherited ops are committed (rule: Commit what was inherited before"
-                + " reading)")
+            "reconfigure before inherited ops are committed (rule: Commit ops from earlier views"
+                + " before serving reads)")
         .replace("io.quorate.core.quorum.LeaderCoordinator", " && rounds.readsEnabled()", "");
   }
 
-  /** VRR §7: the old voters keep preparing ops after the reconfiguration op. */
+  /**
+   * Returns a mutant in which the old voters keep preparing ops after the reconfiguration op,
+   * violating §7 of Viewstamped Replication Revisited.
+   */
   static SourceMutant preparedBehindOtherVoters() {
     return SourceMutant.named(
-            "prepare ops after a reconfiguration op (rule: Let the old voters end with the change)")
+            "prepare ops after a reconfiguration op (rule: Prepare no ops in the old configuration"
+                + " after a reconfiguration op)")
         .replace(PRIMARY, "return open && log.nextVoters() == null;", "return open;")
         .replace(PRIMARY, "Check.that(log.nextVoters() == null,", "Check.that(true,");
   }
 
-  /** A view starts with a stale configuration because the latest one is corrupt. */
+  /**
+   * Returns a mutant in which a view starts with a stale configuration because the latest one is
+   * corrupt.
+   */
   static SourceMutant membersUnread() {
     return SourceMutant.named(
-            "start a view with a stale configuration (rule: Know the members before the view"
-                + " begins)")
+            "start a view with a stale configuration (rule: Repair damaged configuration ops before"
+                + " starting a view)")
         .replace(COLLECTOR, "!log.membersUnread()", "true");
   }
 
-  /** The superblock's list of missing ops is trusted after the log has lost writes. */
+  /**
+   * Returns a mutant in which the superblock's list of missing ops is trusted after the log has
+   * lost writes.
+   */
   static SourceMutant oldTargetBelieved() {
     return SourceMutant.named(
-            "keep the target after a lost tail (rule: Distrust the metadata of a log that lost its"
-                + " tail)")
+            "keep the target after a lost tail (rule: Ignore stored log metadata after lost"
+                + " writes)")
         .replace(
             LOG,
             "entries.ignoreCommitMarker();",
@@ -363,45 +441,48 @@ final class VsrMutants {
   }
 
   /**
-   * Truncated ops that reappear because the disk lost later writes are wrongly treated as
-   * committed.
+   * Returns a mutant in which truncated ops that reappear because the disk lost later writes are
+   * wrongly treated as committed.
    */
   static SourceMutant commitMarkerBelieved() {
     return SourceMutant.named(
-            "trust the commit marker after a lost tail (rule: Distrust the metadata of a log that"
-                + " lost its tail)")
+            "trust the commit marker after a lost tail (rule: Ignore stored log metadata after lost"
+                + " writes)")
         .replace(LOG, "entries.ignoreCommitMarker();", "");
   }
 
   /**
-   * A former primary sends its backups ops that it had truncated, but that reappeared because its
-   * disk lost writes.
+   * Returns a mutant in which a former primary sends its backups ops that it had truncated, but
+   * that reappeared because its disk lost writes.
    */
   static SourceMutant revivedOpsSupplied() {
     return SourceMutant.named(
-            "supply ops as the primary after a lost tail (rule: Distrust the metadata of a log that"
-                + " lost its tail)")
+            "supply ops as the primary after a lost tail (rule: Ignore stored log metadata after"
+                + " lost writes)")
         .replace(REPLICA, "log.isRecovering() && group.leads(log.view())", "false");
   }
 
-  /** A primary that has committed its own removal keeps its lease. */
+  /** Returns a mutant in which a primary that has committed its own removal keeps its lease. */
   static SourceMutant removedPrimaryStays() {
     return SourceMutant.named("stay primary after being removed (rule: Step down when removed)")
         .replace(REPLICA, "primary != null && !group.has(self)", "false");
   }
 
   /**
-   * A replica completes recovery with responses from old voters that do not know that a membership
-   * change has been committed.
+   * Returns a mutant in which a replica completes recovery with responses from old voters that do
+   * not know that a membership change has been committed.
    */
   static SourceMutant recoveredAmongOldVoters() {
     return SourceMutant.named(
-            "recover during a pending reconfiguration (rule: Do not recover in a configuration that"
-                + " may have ended)")
+            "recover during a pending reconfiguration (rule: Delay recovery while the configuration"
+                + " may be obsolete)")
         .replace(PRIMARY, "halfHaveEchoed(next.voters(), asked + 1)", "true");
   }
 
-  /** A recovery response from a removed voter is counted toward a quorum of the new voters. */
+  /**
+   * Returns a mutant in which a recovery response from a removed voter is counted toward a quorum
+   * of the new voters.
+   */
   static SourceMutant removedVotersAnswerCounted() {
     return SourceMutant.named(
             "keep answers of earlier voters (rule: Count only responses from current voters)")
@@ -411,16 +492,24 @@ final class VsrMutants {
             "number = firstView + 1;");
   }
 
-  /** A recovering replica reuses an incarnation number that earlier voters may have granted. */
+  /**
+   * Returns a mutant in which a recovering replica reuses an incarnation number that earlier voters
+   * may have granted.
+   */
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
             "reuse an incarnation (rule: Count only responses from current voters)")
         .replace(PROTOCOL + "recovery.DiskLossRecovery", "number = firstView + 1;", "");
   }
 
-  /** A restart during recovery resets the incarnation number below one that a peer may know. */
+  /**
+   * Returns a mutant in which a restart during recovery resets the incarnation number below one
+   * that a peer may know.
+   */
   static SourceMutant incarnationRestartsAtOne() {
-    return SourceMutant.named("forget the requested incarnation (rule: Number each recovery)")
+    return SourceMutant.named(
+            "forget the requested incarnation (rule: Assign a new incarnation number to each"
+                + " recovery)")
         .replace(
             PROTOCOL + "recovery.DiskLossRecovery",
             "number = incarnations.numberOf(group.self()) + 1;",

@@ -156,7 +156,7 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(1);
   }
 
-  @Test // Rule: Number each recovery
+  @Test // Rule: Assign a new incarnation number to each recovery
   public void aLaterStartTakesAHigherNumber() {
     VsrFixture n1 = lost();
     n1.receive(N2, new RecoveryResponse(1, 4, lastRequest(n1).nonce(), false, false, List.of()));

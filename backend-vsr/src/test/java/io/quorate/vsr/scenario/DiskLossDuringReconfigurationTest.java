@@ -23,7 +23,7 @@ public final class DiskLossDuringReconfigurationTest {
   private final SimNode stays = cluster.primary(1);
   private final SimNode leaves = cluster.primary(2);
 
-  @Test // Rule: Do not recover in a configuration that may have ended
+  @Test // Rule: Delay recovery while the configuration may be obsolete
   public void oldVotersThatMissedTheCommitDoNotRecoverALostDisk() {
     SimNode joins = proposeReplacement();
     for (SimNode aware : List.of(first, joins)) {
@@ -71,7 +71,7 @@ public final class DiskLossDuringReconfigurationTest {
     assertWriteSurvives();
   }
 
-  @Test // Rule: Do not recover in a configuration that may have ended
+  @Test // Rule: Delay recovery while the configuration may be obsolete
   void aReplicaRecoversIfTheChangeCannotBeCommittedWithoutIt() {
     stays.loseDisk();
     s.happens("remove " + leaves.id());

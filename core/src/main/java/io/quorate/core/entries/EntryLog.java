@@ -260,7 +260,7 @@ public final class EntryLog {
   /**
    * Returns the last slot known to be committed, including commits recorded before a restart.
    *
-   * <p>Rule: Remember what is committed.
+   * <p>Rule: Persist the commit index.
    */
   public long everCommitted() {
     return Math.max(commit, committedBefore);

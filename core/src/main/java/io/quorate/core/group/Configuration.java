@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The immutable membership of a group at one log position. It implements all majority calculations.
  * While the voters change, a quorum needs both the old and the new majority (joint consensus, Raft
- * dissertation §4.3). Rule: Ask old and new voters.
+ * dissertation §4.3). Rule: Require both majorities during joint consensus.
  *
  * <pre>
  * format 1, for voters and nothing else:

@@ -11,7 +11,7 @@ import java.util.List;
  * Tracks the configurations in a log by slot, so that a membership change can be rolled back if its
  * entry is truncated.
  *
- * <p>Rule: Obey the latest configuration in the log.
+ * <p>Rule: Use the latest configuration in the log.
  *
  * <p>Invariants: slots are strictly increasing; the first configuration is the snapshot's or the
  * initial one, and is never rolled back.

@@ -7,7 +7,7 @@ package io.quorate.core.quorum;
  * released if the follower's lag doubles, so that a slow or dead follower cannot fill the leader's
  * disk.
  *
- * <p>Rule: Retain the log after a snapshot that was sent.
+ * <p>Rule: Retain log entries until a snapshot recipient catches up.
  */
 final class CatchUpRetention {
   private static final long NONE = Long.MAX_VALUE;

@@ -14,7 +14,7 @@ import java.util.TreeMap;
  * under heavy load. Throttling therefore reduces throughput by at most about half, and does not
  * affect a lightly loaded leader.
  *
- * <p>Rule: Slow down for a voter that lags.
+ * <p>Rule: Throttle writes when a voter lags.
  */
 final class FollowerPacer {
   private static final long HEAVY_LOAD_BYTES = 1 << 20;

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Drives membership changes on the leader: validates requests and decides when to append the next
  * configuration. Each protocol decides which quorum is needed to commit a configuration.
  *
- * <p>Rule: Finish one change before the next. The log therefore has at most one uncommitted
- * configuration.
+ * <p>Rule: Allow only one membership change at a time. The log therefore has at most one
+ * uncommitted configuration.
  */
 final class MembershipChange {
   private static final long NO_REQUEST = -1;

@@ -74,7 +74,7 @@ final class EventDescriptions {
       return "{at} has found a seal: its epoch has ended, and its entries after the seal are not"
           + " committed.";
     }
-    if (what.contains("Seal before taking over")) {
+    if (what.contains("Seal the log before becoming leader")) {
       return "{at} seals the old epoch in the bucket, so the old leader cannot append to it.";
     }
     if (what.contains("snapshot")) {

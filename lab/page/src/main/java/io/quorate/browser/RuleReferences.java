@@ -21,18 +21,22 @@ final class RuleReferences {
                   "Reject candidates while the leader is active"),
               List.of(
                   "^\\w+ (RequestVote|VoteReply)|its log ends",
-                  "Prefer the later term to the longer log"),
+                  "Compare logs by last term before length"),
               List.of("^disk |^\\w+ AppendOk", DURABLE),
-              List.of("^\\w+ Append|conflict", "Truncate only what conflicts"),
-              List.of("^commit |not counted", "Count only entries of your own term"),
+              List.of("^\\w+ Append|conflict", "Truncate the log only at a conflicting entry"),
+              List.of(
+                  "^commit |not counted", "Count replicas only for entries of the current term"),
               List.of("^\\w+ (ReadIndex|Heartbeat)|linearizable read", ROUND));
       case "vsr" ->
           List.of(
-              List.of("^\\w+ StartViewChange", "Vote without changing the view"),
-              List.of("^\\w+ DoViewChange", "Choose the log by view before length"),
-              List.of("^\\w+ StartView", "Complete the log before the view begins"),
+              List.of(
+                  "^\\w+ StartViewChange",
+                  "Stay in the current view when voting for a view change"),
+              List.of("^\\w+ DoViewChange", "Compare logs by last normal view before length"),
+              List.of("^\\w+ StartView", "Fetch missing ops before starting a view"),
               List.of("^disk |^\\w+ PrepareOk", DURABLE),
-              List.of("^commit |^\\w+ Prepare\\b", "Count acknowledgements in their own view"),
+              List.of(
+                  "^commit |^\\w+ Prepare\\b", "Count only acknowledgements from the current view"),
               List.of("^\\w+ Recovery", "Recover a lost disk from a quorum"),
               List.of("^\\w+ (ReadIndex|Commit)|linearizable read", ROUND));
       case "paxos" ->
@@ -40,23 +44,25 @@ final class RuleReferences {
               List.of("^\\w+ Prepare|is already promised", "One proposer per ballot"),
               List.of("^\\w+ Promise", "Propose the value with the highest ballot"),
               List.of("^disk |^\\w+ Accepted", DURABLE),
-              List.of("^\\w+ (Accept|Nack)", "Accept nothing below the promise"),
+              List.of("^\\w+ (Accept|Nack)", "Reject proposals below the promised ballot"),
               List.of("^commit ", "Count votes within one ballot"),
               List.of("paxos gap", "Fill gaps with no-ops"),
               List.of("^\\w+ (ReadIndex|Heartbeat)|linearizable read", ROUND));
       default ->
           List.of(
-              List.of("\\(seal\\)|a seal has", "Seal before taking over"),
+              List.of("\\(seal\\)|a seal has", "Seal the log before becoming leader"),
               List.of(
                   "-> (412|unclear)|response to \\S+ lost",
                   "Read back a write with an unknown outcome"),
-              List.of(" create log/", "Send the same bytes again"),
-              List.of(" replace \\S*root", "Replace the root that you read first"),
-              List.of("^commit ", "Acknowledge without gaps"),
-              List.of("^\\w+ Push\\b", "Link by hash and epoch"),
+              List.of(" create log/", "Retry writes with identical content"),
+              List.of(
+                  " replace \\S*root",
+                  "Take over only if the root is unchanged since before the log scan"),
+              List.of("^commit ", "Acknowledge a slot only after all earlier slots are durable"),
+              List.of("^\\w+ Push\\b", "Validate the parent hash and epoch of each entry"),
               List.of(
                   "^\\w+ (Ping|Pong|Heartbeat)|no takeover",
-                  "Take over only from a silent leader"));
+                  "Take over only from an unresponsive leader"));
     };
   }
 }

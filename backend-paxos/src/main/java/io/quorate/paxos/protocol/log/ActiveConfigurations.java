@@ -40,8 +40,8 @@ public final class ActiveConfigurations {
   }
 
   /**
-   * Returns the configuration whose voters form the quorum for {@code slot + 1}. Rule: End a change
-   * without the old voters.
+   * Returns the configuration whose voters form the quorum for {@code slot + 1}. Rule: Require only
+   * the new voters for the final configuration.
    */
   public Configuration after(long slot) {
     GroupView view = entries.configurations().at(slot);

@@ -99,7 +99,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     }
     // Ignore the stored accepted prefixes if writes were lost. They identify entries only by slot,
     // and those slots may now hold different entries.
-    // Rule: Distrust the log after lost writes.
+    // Rule: Ignore stored log metadata after lost writes.
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       acceptedPrefixes.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
@@ -200,7 +200,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /**
    * Returns the last slot whose entry in this log is known to be committed. The commit slot stored
    * on disk is ignored after lost writes, because the log may then contain entries that were never
-   * committed. Rule: Distrust the log after lost writes.
+   * committed. Rule: Ignore stored log metadata after lost writes.
    */
   private long knownCommitted() {
     return memory.isWhole() ? entries.everCommitted() : commit();
@@ -210,7 +210,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
    * Returns the latest ballot in which the entry at {@code slot} was accepted. This is at least the
    * ballot of the last entry, because the leader that created that entry also proposed all earlier
    * entries, and {@link #acceptedThrough} acknowledges them in that leader's ballot. Rule: Report
-   * every vote in the ballot that counted it.
+   * the latest ballot in which each value was accepted.
    */
   private long acceptedBallot(long slot) {
     Map.Entry<Long, Long> renewal = acceptedPrefixes.ceilingEntry(slot);
@@ -287,7 +287,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Accepts an entry in the promised ballot. Rule: Accept nothing below the promise.
+   * Accepts an entry in the promised ballot. Rule: Reject proposals below the promised ballot.
    *
    * @param parentEpoch the epoch of the preceding entry in the proposer's log
    * @return false if the entry follows a gap and the buffer for such entries is full

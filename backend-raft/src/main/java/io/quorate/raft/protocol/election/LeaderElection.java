@@ -241,7 +241,8 @@ public final class LeaderElection {
     String why = null;
     if (!state.logIntact()) {
       why = "the log tail may have been lost";
-    } else if (log.membersUnread()) { // Rule: Know the voters before you campaign.
+    } else if (log.membersUnread()) {
+      // Rule: Repair damaged configuration entries before starting an election.
       why = "a configuration entry in the log is corrupt";
     } else if (diskStalled) {
       why = "the disk is stalled";
@@ -384,7 +385,7 @@ public final class LeaderElection {
    * Returns true if a leader of an earlier term may still serve lease reads because this replica
    * answered its heartbeat. Any message can carry a later term, so being in the candidate's term
    * does not show that the lease has expired. A leader that transfers leadership has given up its
-   * lease. Rule: Grant no vote during a lease.
+   * lease. Rule: Do not vote until the leader lease expires.
    */
   private boolean leaseMayHold(RequestVote request, Now now) {
     long promisedNanos = config.timing().electionTimeoutMin().toNanos();
@@ -436,7 +437,7 @@ public final class LeaderElection {
     if (reply.nonce() != 0 && reply.nonce() != nonce) {
       // Ignore a vote that was requested before the restart. A candidate that has lost its disk may
       // campaign in the same term twice.
-      // Rule: Count a vote only for the process that asked for it.
+      // Rule: Ignore votes requested before a restart.
       out.trace(
           new Trace.Ignored(from, reply.name(), "reply to a request sent before the restart"));
       return false;

@@ -59,7 +59,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
       setDataLossState(found);
     }
     if (!memory.isWhole()) {
-      entries.ignoreCommitMarker(); // Rule: Distrust the metadata of a log that lost its tail.
+      entries.ignoreCommitMarker(); // Rule: Ignore stored log metadata after lost writes.
     }
     if (lastTerm() > term) {
       // The replica crashed after storing a snapshot from a later term but before storing that
@@ -113,7 +113,8 @@ public final class RaftLog implements SnapshotInstaller.Log {
 
   /**
    * Returns true if this replica may have forgotten a vote, and with it the promise to reject
-   * leaders of earlier terms. Rule: Count no replica that may have lost its votes.
+   * leaders of earlier terms. Rule: Exclude a replica from quorums while it recovers from disk
+   * loss.
    */
   public boolean votesLost() {
     return memory == Memory.PROMISES_LOST;
@@ -181,7 +182,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   /**
    * Returns true if a log with the given last entry is at least as up to date as this one (§5.4.1).
    *
-   * <p>Rule: Prefer the later term to the longer log.
+   * <p>Rule: Compare logs by last term before length.
    */
   public boolean isCoveredBy(long otherLastSlot, long otherLastTerm) {
     return otherLastTerm > lastTerm() || (otherLastTerm == lastTerm() && otherLastSlot >= last());

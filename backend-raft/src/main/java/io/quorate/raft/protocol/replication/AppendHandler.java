@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The follower's side of AppendEntries (§5.3). It makes the local log match the leader's and
- * acknowledges durable entries. Rule: Truncate only what conflicts.
+ * acknowledges durable entries. Rule: Truncate the log only at a conflicting entry.
  */
 public final class AppendHandler {
   private final RaftLog log;

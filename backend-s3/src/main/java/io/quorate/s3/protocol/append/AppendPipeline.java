@@ -24,9 +24,9 @@ import java.util.UUID;
 /**
  * Writes the log entries of one epoch to the bucket, with several PUT requests in flight.
  *
- * <p>Rule: Send the same bytes again. Rule: Read back a write with an unknown outcome. Rule:
- * Acknowledge without gaps. Invariants: slots are consecutive; no slot at or above a seal is ever
- * reported as stored.
+ * <p>Rule: Retry writes with identical content. Rule: Read back a write with an unknown outcome.
+ * Rule: Acknowledge a slot only after all earlier slots are durable. Invariants: slots are
+ * consecutive; no slot at or above a seal is ever reported as stored.
  */
 public final class AppendPipeline {
   /** Maximum jitter added to the retry delay after a conflicting write to the same key. */

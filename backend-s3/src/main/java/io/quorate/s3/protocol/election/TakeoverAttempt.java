@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * read before scanning the log. Any concurrent change to the manifest, in particular a log
  * truncation, therefore makes the attempt fail.
  *
- * <p>Rule: Seal before taking over. Rule: Replace the root that you read first.
+ * <p>Rule: Seal the log before becoming leader. Rule: Take over only if the root is unchanged since
+ * before the log scan.
  */
 public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.Listener {
 
@@ -142,7 +143,7 @@ public final class TakeoverAttempt implements EpochSealer.Listener, RootUpdate.L
             log.committed().timeFloorNanos());
     out.trace(
         new Trace.Noted(
-            "s3 rule: Seal before taking over",
+            "s3 rule: Seal the log before becoming leader",
             "epoch " + baseRoot.epoch() + " ends at slot " + (log.committed().slot() + 1)));
     candidate.onReplacingRoot(now, out);
     RootUpdate started = new RootUpdate(store, baseRoot, etag, next, this);

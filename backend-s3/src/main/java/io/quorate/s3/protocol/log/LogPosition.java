@@ -46,9 +46,9 @@ public record LogPosition(
   }
 
   /**
-   * Returns true if the entry is a valid next entry. Rule: Link by hash and epoch. Once the next
-   * epoch has begun, an uncommitted entry of an earlier epoch fails both the hash check and the
-   * epoch check.
+   * Returns true if the entry is a valid next entry. Rule: Validate the parent hash and epoch of
+   * each entry. Once the next epoch has begun, an uncommitted entry of an earlier epoch fails both
+   * the hash check and the epoch check.
    */
   public boolean linksTo(Entry entry) {
     return entry.slot() == slot + 1 && entry.epoch() >= epoch && entry.parentHash().equals(hash);

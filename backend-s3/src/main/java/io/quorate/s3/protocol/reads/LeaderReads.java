@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the read arrived; concurrent reads share one GET. Lease reads skip this check while the lease is
  * valid.
  *
- * <p>Rule: Check the root after a read arrives. Rule: Wait for what was sent before a read. Rule:
- * Start a lease at the first attempt.
+ * <p>Rule: Check the root after a read arrives. Rule: Wait for pending writes before serving a
+ * read. Rule: Measure a lease from the first attempt to renew it.
  */
 public final class LeaderReads {
   private static final long NEVER = Long.MIN_VALUE / 2;

@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * chain is committed. A seal, a missing object or an entry that does not extend the chain is
  * ambiguous, so the fetcher rereads the root manifest before interpreting it.
  *
- * <p>Rule: Link by hash and epoch. Rule: Ask the root about seals and gaps.
+ * <p>Rule: Validate the parent hash and epoch of each entry. Rule: Reread the root object after
+ * finding a seal or a log gap.
  */
 public final class LogFetcher {
 

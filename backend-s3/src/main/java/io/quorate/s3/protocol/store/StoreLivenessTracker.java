@@ -8,7 +8,7 @@ import io.quorate.core.protocol.ObjectResult;
  * Tracks how long the store has not responded to one type of request. A store that is slow,
  * throttles or loses responses affects all replicas equally. The leader therefore keeps its role as
  * long as the store responds occasionally, because a failover would not help. Rule: Take over only
- * from a silent leader.
+ * from an unresponsive leader.
  */
 final class StoreLivenessTracker {
   /**

@@ -79,7 +79,7 @@ public final class VsrLog implements ReplicaLog {
     }
     // Lost writes may have undone a truncation, in which case the commit marker and the target log
     // summary do not describe the stored entries.
-    // Rule: Distrust the metadata of a log that lost its tail.
+    // Rule: Ignore stored log metadata after lost writes.
     if (recovering) {
       entries.ignoreCommitMarker();
     } else {

@@ -24,7 +24,8 @@ import java.util.TreeMap;
  * lost its disk (VRR §4.3). It determines the latest view in which the replica may have made a
  * promise. {@link LogTailRecovery} then fetches the log of that view or a later one.
  *
- * <p>Rule: Recover a lost disk from a quorum. Rule: Number each recovery.
+ * <p>Rule: Recover a lost disk from a quorum. Rule: Assign a new incarnation number to each
+ * recovery.
  */
 public final class DiskLossRecovery {
   private final VsrLog log;

@@ -18,7 +18,7 @@ import io.quorate.vsr.protocol.log.VsrLog;
  * committed in earlier views, and any op that the primary may still commit with an old
  * acknowledgement was in its log when it replied.
  *
- * <p>Rule: Do not vote with an uncertain log.
+ * <p>Rule: Do not count toward a quorum until log recovery completes.
  */
 public final class LogTailRecovery {
   private final VsrLog log;

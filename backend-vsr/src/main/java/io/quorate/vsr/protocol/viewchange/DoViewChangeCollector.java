@@ -145,7 +145,7 @@ final class DoViewChangeCollector {
     };
   }
 
-  /** Installs the selected log. Rule: Complete the log before the view begins. */
+  /** Installs the selected log. Rule: Fetch missing ops before starting a view. */
   private boolean installSelected(LogSelector.Selected choice, Effects out) {
     switch (installer.install(choice.log(), group.self(), out)) {
       case INSTALLED -> {
@@ -181,7 +181,7 @@ final class DoViewChangeCollector {
         && !gaveUp
         && log.target() == null
         && log.isFullyDurable()
-        && !log.membersUnread() // Rule: Know the members before the view begins.
+        && !log.membersUnread() // Rule: Repair damaged configuration ops before starting a view.
         && log.faulty().firstFrom(commit + 1) == Long.MAX_VALUE;
   }
 

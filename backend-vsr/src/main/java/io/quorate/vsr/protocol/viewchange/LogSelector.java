@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * Selects the log of a new view from a quorum of DoViewChange messages (VRR §4.2 step 3). Rule:
- * Choose the log by view before length. Rule: Truncate only ops that a quorum has nacked.
+ * Compare logs by last normal view before length. Rule: Truncate only ops that a quorum has nacked.
  */
 public final class LogSelector {
   private LogSelector() {}

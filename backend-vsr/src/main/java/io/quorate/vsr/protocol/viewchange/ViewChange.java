@@ -88,7 +88,7 @@ public final class ViewChange {
       sendLog(now);
     } else if (group.leads(log.view())) {
       // A restarted primary may have lost ops that it had already sent to backups.
-      // Rule: Never lead a view twice.
+      // Rule: Never resume as primary in the same view after a restart.
       stepDown("restarted as the primary of view " + log.view(), now, out);
     } else {
       state.become(ViewStatus.BACKUP, null, "restarted as a backup");
@@ -196,7 +196,10 @@ public final class ViewChange {
     votes.clear();
   }
 
-  /** Handles another replica's vote for a later view. Rule: Vote without changing the view. */
+  /**
+   * Handles another replica's vote for a later view. Rule: Stay in the current view when voting for
+   * a view change.
+   */
   public void onStartViewChange(NodeId from, StartViewChange vote, Now now, Effects out) {
     if (log.isRecovering()) {
       out.trace(new Trace.Ignored(from, vote.name(), "the local log tail may have been lost"));

@@ -38,7 +38,7 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
     assertThat(early || !redirectsDuringElection()).as("redirected during the election").isTrue();
   }
 
-  @Test // Rule: Slow down for a voter that lags
+  @Test // Rule: Throttle writes when a voter lags
   default void slowerFollowerStaysOnTheLog() {
     SaturatedClusterFixture.Result result = new SaturatedClusterFixture(withDefaults()).run(0.65);
     // The lag must stay well below the amount of log that the leader retains. Raft has the smallest

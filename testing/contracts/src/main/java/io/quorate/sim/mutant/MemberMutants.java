@@ -54,7 +54,8 @@ public final class MemberMutants {
    */
   public static SourceMutant twoChangesAtOnce() {
     return SourceMutant.named(
-            "start a change before the last one commits (rule: Finish one change before the next)")
+            "start a change before the last one commits (rule: Allow only one membership change at"
+                + " a time)")
         .replace(
             "io.quorate.core.quorum.MembershipChange",
             "return leader.configurations().slot() <= leader.commit();",
@@ -91,8 +92,8 @@ public final class MemberMutants {
    */
   public static SourceMutant compactPastSentSnapshot() {
     return SourceMutant.named(
-            "compact entries that a new member needs (rule: Retain the log after a snapshot that"
-                + " was sent)")
+            "compact entries that a new member needs (rule: Retain log entries until a snapshot"
+                + " recipient catches up)")
         .replace("io.quorate.core.quorum.CatchUpRetention", "sent = slot;", "sent = NONE;");
   }
 
@@ -101,7 +102,7 @@ public final class MemberMutants {
    * arbitrarily far behind.
    */
   public static SourceMutant laggingVoterIgnored() {
-    return SourceMutant.named("ignore a voter's lag (rule: Slow down for a voter that lags)")
+    return SourceMutant.named("ignore a voter's lag (rule: Throttle writes when a voter lags)")
         .replace("io.quorate.core.quorum.FollowerPacer", "return waiting;", "return false;");
   }
 }

@@ -18,13 +18,13 @@ public enum Rule {
    */
   OWN_TERM(
       "own-term",
-      "Count only entries of your own term",
+      "Count replicas only for entries of the current term",
       "a leader commits an entry of an older term as soon as a majority has it",
       "raft"),
   /** Voters compare logs by last term before length (Raft paper, §5.4.1). */
   LAST_TERM(
       "last-term",
-      "Prefer the later term to the longer log",
+      "Compare logs by last term before length",
       "voters prefer the longest log, regardless of its last term",
       "raft"),
   /**
@@ -33,7 +33,7 @@ public enum Rule {
    */
   LAST_NORMAL_VIEW(
       "last-normal-view",
-      "Choose the log by view before length",
+      "Compare logs by last normal view before length",
       "a new primary chooses the longest log, regardless of its view",
       "vsr"),
   /**
@@ -49,7 +49,7 @@ public enum Rule {
   /** A new leader seals the previous epoch, which fences the previous leader. */
   SEAL(
       "seal",
-      "Seal before taking over",
+      "Seal the log before becoming leader",
       "a new leader does not seal the old epoch, so the old leader's late writes still succeed",
       "s3"),
   /**
@@ -64,7 +64,7 @@ public enum Rule {
   /** An entry is committed only after all earlier entries have been stored. */
   NO_GAPS(
       "no-gaps",
-      "Acknowledge without gaps",
+      "Acknowledge a slot only after all earlier slots are durable",
       "a leader commits each entry when its PUT succeeds, even though an earlier PUT may still"
           + " fail",
       "s3"),
