@@ -129,7 +129,7 @@ OnStored(n) ==
   /\ UNCHANGED <<root, slots, sent, log, denied, staleRead, budgets>>
 
 (* The root determines which of the leader's commands are committed and which never will be. Rule: *)
-(* Reread the root object after finding a seal or a log gap.                                                              *)
+(* Reread the root object after finding a seal or a log gap.        *)
 Resolve(n) ==
   LET over == root.epoch > replica[n].epoch
       sealed == replica[n].sealed # 0 /\ replica[n].sealed = Applied(n) + 1
