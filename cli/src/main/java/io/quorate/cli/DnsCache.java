@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class DnsCache {
   private DnsCache() {}
 
-  /** Shortens the times that the user has not changed. Must be called before the first lookup. */
+  /** Lowers the JVM's DNS cache TTLs unless the user set them. Call before the first lookup. */
   static void shortenTtls() {
     replaceDefault("ttl", null, "5");
     replaceDefault("negative.ttl", "10", "1");

@@ -66,7 +66,7 @@ public final class Main extends CommandGroup {
     System.exit(code);
   }
 
-  /** Returns a command line with all commands. */
+  /** Creates the picocli command line with all subcommands registered. */
   public static CommandLine commandLine() {
     return CommandLines.create(new Main());
   }

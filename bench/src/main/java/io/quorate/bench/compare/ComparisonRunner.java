@@ -75,7 +75,7 @@ public final class ComparisonRunner {
           round > 0 && round % 2 == 0 ? options.backends().reversed() : options.backends()) {
         progress.run(contender, round, options.repeat());
         RunResult result = runOne(contender, round == 0);
-        // A safety violation counts even in the warm-up round.
+        // Report a safety violation even if it occurs in the discarded warm-up round.
         if (round > 0 || !result.verdict().good()) {
           results.add(result);
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * one thread may write.
  */
 final class DelayedOutputStream extends OutputStream {
-  /** The limit on bytes in transit, like a TCP window. */
+  /** The maximum number of bytes in transit, which models a TCP window. */
   private static final int WINDOW_BYTES = 16 << 20;
 
   private final OutputStream destination;

@@ -118,7 +118,7 @@ final class GroupResources implements AutoCloseable {
     Objects.requireNonNull(endpoint).setFaults(ALL_THROTTLED);
   }
 
-  /** Ends a partition or throttling. */
+  /** Heals the network partition, or stops the object store from throttling requests. */
   void heal() {
     if (endpoint != null) {
       endpoint.setFaults(FaultConfig.NONE);

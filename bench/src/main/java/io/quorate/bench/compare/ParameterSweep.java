@@ -38,7 +38,7 @@ public record ParameterSweep(String option, List<Point> points) {
     points = List.copyOf(points);
   }
 
-  /** Returns a single point with no swept option. */
+  /** Returns a sweep that runs the comparison once, without varying any option. */
   public static ParameterSweep none(CompareOptions options) {
     return new ParameterSweep("", List.of(new Point("", options)));
   }

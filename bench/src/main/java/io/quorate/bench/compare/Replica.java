@@ -34,7 +34,7 @@ public interface Replica {
     throw new UnsupportedOperationException("only a replica in a separate process can be paused");
   }
 
-  /** Ends a pause. */
+  /** Resumes the replica after it was paused. */
   default void resume() {}
 
   /**
@@ -47,7 +47,7 @@ public interface Replica {
         "disk stalls are supported only for Quorate's backends");
   }
 
-  /** Ends a stall, if there is one. */
+  /** Unblocks the replica's disk writes if they are stalled. */
   default void resumeDisk() {}
 
   /**

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 public record RunMode(Layout layout, Durability durability, String reads, CallerMode callers) {
   private static final String BOUNDED = "bounded:";
 
-  /** In-process replicas, fsync and linearizable reads. */
+  /** The mode that uses in-process replicas, fsync and linearizable reads. */
   public static final RunMode DEFAULT = new RunMode(Layout.LOCAL, Durability.FSYNC, "linearizable");
 
   /** Where the replicas run. */

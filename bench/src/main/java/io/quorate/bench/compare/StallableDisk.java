@@ -58,7 +58,7 @@ final class StallableDisk {
     }
   }
 
-  /** Wraps an engine so that stalls affect it. */
+  /** Wraps a storage engine so that its writes block during an injected disk stall. */
   StorageEngine wrap(StorageEngine engine) {
     return new StallableEngine(engine);
   }

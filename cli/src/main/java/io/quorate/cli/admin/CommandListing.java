@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Prints logged commands as a table. Rows are not buffered, because a range may be long. */
+/** Prints logged commands as a table. Rows are streamed, because there may be very many. */
 final class CommandListing implements Consumer<LoggedCommand> {
   private static final int PREVIEW_BYTES = 64;
   private static final String ROW = "%-8s  %-15s  %-8s  %-8s  %-7s  %-17s  %s%n";

@@ -6,7 +6,7 @@ import io.quorate.cli.support.CommandException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The value of {@code --commands}: a range of command indexes, with both ends included. */
+/** An inclusive range of command indexes, as passed to {@code --commands}. */
 record IndexRange(long from, long to) {
   private static final Pattern FORMAT = Pattern.compile("([0-9]{1,18})(?:\\.\\.([0-9]{1,18}))?");
 

@@ -111,7 +111,7 @@ record LeaderMembershipView(
         : "membership last changed at log entry " + view.slot();
   }
 
-  /** Returns the live voters whose individual failure the group would currently survive. */
+  /** Returns each live voter that could fail now without the group losing its quorum. */
   List<NodeId> tolerableFailures() {
     List<NodeId> tolerable = new ArrayList<>();
     for (NodeId node : configuration().voters()) {

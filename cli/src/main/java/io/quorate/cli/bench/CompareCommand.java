@@ -55,7 +55,7 @@ import picocli.CommandLine.ParseResult;
 public final class CompareCommand extends Subcommand {
   private static final int KEYS = 1024;
 
-  /** The options that do not apply to a running group. */
+  /** The options that apply only when this command starts its own local groups. */
   private static final List<String> LOCAL_OPTIONS =
       List.of(
           "--backends",

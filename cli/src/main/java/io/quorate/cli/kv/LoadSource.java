@@ -26,7 +26,7 @@ interface LoadSource {
     void close() throws IOException;
   }
 
-  /** Returns the load's ID, which is the same for the same input. */
+  /** Returns the ID of this bulk load. The same input always produces the same ID. */
   String id();
 
   /** Returns the number of items. */

@@ -9,7 +9,7 @@ import io.quorate.node.backup.BackupProgress;
 import java.io.PrintWriter;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the progress of a backup, starting with the first byte, when its size is known. */
+/** Shows a progress bar for a backup once the transfer starts and the total size is known. */
 final class BackupProgressBar implements BackupProgress {
   private final PrintWriter err;
   private @Nullable ProgressBar bar;

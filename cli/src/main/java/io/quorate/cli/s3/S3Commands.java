@@ -212,7 +212,7 @@ public final class S3Commands extends CommandGroup {
           return BucketConfig.at(uri, bucket);
         }
       } catch (URISyntaxException e) {
-        // Reported below, like a valid URI that is not an HTTP endpoint.
+        // Fall through to the invalid endpoint error below.
       }
       throw CommandException.usageError(
           "--endpoint: \"%s\" is not a URL such as http://127.0.0.1:9000".formatted(endpoint));

@@ -49,7 +49,7 @@ final class LogLevelReloader {
     return new LogLevelReloader(file, settings.logLevel(), reader);
   }
 
-  /** Reloads the level if the file has changed. */
+  /** Reloads the log level if the configuration file has changed. */
   void reloadIfChanged() {
     long now = changeMillis();
     if (now == changed || now == 0) {

@@ -214,7 +214,7 @@ public final class ServeCommand extends Subcommand {
         logLevelRead = System.nanoTime();
         log.reloadIfChanged();
       }
-      // Keep polling after startup, so that the check notices when the leader is lost.
+      // Keep polling after startup, so that the readiness check detects a lost leader.
       boolean caughtUp = replica.isReady();
       ReplicaReport report = replica.status();
       ReplicaStatus status = report.protocol();

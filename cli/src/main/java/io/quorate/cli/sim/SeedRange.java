@@ -23,7 +23,7 @@ record SeedRange(long first, long last) {
           return new SeedRange(first, last);
         }
       } catch (NumberFormatException e) {
-        // Reported below, like a descending range.
+        // Fall through to the invalid range error below.
       }
       throw new TypeConversionException(
           "\"" + value + "\" must be a seed such as 7, or a range such as 1..1000");
