@@ -156,7 +156,7 @@ public final class CommitPipeline {
 
   void reject(Batch batch, Refusal why) {
     resetDuplicateDetection(); // Reset duplicate detection before the callers see the refusal and
-                               // retry.
+    // retry.
     metrics.commandsRefused().add(batch.count());
     batcher.refuse(batch, why);
   }
