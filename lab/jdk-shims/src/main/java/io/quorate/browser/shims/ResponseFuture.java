@@ -45,7 +45,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
   }
 
   /** Returns true if this future is complete. */
-  public boolean isOver() {
+  public boolean hasOutcome() {
     return isDone();
   }
 }
