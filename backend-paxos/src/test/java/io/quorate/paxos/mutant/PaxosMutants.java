@@ -501,6 +501,6 @@ final class PaxosMutants {
         "lead without being a voter (rule: Allow only voters to become leader)",
         PROPOSER,
         "membersAfter(kept, values).isVoter",
-        "log.activeConfigurations().widest().isVoter");
+        "log.activeConfigurations().largest().isVoter");
   }
 }

@@ -256,7 +256,7 @@ final class VsrMutants {
         .replace(
             REPLICA,
             "if (log.incarnations().diskLost()) {\n      viewChange.updateRecoveryStatus",
-            "if (log.isRecovering()) {\n      viewChange.explain");
+            "if (log.isRecovering()) {\n      viewChange.updateRecoveryStatus");
   }
 
   /**

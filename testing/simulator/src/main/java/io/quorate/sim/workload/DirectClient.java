@@ -62,7 +62,7 @@ final class DirectClient {
   private record Reply(Ledger ledger, Operation operation) implements Gateway.ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
-      KvResponse answer = KvResponse.decode(result);
+      KvAnswer answer = KvAnswer.decode(result);
       ledger.done(operation, operation.command == null ? answer.index() : index, answer);
     }
 

@@ -78,7 +78,7 @@ public final class KvClient {
 
     /** Returns the value read, or the previous value for a put, or 0 if absent or unknown. */
     public long value() {
-      KvResponse answer = operation.answer;
+      KvAnswer answer = operation.answer;
       return answer == null ? 0 : answer.value();
     }
 
@@ -128,7 +128,7 @@ public final class KvClient {
     log.read(SimKvStateMachine.queryOf(key), consistency)
         .whenComplete((bytes, failure) -> {
           if (bytes != null) {
-            KvResponse answer = KvResponse.decode(bytes);
+            KvAnswer answer = KvAnswer.decode(bytes);
             ledger.done(operation, answer.index(), answer);
           } else {
             refused(operation, failure);
@@ -145,7 +145,7 @@ public final class KvClient {
         .thenCompose(in -> in.submit(command.encode()))
         .whenComplete((receipt, failure) -> {
           if (receipt != null) {
-            ledger.done(operation, receipt.index(), KvResponse.decode(receipt.result()));
+            ledger.done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
           } else {
             refused(operation, failure);
           }

@@ -50,7 +50,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** The clock tolerance for runs with {@code drift} faults, which slow clocks by up to 0.5%. */
   private static final long DRIFT_SLACK_NANOS = 30_000_000;
 
-  private record AppliedOperation(long id, KvResponse answer) {}
+  private record AppliedOperation(long id, KvAnswer answer) {}
 
   private record ObservedIndex(long nanos, long index) {}
 
@@ -137,7 +137,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   /** Records the result or failure of a command. */
   void ended(Operation operation, @Nullable Receipt receipt, @Nullable Throwable failure) {
     if (receipt != null) {
-      done(operation, receipt.index(), KvResponse.decode(receipt.result()));
+      done(operation, receipt.index(), KvAnswer.decode(receipt.result()));
     } else {
       ConsensusException why = SimClient.unwrap(failure);
       refused(operation, why.outcome(), why.getClass().getSimpleName());
@@ -145,7 +145,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   /** Records and checks a successful response. */
-  void done(Operation operation, long index, KvResponse answer) {
+  void done(Operation operation, long index, KvAnswer answer) {
     operation.status = Operation.Status.DONE;
     operation.endedNanos = world.now();
     operation.index = index;
@@ -194,7 +194,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         : consistency.getClass().getSimpleName().toLowerCase(Locale.ROOT);
   }
 
-  private void checkWrite(Operation operation, KvResponse answer) {
+  private void checkWrite(Operation operation, KvAnswer answer) {
     AppliedOperation effect = effects.get(operation.index);
     KvCommand command = operation.command;
     if (effect == null || effect.id() != operation.id) {
@@ -216,7 +216,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     }
   }
 
-  private void checkRead(Operation operation, KvResponse answer) {
+  private void checkRead(Operation operation, KvAnswer answer) {
     TreeMap<Long, Long> values = valuesByKey.get(operation.key);
     Map.Entry<Long, Long> entry = values == null ? null : values.floorEntry(answer.index());
     long value = entry == null ? 0 : entry.getValue();
@@ -249,12 +249,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
 
   @Override
   public void onApplied(
-      NodeId node,
-      long index,
-      KvCommand command,
-      KvResponse answer,
-      long digest,
-      boolean repeated) {
+      NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated) {
     oracle.onState(node, index, digest);
     if (repeated) {
       world.fail("applied twice: operation " + command.id() + " again at index " + index);

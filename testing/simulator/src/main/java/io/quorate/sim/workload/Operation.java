@@ -54,7 +54,7 @@ final class Operation {
   Status status = Status.OPEN;
   long endedNanos;
   long index;
-  @Nullable KvResponse answer;
+  @Nullable KvAnswer answer;
 
   Operation(
       String client,
@@ -121,7 +121,7 @@ final class Operation {
   }
 
   /** Returns the response in the format of the key-value model. */
-  @Nullable String modelAnswer(KvResponse given) {
+  @Nullable String modelAnswer(KvAnswer given) {
     KvCommand written = command;
     KvCommand.Op op = written == null ? KvCommand.Op.GET : written.op();
     return switch (op) {
@@ -157,7 +157,7 @@ final class Operation {
 
   @Override
   public String toString() {
-    KvResponse found = answer;
+    KvAnswer found = answer;
     String end =
         found == null
             ? status.name()

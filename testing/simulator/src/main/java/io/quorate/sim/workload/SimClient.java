@@ -232,7 +232,7 @@ final class SimClient {
       Operation operation, Session in, @Nullable Receipt receipt, @Nullable Throwable failure) {
     inFlight--;
     if (receipt != null) {
-      KvResponse answer = KvResponse.decode(receipt.result());
+      KvAnswer answer = KvAnswer.decode(receipt.result());
       lastSeen = answer.value();
       lastIndex = Math.max(lastIndex, receipt.index());
       lastEpoch = receipt.epoch();
@@ -342,7 +342,7 @@ final class SimClient {
     answer.whenComplete((bytes, failure) -> {
       inFlight--;
       if (bytes != null) {
-        KvResponse decoded = KvResponse.decode(bytes);
+        KvAnswer decoded = KvAnswer.decode(bytes);
         lastSeen = decoded.value();
         ledger.done(operation, decoded.index(), decoded);
       } else {

@@ -36,12 +36,7 @@ public final class SimKvStateMachine implements StateMachine {
      * @param repeated whether this is an at-most-once operation that had already been applied
      */
     void onApplied(
-        NodeId node,
-        long index,
-        KvCommand command,
-        KvResponse answer,
-        long digest,
-        boolean repeated);
+        NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
 
     /** Reports the epoch in which a command was applied. */
     default void onEpoch(long index, KvCommand command, long epoch) {}
@@ -63,7 +58,7 @@ public final class SimKvStateMachine implements StateMachine {
      *
      * @param cancelled whether the command cancelled a timer
      */
-    default void onEffectChainStep(
+    default void onErrand(
         NodeId node, long index, long timeNanos, KvCommand command, boolean cancelled) {}
   }
 
@@ -97,7 +92,7 @@ public final class SimKvStateMachine implements StateMachine {
               NodeId at,
               long index,
               KvCommand command,
-              KvResponse answer,
+              KvAnswer answer,
               long digest,
               boolean twice) {}
 
@@ -174,7 +169,7 @@ public final class SimKvStateMachine implements StateMachine {
       context.publish(PublishedEvents.payloadOf(decoded, ordinal));
     }
     watcher.onEpoch(lastIndex, decoded, context.epoch());
-    KvResponse answer = new KvResponse(ok, value, lastIndex);
+    KvAnswer answer = new KvAnswer(ok, value, lastIndex);
     watcher.onApplied(node, lastIndex, decoded, answer, digest, repeated);
     if (decoded.op() == KvCommand.Op.FAIL) {
       throw new IllegalStateException("command " + decoded.id() + " fails on purpose");
@@ -198,13 +193,13 @@ public final class SimKvStateMachine implements StateMachine {
       }
     }
     mix(cancelled ? 1 : 0);
-    watcher.onEffectChainStep(node, context.index(), context.timeNanos(), command, cancelled);
+    watcher.onErrand(node, context.index(), context.timeNanos(), command, cancelled);
   }
 
   @Override
   public byte[] query(byte[] query) {
     int key = Bytes.getInt(query, 0);
-    return new KvResponse(true, values.getOrDefault(key, 0L), lastIndex).encode();
+    return new KvAnswer(true, values.getOrDefault(key, 0L), lastIndex).encode();
   }
 
   static byte[] queryOf(int key) {
