@@ -5,9 +5,11 @@ package io.quorate.node.plugin;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
+import io.quorate.core.port.RemoteLog;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -56,6 +58,14 @@ public interface SharedLog {
    */
   default void found(GroupId group, List<NodeId> members, GroupSeed seed) throws IOException {
     throw new StartException("this backend does not support restoring a backup");
+  }
+
+  /**
+   * Returns the operations that a backend switch performs on the log of a group, or empty if this
+   * backend does not support them. This call does not contact the store.
+   */
+  default Optional<RemoteLog> remoteLog(GroupId group) {
+    return Optional.empty();
   }
 
   /**

@@ -1,0 +1,71 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.port;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates and retires the log of one group in an object store when the group switches backends.
+ *
+ * <p>A location holds at most one live log at a time, and successive logs have increasing epochs.
+ * Any number of replicas may call these methods concurrently, and may repeat them after a crash.
+ * All methods block, so the replica loop never calls them. Exception messages are meant for users.
+ */
+public interface RemoteLog {
+
+  /**
+   * Returns the ID of the live log at this location, or null if there is none or it is retired.
+   *
+   * @throws IOException if the store cannot be read
+   */
+  @Nullable UUID id() throws IOException;
+
+  /**
+   * Checks that a log can be created at this location.
+   *
+   * @throws IOException if the store fails the probe or holds a live log of this group
+   */
+  void checkVacant() throws IOException;
+
+  /**
+   * Returns true if the log exists, or if it has since been retired or superseded.
+   *
+   * @param id the ID that is passed to {@link #create}
+   * @param epoch the epoch that is passed to {@link #create}
+   * @throws IOException if the store cannot be read
+   */
+  boolean wasCreated(UUID id, long epoch) throws IOException;
+
+  /**
+   * Creates a log that continues from a snapshot. Does nothing if {@link #wasCreated} is true.
+   *
+   * @param id the ID of the new log
+   * @param epoch a bound below the epochs of all leaders of the new log
+   * @param members the initial members
+   * @param snapshot the snapshot that the log continues from
+   * @param content writes the content of the snapshot
+   * @throws IOException if the store fails or holds another live log
+   */
+  void create(
+      UUID id,
+      long epoch,
+      List<NodeId> members,
+      SnapshotRef snapshot,
+      SnapshotStore.Content content)
+      throws IOException;
+
+  /**
+   * Fences a log permanently, and then deletes its objects. Never modifies another log.
+   *
+   * @param id the ID of the log to retire
+   * @param epoch a bound above the epochs of that log; the successor's epochs continue above it
+   * @param successor the name of the backend that replaces the log, for use in messages
+   * @throws IOException if the store fails; calling this method again completes the work
+   */
+  void retire(UUID id, long epoch, String successor) throws IOException;
+}
