@@ -31,7 +31,7 @@ final class ConfigOptionRewriter implements IParameterPreprocessor {
   }
 
   @Override
-  @SuppressWarnings("JdkObsolete") // picocli passes a Stack
+  @SuppressWarnings("JdkObsolete") // The picocli interface requires a Stack.
   public boolean preprocess(
       Stack<String> args, CommandSpec root, ArgSpec unused, Map<String, Object> info) {
     List<String> names = new ArrayList<>();
@@ -54,7 +54,8 @@ final class ConfigOptionRewriter implements IParameterPreprocessor {
         }
       }
     }
-    // Help ignores the option, so that it works through a shell alias that sets --config.
+    // Do not pass --config to the help command, so that help works through a shell alias that
+    // always sets the option.
     if (command.subcommands().isEmpty() && !command.helpCommand()) {
       args.addAll(option.reversed());
     }

@@ -57,7 +57,7 @@ public final class Main extends CommandGroup {
   public static void main(String[] args) {
     DnsCache.shortenTtls();
     LogManager.getLogManager()
-        .reset(); // keeps libraries that use java.util.logging off the console
+        .reset(); // Stop libraries that use java.util.logging from writing to the console.
     if (ConfigOptionRewriter.commandName(args).equals("serve")) {
       NonBlockingOutputStream.install();
     }

@@ -80,7 +80,8 @@ class DataDirectoryTest {
     }
     assertThat(logs).hasSize(1);
     byte[] bytes = Files.readAllBytes(logs.get(0));
-    for (int i = 2000; i < 3200; i++) { // longer than a record, so it includes a record header
+    // The range is longer than one record, so it always includes a record header.
+    for (int i = 2000; i < 3200; i++) {
       bytes[i] ^= 0x55;
     }
     Files.write(logs.get(0), bytes);

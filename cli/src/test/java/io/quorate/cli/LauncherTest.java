@@ -282,7 +282,8 @@ final class LauncherTest {
 
     assertThat(quorate(command.split(" ")).out())
         .startsWith(serve.subList(0, serve.size() - 1).toArray(String[]::new));
-    // Servers need address space randomization.
+    // Servers must keep address space randomization enabled, which ArchiveRelocationMode=0 would
+    // turn off for the class archive.
     assertThat(serve).doesNotContain("-XX:ArchiveRelocationMode=0", "-XX:InitialRAMPercentage=10");
   }
 
@@ -342,7 +343,7 @@ final class LauncherTest {
     }
   }
 
-  /** Uses the real JDK and the classes under test. */
+  /** Runs the launcher through a symbolic link, with the real JDK and the classes under test. */
   @Test
   void printsVersionThroughSymlink() throws IOException {
     Manifest manifest = new Manifest();
@@ -407,7 +408,8 @@ final class LauncherTest {
 
     assertThat(quorate("bench").out())
         .containsSequence("-cp", distribution() + "/lib/*:" + jar + ":home/*");
-    // A class data sharing archive created with this class path could not be used with any other.
+    // No class data sharing archive is created, because it would be valid only for this custom
+    // class path.
     assertThat(quorate("compare").out()).noneMatch(flag -> flag.contains("ArchiveClassesAtExit"));
   }
 

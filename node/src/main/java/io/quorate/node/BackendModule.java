@@ -53,7 +53,8 @@ public abstract class BackendModule implements Module {
   }
 
   /**
-   * Reads the configuration of a group with the backend that a module selects, if there is one.
+   * Reads the configuration of a group. If a {@code BackendModule} is installed for the group, the
+   * configuration must name the same backend or none.
    *
    * @param reader reads the configuration, given the default for {@code quorate.backend} or null
    */

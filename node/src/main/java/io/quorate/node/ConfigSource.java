@@ -61,7 +61,9 @@ final class ConfigSource {
     Config parsed = parse(file, found::add);
     found.forEach(warnings);
     if (!parsed.root().containsKey(ROOT) && !found.isEmpty()) {
-      throw new ConfigurationException(found); // The section is probably in a missing include.
+      // Report the warnings as errors, because the quorate section is probably in an included file
+      // that was not found.
+      throw new ConfigurationException(found);
     }
     if (parsed.isEmpty()) {
       throw new ConfigurationException(
@@ -88,7 +90,10 @@ final class ConfigSource {
     }
   }
 
-  /** Uses only the given settings. Throws {@link ConfigurationException} if they conflict. */
+  /**
+   * Creates a configuration from the given settings alone. Throws {@link ConfigurationException} if
+   * they conflict.
+   */
   static Config values(Map<String, String> settings) {
     try {
       return resolve(ConfigFactory.parseMap(belowRoot(settings), "the program"));
@@ -159,7 +164,8 @@ final class ConfigSource {
   }
 
   private static Config parseFile(Path file) {
-    // The library finds relative includes only if the path has a parent directory.
+    // Use an absolute path, because Typesafe Config resolves relative includes only if the path has
+    // a parent directory.
     return ConfigFactory.parseFile(file.toAbsolutePath().toFile(), OPTIONS);
   }
 

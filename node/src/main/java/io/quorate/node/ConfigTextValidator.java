@@ -69,7 +69,7 @@ final class ConfigTextValidator {
     }
   }
 
-  /** Looks for an include in the same places as the parser. */
+  /** Checks that an included file exists, searching the same locations as the HOCON parser. */
   private void checkInclude(Include include, @Nullable File from) {
     Matcher target = TARGET.matcher(include.target());
     if (!target.matches()) {
@@ -120,7 +120,8 @@ final class ConfigTextValidator {
 
   private void checkIncludedFile(File file, String prefix) {
     try {
-      // A pipe can be read only once, and the parser reports include cycles.
+      // Skip pipes, which can be read only once, and files that were already visited. The parser
+      // reports include cycles itself.
       if (!file.isFile() || !visited.add(file.toPath().toRealPath())) {
         return;
       }

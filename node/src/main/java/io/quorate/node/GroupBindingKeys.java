@@ -32,7 +32,10 @@ record GroupBindingKeys(Key<?> template) {
     return template.ofType(type);
   }
 
-  /** Begins a binding that the application can inject and override. */
+  /**
+   * Exposes the type from the private module and returns its binding builder. The application can
+   * inject and override the binding.
+   */
   <T> LinkedBindingBuilder<T> expose(PrivateBinder binder, Class<T> type) {
     binder.expose(of(type));
     return binder.bind(of(type));

@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Finds the includes and repeated keys in HOCON text. The parser library merges both away, and does
- * not expose its syntax tree. This class tolerates syntax errors, and leaves them to the parser.
+ * Finds the includes and repeated keys in HOCON text. Typesafe Config resolves both while parsing,
+ * and does not expose its syntax tree. This class tolerates syntax errors, and leaves them to the
+ * parser.
  */
 final class HoconOutline {
   private static final Pattern TOKEN =
@@ -35,7 +36,10 @@ final class HoconOutline {
    */
   record Include(String prefix, String target, int line) {}
 
-  /** A value that is assigned to a key. The prefix is defined as for {@link Include}. */
+  /**
+   * An assignment of a value to a key. {@code prefix} is the path of the enclosing section with a
+   * trailing dot, or empty at the top level.
+   */
   record Assignment(String prefix, String key, String value, int line) {
     String path() {
       return prefix + key;

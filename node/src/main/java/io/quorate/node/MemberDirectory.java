@@ -118,8 +118,8 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /**
-   * Refreshes the members over the existing connections. This must happen before all known members
-   * are replaced, or the client could no longer find the group.
+   * Refreshes the member list over the existing connections. Without regular refreshes, the client
+   * would lose contact with the group once all members that it knows had been replaced.
    */
   @Override
   public void lookAround() {

@@ -52,14 +52,18 @@ public final class NodeBuilder {
     }
   }
 
-  /** Fails now, rather than at the first command, if a type has no codec. */
+  /**
+   * Checks that a codec is available, so that an unsupported type is reported at startup rather
+   * than on the first command.
+   */
   private static void requireCodec(Supplier<Codec<?>> codec) {
     try {
       Codec<?> unused = codec.get();
     } catch (IllegalArgumentException e) {
       throw e;
     } catch (RuntimeException e) {
-      // An override may throw, for example if the state machine supports no queries.
+      // Ignore other exceptions. An overridden codec method may throw deliberately, for example if
+      // the state machine supports no queries.
     }
   }
 

@@ -70,7 +70,8 @@ record NonClosingLog(Supplier<ReplicatedLog> target) implements ReplicatedLog {
   public CompletableFuture<Receipt> repeat(byte[] ticket) {
     try {
       return target.get().repeat(ticket);
-    } catch (Closed e) { // NOT_APPLIED would be wrong: the first submission may have been applied
+    } catch (Closed e) {
+      // Report an indeterminate outcome, because the original submission may have been applied.
       return CompletableFuture.failedFuture(
           new Indeterminate("the command may or may not have been applied: " + e.getMessage()));
     }

@@ -134,7 +134,9 @@ final class PeerProbe {
         try {
           known.put(node, Waits.on(answer, RESPONSE_TIMEOUT));
         } catch (IOException | ExecutionException e) {
-          return; // The node is down or belongs to another group. The handshake detects the latter.
+          // Ignore a node that is down or belongs to another group. A group mismatch is reported
+          // later, during the peer handshake.
+          return;
         }
       });
       return known;

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * leader, so probes neither wake an idle group nor cost object store requests.
  */
 final class ReadinessCheck {
-  /** For S3 followers, which reject linearizable reads with {@code read-barrier = committed}. */
+  /**
+   * The read consistency to use if a linearizable read is rejected, as it is by S3 followers that
+   * are configured with {@code read-barrier = committed}.
+   */
   private static final ReadConsistency FALLBACK = ReadConsistency.bounded(Duration.ofSeconds(5));
 
   private final Function<ReadConsistency, CompletableFuture<?>> readBarrier;

@@ -166,8 +166,9 @@ public final class ReplicaRepair {
   }
 
   /**
-   * Compares the snapshot with the log in the bucket, if there is one. The data directory of such a
-   * replica does not record the group id.
+   * Returns true if the snapshot is consistent with the log in the bucket, or if the group has no
+   * bucket. This check is needed because an S3 replica's data directory does not record the group
+   * id.
    */
   private boolean continuesSharedLog(SnapshotHeader header) throws IOException {
     Optional<SharedLog> log = QuorateStorage.sharedLog(config);

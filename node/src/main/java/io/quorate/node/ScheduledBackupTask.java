@@ -92,7 +92,8 @@ final class ScheduledBackupTask implements Lead.Duty {
   /** Takes a backup if one is due, and returns the time until the next backup. */
   private Duration takeIfDue() throws IOException {
     if (!groupId.get().isKnown()) {
-      return ID_POLL; // The first leader commits the group id right after its election.
+      // Retry shortly. The group id is not known until the first leader has committed it.
+      return ID_POLL;
     }
     try (BackupStore store = schedule.place().open()) {
       Instant now = Instant.now();

@@ -18,7 +18,8 @@ record StateMachineOwner(QuorateConfig config, StateMachine machine) {
    * Throws if another replica in this injector or in its ancestors uses the same state machine
    * instance.
    */
-  @SuppressWarnings("ReferenceEquality") // Only a shared instance is an error.
+  // Compare by identity, because equal but distinct state machines are allowed.
+  @SuppressWarnings("ReferenceEquality")
   void requireExclusive(Injector injector) {
     for (Injector level = injector; level != null; level = level.getParent()) {
       for (Binding<StateMachineOwner> binding :

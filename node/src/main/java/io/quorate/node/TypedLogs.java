@@ -57,7 +57,8 @@ final class TypedLogs {
    * Returns codecs that are fetched from the state machine on first use, so that injecting the log
    * cannot form a dependency cycle with the state machine.
    */
-  @SuppressWarnings("unchecked") // Only called for a type for which key() returned a key.
+  // The cast is safe, because this method is called only for a TypedStateMachine.
+  @SuppressWarnings("unchecked")
   static Codecs<?, ?, ?> codecsOf(Provider<?> stateMachine) {
     var machine = (Provider<TypedStateMachine<Object, Object, Object>>) stateMachine;
     return new Codecs<>(

@@ -159,7 +159,9 @@ class MemberDirectoryTest {
     assertThat(directory.gateway(N3)).isEqualTo(new FakeGateway(OLD));
   }
 
-  @Test // behind NAT, the address that peers report is unreachable
+  // An address that works is kept, because the address that peers report may be unreachable behind
+  // NAT.
+  @Test
   void keepsAddressOfRespondingMember() {
     MemberDirectory directory = directory();
     replicas.reportedN3Addresses.put(Endpoint.parse("10.0.0.1:7101"), NEW);

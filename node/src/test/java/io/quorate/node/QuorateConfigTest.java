@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@Isolated // sets system properties
+@Isolated // These tests set system properties.
 class QuorateConfigTest {
   private static final NodeId N1 = NodeId.of("n1");
   private static final String MINIMAL =

@@ -23,7 +23,8 @@ public final class TestHostResolver extends InetAddressResolverProvider {
 
   @Override
   public InetAddressResolver get(Configuration configuration) {
-    Security.setProperty("networkaddress.cache.ttl", "0"); // tests remap host names
+    // Disable DNS caching, because the tests remap host names.
+    Security.setProperty("networkaddress.cache.ttl", "0");
     InetAddressResolver system = configuration.builtinResolver();
     return new InetAddressResolver() {
       @Override

@@ -307,7 +307,10 @@ class CodecTest {
 
   record Reading(float rough, double exact) {}
 
-  /** Accepting these would change the outcome of commands that are already in users' logs. */
+  /**
+   * The decoder must not convert integers to floating point or narrow a double. Accepting such
+   * values would change the outcome of commands that are already in users' logs.
+   */
   @Test
   void doesNotConvertNumbersToFloatingPoint() {
     Codec<Reading> codec = Codec.of(Reading.class);

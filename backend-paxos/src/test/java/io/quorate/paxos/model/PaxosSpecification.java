@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class PaxosSpecification {
 
-  /** An entry, identified by the log that ends with it, and the latest ballot that accepted it. */
+  /**
+   * An accepted value. {@code entry} is the log that ends with the accepted entry, and {@code in}
+   * is the latest ballot in which it was accepted.
+   */
   record AcceptedValue(long in, ImmutableLog entry) {}
 
   /** The state of one replica. Slots up to {@code commit} are decided and need no votes. */

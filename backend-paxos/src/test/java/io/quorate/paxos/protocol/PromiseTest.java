@@ -55,7 +55,8 @@ public final class PromiseTest {
         PaxosFixture.ofThree().receive(N2, prepare(3)).receive(N3, prepare(3)).persist();
     assertThat(f.sentTo(N3, Promise.class)).isEmpty();
     assertThat(f.lastTo(N3, Nack.class)).isEqualTo(new Nack(3, 3));
-    // The first promise may have been lost.
+    // A repeated Prepare from the same proposer is answered again, because the first promise may
+    // have been lost.
     assertThat(f.receive(N2, prepare(3)).persist().sentTo(N2, Promise.class)).hasSize(2);
   }
 
@@ -67,7 +68,9 @@ public final class PromiseTest {
         .containsExactly(vote(1, 2, 1), vote(2, 2, 2), vote(4, 2, 2));
   }
 
-  @Test // The proposer may be the only replica that has lost contact with the leader.
+  // A proposer must not depose an active leader, because it may be the only replica that has lost
+  // contact with the leader.
+  @Test
   public void rejectsPrepareWhileLeaderIsActive() {
     PaxosFixture f =
         PaxosFixture.ofThree().receive(N2, HEARTBEAT).receive(N3, prepare(5)).persist();

@@ -19,7 +19,9 @@ import org.junit.jupiter.api.Test;
 public final class DamagedLogScenariosTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Uses a tiny in-memory log window, so that entries are read from disk. */
+  /**
+   * Starts a group that caches very few log entries in memory, so that entries are read from disk.
+   */
   private static Scenario group() {
     PaxosConfig config = PaxosConfig.defaults().with(new Pipeline(4_000, 0, 32, 1 << 20, 1_000));
     RuntimeLimits limits = DamagedLogStories.limits(1 << 30, 2, 1_000);

@@ -50,7 +50,8 @@ final class RaftRefinementMapping extends LogRefinementChecker<RaftSpecification
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
-      specification.advanceCommit(node, seen.committed()); // appends may depend on this commit
+      // Advance the commit slot first, because entries appended in the same step may depend on it.
+      specification.advanceCommit(node, seen.committed());
     }
     seen.writes().forEach(write -> write(node, write));
     if (seen.committed() > replica.commit) {

@@ -160,7 +160,8 @@ final class RaftSpecification {
         "Configure",
         "the last change is not committed");
     boolean overlap =
-        !before.members().isJoint() || !added.members().isJoint() || first; // one change at a time
+        // Only one membership change may be in progress.
+        !before.members().isJoint() || !added.members().isJoint() || first;
     allow(overlap, node, "Configure", "another membership change is in progress");
   }
 

@@ -34,7 +34,7 @@ final class RefinementTest extends RefinementSuite {
         new SimBackend(
             "raft",
             random -> withChecker(new RaftBackend(RaftConfigGenerator.generate(random)), explainer),
-            Traits.REPAIRED_DISKS, // required for membership changes
+            Traits.REPAIRED_DISKS, // The simulator requires these traits for membership changes.
             List::of);
     return Simulation.of(backend).faults(FAULTS + ",members");
   }

@@ -106,7 +106,8 @@ final class MutantSimulations {
       SimNode late = s.follower(1);
       s.crash(late);
       s.puts(1, 1, 0);
-      s.run(Duration.ofMillis(20)); // before the commit marker is persisted
+      // Run only briefly, so that the replicas crash before they persist the commit marker.
+      s.run(Duration.ofMillis(20));
       long slot = s.leader().disk().lastSlot();
       for (SimNode node : s.cluster().nodes()) {
         if (node != late) {

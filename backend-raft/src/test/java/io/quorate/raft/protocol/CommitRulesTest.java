@@ -31,7 +31,9 @@ class CommitRulesTest {
     assertThat(leader.out().commits).containsExactly(1L, 2L);
   }
 
-  /** The leader counts itself only once its own disk has the entry. */
+  /**
+   * The leader counts itself towards the quorum only after the entry is durable on its own disk.
+   */
   @Test
   void leaderCountsItselfOnlyWhenDurable() {
     RaftFixture leader = RaftFixture.ofThree().start().lead();

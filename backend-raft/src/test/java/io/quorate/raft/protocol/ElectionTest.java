@@ -158,8 +158,8 @@ public class ElectionTest {
   }
 
   /**
-   * Two followers time out together, and n2 rejects the first pre-vote because it still has a
-   * leader.
+   * If two followers start pre-votes at the same time, the one with the lowest id wins. Here n2
+   * rejects the first pre-vote because it still has a leader.
    */
   @Test
   void lowestIdWinsConcurrentPreVotes() {
@@ -255,11 +255,11 @@ public class ElectionTest {
   /** Paper §5.4.1: the voter denies its vote if its own log is more up to date. */
   @ParameterizedTest(name = "candidate with slot {0} of term {1}: {2}")
   @CsvSource({
-    "3, 2, true", // equal
-    "4, 2, true", // longer
-    "2, 2, false", // shorter
-    "9, 1, false", // longer, but of an earlier term
-    "1, 3, true", // shorter, but of a later term
+    "3, 2, true", // The candidate's log is identical.
+    "4, 2, true", // The candidate's log is longer.
+    "2, 2, false", // The candidate's log is shorter.
+    "9, 1, false", // The candidate's log is longer, but ends in an earlier term.
+    "1, 3, true", // The candidate's log is shorter, but ends in a later term.
   })
   void votesOnlyForLogsThatAreUpToDate(long lastSlot, long lastTerm, boolean granted) {
     RaftFixture voter = RaftFixture.ofThree().log(1, 2, 2).start();

@@ -27,7 +27,7 @@ public class LeaseVoteTest {
   private static final RaftConfig LEASES =
       RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));
 
-  /** Messages other than a request for a vote that move a voter to term 2. */
+  /** The messages, other than RequestVote, that make a voter advance to term 2. */
   private static final List<RaftMessage> OF_TERM_TWO =
       List.of(
           new PreVoteReply(2, 2, false),

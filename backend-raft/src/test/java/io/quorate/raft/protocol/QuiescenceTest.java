@@ -73,7 +73,8 @@ final class QuiescenceTest {
   @Test
   void detectsQuorumLossAfterPause() {
     RaftFixture leader = idleLeader(N2, N3);
-    beat(leader); // the missing replies are noticed only after the pause
+    // The leader notices the missing replies only after the idle heartbeat interval has elapsed.
+    beat(leader);
     assertThat(beat(leader).pauseNanos()).isZero();
     assertThat(leader.status().role()).isEqualTo(Role.LEADER);
     for (int i = 0; i < 20; i++) {

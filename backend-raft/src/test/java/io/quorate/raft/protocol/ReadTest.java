@@ -160,7 +160,10 @@ public class ReadTest {
         .containsExactly(new ReadIndexReply(1, 77, 2));
   }
 
-  /** Only the leader can confirm a linearizable read, so it fails immediately without one. */
+  /**
+   * A linearizable read fails immediately if there is no leader, because only the leader can
+   * confirm it.
+   */
   @Test
   void withoutALeaderReadsAreRefused() {
     RaftFixture follower = RaftFixture.ofThree().start();

@@ -242,7 +242,10 @@ public class RepairTest {
     assertThat(leader.out().loads.get(1).from()).isEqualTo(2);
   }
 
-  /** The leader's own copy does not count while it is damaged; the copies of others do. */
+  /**
+   * A corrupt entry on the leader does not count towards the commit quorum, but intact copies on
+   * followers do.
+   */
   @Test
   void leaderDoesNotCountItsCorruptCopy() {
     RaftFixture leader =

@@ -211,7 +211,10 @@ class ReplicationTest {
         .isEmpty();
   }
 
-  /** Followers that voted for the leader receive its first commands without a probe. */
+  /**
+   * A new leader sends commands immediately to the followers that voted for it, without first
+   * probing for their match index.
+   */
   @Test
   void votersAreNotProbedFirst() {
     RaftFixture leader = RaftFixture.ofThree().start().lead().clearOutputs();
@@ -294,8 +297,9 @@ class ReplicationTest {
   }
 
   /**
-   * Large commands must not delay heartbeats. A heartbeat at slot 0, where all logs match, may
-   * overtake them, while the heartbeat that checks the last slot stays in order.
+   * Large commands must not delay heartbeats. A heartbeat whose previous slot is 0 matches every
+   * log, so it may be sent ahead of queued entries. A heartbeat that checks the follower's last
+   * slot must stay in order.
    */
   @Test
   void heartbeatsOvertakeLargeEntries() {
@@ -310,7 +314,10 @@ class ReplicationTest {
         .containsExactly(3L);
   }
 
-  /** A heartbeat that overtakes entries is answered, but does not advance the commit slot. */
+  /**
+   * A heartbeat that arrives ahead of earlier entries is answered, but does not advance the commit
+   * slot.
+   */
   @Test
   void handlesHeartbeatThatOvertakesEntries() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();

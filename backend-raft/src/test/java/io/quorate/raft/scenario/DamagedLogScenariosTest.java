@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Test;
 public final class DamagedLogScenariosTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-  /** Uses a tiny in-memory log window, so that entries are read from disk. */
+  /**
+   * Configures a group that caches very few log entries in memory, so that entries are read from
+   * disk.
+   */
   private static Scenario.Builder withTinyLogWindow() {
     RaftConfig config =
         RaftConfig.defaults().with(new RaftConfig.Pipeline(4_000, 8, 64_000, 32, 1 << 20, 1_000));
@@ -141,7 +144,9 @@ public final class DamagedLogScenariosTest {
         () -> RaftWorlds.with(RaftConfig.defaults()));
   }
 
-  @Test // All peers nack the entry, which proves that it was never committed.
+  // The corrupt entry can be discarded because all peers report it as absent, which proves that it
+  // was never committed.
+  @Test
   void discardsUncommittedCorruptEntry() {
     Scenario s = withTinyLogWindow().start();
     s.puts(1, 10, 100);
@@ -172,7 +177,9 @@ public final class DamagedLogScenariosTest {
     checkRepaired(s);
   }
 
-  @Test // Both copies of a committed entry are corrupt, and the third replica never had it.
+  // A committed entry must not be discarded, even if both of its copies are corrupt and the third
+  // replica never received it.
+  @Test
   void keepsCommittedEntryWithTwoCorruptCopies() {
     Scenario s = withTinyLogWindow().start();
     s.puts(1, 10, 100);

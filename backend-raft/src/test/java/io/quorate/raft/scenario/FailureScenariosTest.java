@@ -150,7 +150,9 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // A leader that resumes after a pause does not yet know that it was deposed.
+  // A leader that resumes after a pause must not serve a stale read, even though it does not yet
+  // know that it was deposed.
+  @Test
   void resumedLeaderServesNoStaleRead() {
     Scenario s = scenario().start();
     s.await(s.client(1).put(1, 10));
@@ -191,7 +193,9 @@ final class FailureScenariosTest {
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // §7: the entries after the snapshot are compacted before its transfer ends.
+  // §7: the follower needs a second snapshot if the entries after the first one are compacted
+  // during the transfer.
+  @Test
   void aSnapshotThatIsOldWhenItArrivesIsFollowedByANewerOne() {
     Scenario s = withTinySnapshots(64);
     s.puts(1, 5, 100);

@@ -87,7 +87,8 @@ public final class LostVoteTest {
     s.run(Duration.ofMillis(20));
     loseDiskAndRecover(voter, leader);
 
-    // A delayed TimeoutNow makes the candidate use the term again just before the vote arrives.
+    // Delay a TimeoutNow message so that the candidate starts another election in the same term
+    // just before the stale vote arrives.
     s.run(Duration.ofMillis(200));
     long delay = voteArrives - Duration.ofMillis(50).toNanos() - s.world().now();
     link(leader, candidate).single(1, delay);

@@ -219,7 +219,8 @@ final class CredentialsTest {
     } finally {
       process.destroyForcibly();
     }
-    List<String> lines = Files.readAllLines(printed); // may include SDK log output
+    // The lines may include log output from the SDK.
+    List<String> lines = Files.readAllLines(printed);
     return lines.stream()
         .filter(line -> line.startsWith(ANSWER))
         .findFirst()

@@ -114,7 +114,7 @@ public final class BackupCleanupTest {
   @Test
   void backupWithoutManifestIsIncomplete() throws IOException {
     BlockingStore.forBackups(bucket.open())
-        .put("monday/", new byte[0]); // a directory marker from the S3 console
+        .put("monday/", new byte[0]); // The S3 console creates directory markers like this one.
 
     assertThat(backups.list()).containsEntry("monday", false);
   }

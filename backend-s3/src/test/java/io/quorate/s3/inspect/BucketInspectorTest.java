@@ -151,7 +151,8 @@ class BucketInspectorTest {
             Map.entry("last slot", "8"),
             Map.entry("seals", "1"),
             Map.entry("snapshot", "to slot 3, epoch 1, 20 bytes, complete"));
-    assertThat(report.createdLastHour()).isEqualTo(5); // four entries and the seal
+    // The count includes four entries and the seal.
+    assertThat(report.createdLastHour()).isEqualTo(5);
   }
 
   @Test

@@ -89,7 +89,8 @@ final class BucketTransitions {
       }
       case TakeOver replace -> done && isAwaited(state, replace.node(), replace.version());
       case Publish replace -> done && isAwaited(state, replace.node(), replace.version());
-      case CreateSeal create -> false; // the sender reads the slot instead
+      // The sender ignores the response and reads the slot to learn the outcome.
+      case CreateSeal create -> false;
       case Delete delete -> false;
     };
   }

@@ -67,7 +67,7 @@ final class FollowerTransitions {
         ModelState after = state.copy();
         after.change(node).applied = next;
         steps.add(after, "n%s receives slot %s from n%s", node, next, other);
-        return; // every leader would push the same entry
+        return; // One transition is enough, because every leader would push the same entry.
       }
     }
   }

@@ -109,8 +109,8 @@ final class ModelState {
   }
 
   /**
-   * Applies the commit rule: a stored entry in one of the root's segments is committed once all
-   * earlier entries are.
+   * Advances the committed log. A stored entry is committed if the root manifest assigns its slot
+   * to its epoch and all earlier entries are committed.
    */
   void commit() {
     for (int slot = log.last() + 1; slot <= scope.slots(); slot++) {

@@ -96,7 +96,8 @@ final class S3ModelTest {
   private static void assertHolds(ModelBounds scope) {
     ModelChecker.Result result = ModelChecker.depthFirst(scope, STATES_MAX);
     if (result.violation() != null) {
-      result = ModelChecker.breadthFirst(scope, STATES_MAX); // find a readable counterexample
+      // Search again breadth-first to find the shortest counterexample.
+      result = ModelChecker.breadthFirst(scope, STATES_MAX);
     }
     assertThat(result.violation()).as("%s", result).isNull();
     assertThat(result.exhaustive()).as("%s", result).isTrue();

@@ -16,7 +16,10 @@ enum SafetyRule {
   TAKE_A_NEW_EPOCH_AT_EACH_START,
   WAIT_OUT_THE_OLD_LEASE,
   ASK_THE_ROOT_ABOUT_SEALS_AND_GAPS,
-  /** The model checks only the epoch, because it has no hashes. */
+  /**
+   * Each entry must follow its predecessor by hash and epoch. The model has no hashes, so it checks
+   * only the epoch.
+   */
   LINK_BY_HASH_AND_EPOCH,
   CHECK_THE_ROOT_AFTER_A_READ_HAS_COME,
   WAIT_FOR_WHAT_WAS_SENT_BEFORE_A_READ,

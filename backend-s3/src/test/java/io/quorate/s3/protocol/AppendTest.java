@@ -28,7 +28,7 @@ class AppendTest {
     TestReplica leader = harness.start(A);
     leader.settle();
     assertThat(leader.leads()).isTrue();
-    assertThat(leader.committed()).isEqualTo(1); // the takeover entry
+    assertThat(leader.committed()).isEqualTo(1); // Slot 1 holds the leader's takeover entry.
     return leader;
   }
 
@@ -191,7 +191,9 @@ class AppendTest {
         .isEqualTo(((ObjectRequest.Create) first.request()).bytes());
     leader.execute(second);
     assertThat(leader.committed()).isEqualTo(slot);
-    leader.execute(first); // gets 412, because the hedged request won
+    // The original request fails with 412, because the duplicate (hedged) request has already
+    // created the object.
+    leader.execute(first);
     leader.settle();
     assertThat(leader.committed()).isEqualTo(slot);
     assertThat(leader.leads()).isTrue();
@@ -251,7 +253,8 @@ class AppendTest {
     assertThat(leader.core.status().roleReason()).contains("the store");
     leader.out.sent.clear();
     leader.wait(Duration.ofSeconds(2));
-    assertThat(leader.out.sent).isEmpty(); // lets another replica take over
+    // A stalled leader stops sending heartbeats, so that another replica can take over.
+    assertThat(leader.out.sent).isEmpty();
     leader.execute(create);
     leader.settle();
     leader.held = false;

@@ -124,9 +124,12 @@ class CompactionTest {
     a.answer(replace, new ObjectResult.Unclear("timeout"));
     a.execute(a.take(ObjectRequest.Get.class, "root"));
     assertThat(a.hasPending(ObjectRequest.Delete.class, "")).isFalse();
-    harness.bucket.execute(replace.request()); // executes after the timeout
+    // The store executes the request after the leader has timed out.
+    harness.bucket.execute(replace.request());
     a.wait(Duration.ofSeconds(1));
-    a.settle(); // gets 412, then finds its own nonce in the root
+    // The retry fails with 412. The leader then finds its own nonce in the root manifest, which
+    // proves that the first attempt succeeded.
+    a.settle();
     assertThat(harness.root().truncateSlot()).isEqualTo(6);
     assertThat(hasSlot(1, 5)).isFalse();
     assertThat(a.leads()).isTrue();
@@ -140,7 +143,8 @@ class CompactionTest {
     TestReplica again = harness.start(A);
     harness.settle();
     assertThat(harness.root().endOf(1).end()).isEqualTo(6);
-    assertThat(hasSlot(1, 7)).isTrue(); // a surplus seal from the takeover
+    // The takeover also wrote a redundant seal after the end of the epoch.
+    assertThat(hasSlot(1, 7)).isTrue();
     List<SnapshotRef> second = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       long slot = again.submit();
@@ -227,7 +231,8 @@ class CompactionTest {
     bytes[80] ^= 1;
     harness.bucket.put(part, bytes);
     TestReplica b = harness.start(B);
-    b.partitioned = true; // otherwise the leader would push the entries from memory
+    // Partition B, because the leader would otherwise send it the entries from memory.
+    b.partitioned = true;
     for (int i = 0; i < 3; i++) {
       TestSnapshots.serve(harness, b);
       harness.run(Duration.ofMillis(400));
@@ -252,7 +257,8 @@ class CompactionTest {
       harness.bucket.remove(harness.keys.part(location, part));
     }
     TestReplica b = harness.start(B);
-    b.partitioned = true; // otherwise the leader would push the entries from memory
+    // Partition B, because the leader would otherwise send it the entries from memory.
+    b.partitioned = true;
     TestSnapshots.serve(harness, b);
     harness.run(Duration.ofSeconds(1));
     assertThat(b.out.installs).extracting(SnapshotRef::slot).containsExactly(10L);
@@ -270,10 +276,12 @@ class CompactionTest {
     b.execute(b.take(ObjectRequest.Get.class, "root"));
     b.execute(b.take(ObjectRequest.Get.class, "/manifest"));
     b.execute(b.take(ObjectRequest.Get.class, "/part-00000"));
-    harness.run(Duration.ofSeconds(1)); // the leader pushes the entries meanwhile
+    // The leader sends the entries to B while B is still downloading the snapshot.
+    harness.run(Duration.ofSeconds(1));
     assertThat(b.committed()).isEqualTo(20);
     SnapshotRef fetched = b.out.chunkWrites.removeFirst().snapshot();
-    b.step(new Event.SnapshotReceived(fetched, 0, false)); // rejected as obsolete
+    // The snapshot store rejects the download as obsolete.
+    b.step(new Event.SnapshotReceived(fetched, 0, false));
     b.held = false;
     harness.run(Duration.ofSeconds(3));
     assertThat(b.out.halts).isEmpty();
@@ -298,7 +306,7 @@ class CompactionTest {
 
   @Test
   void takeoverRetriesAfterConcurrentSnapshot() {
-    // The candidate reads the root before the watermark advances.
+    // The candidate reads the root manifest before the leader advances the truncation watermark.
     TestReplica a = leader();
     append(a, 19);
     TestSnapshots.taken(harness, a, snapshotOf(5));
@@ -313,7 +321,7 @@ class CompactionTest {
         b.execute(b.out.storeRequests.removeFirst());
       }
     }
-    append(a, 1); // slot 21, before the seal
+    append(a, 1); // The leader writes slot 21 before the candidate can seal it.
     TestSnapshots.taken(harness, a, snapshotOf(21));
     List<RecordingEffects.StoreRequest> sealing = List.copyOf(b.out.storeRequests);
     b.out.storeRequests.clear();
@@ -321,10 +329,11 @@ class CompactionTest {
       b.execute(seal);
     }
     b.settle();
-    assertThat(harness.root().epoch()).isEqualTo(1); // the root update failed with 412
+    // The candidate's update of the root manifest failed with 412.
+    assertThat(harness.root().epoch()).isEqualTo(1);
     assertThat(harness.root().snapshot().slot()).isEqualTo(21);
     b.held = false;
-    a.submit(); // fenced by the seal
+    a.submit(); // This write fails, because the candidate has sealed its slot.
     harness.run(Duration.ofSeconds(9));
     assertThat(harness.root().epoch()).isGreaterThanOrEqualTo(2);
     assertThat(harness.root().endOf(1).end()).isEqualTo(22);

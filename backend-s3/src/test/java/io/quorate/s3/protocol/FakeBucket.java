@@ -48,7 +48,8 @@ final class FakeBucket {
         List<ObjectResult.Item> items = new ArrayList<>();
         objects.forEach((key, bytes) -> {
           if (key.startsWith(list.key())) {
-            items.add(0, new ObjectResult.Item(key, bytes.length)); // reverse key order
+            // List the objects in reverse key order.
+            items.add(0, new ObjectResult.Item(key, bytes.length));
           }
         });
         yield new ObjectResult.Listed(items, null);

@@ -268,7 +268,8 @@ final class ProtocolFuzzer {
       epochs = Math.max(epochs, role.epoch());
       boolean leads = role.role() == io.quorate.api.Role.LEADER;
       if (!leads) {
-        node.pending.clear(); // their outcomes are unknown
+        // The outcomes of pending proposals are unknown after the leader steps down.
+        node.pending.clear();
       }
       node.leads = leads;
     });

@@ -150,7 +150,8 @@ class ReadTest {
     long read = a.read(ReadConsistency.LEASE);
     assertThat(a.out.answers).doesNotContainKey(read); // the lease has expired
     a.settle();
-    assertThat(a.out.answers).containsKey(read); // served after reading the root
+    // The read is served after the leader has checked the root manifest.
+    assertThat(a.out.answers).containsKey(read);
   }
 
   @Test
@@ -222,7 +223,8 @@ class ReadTest {
     long read = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
     assertThat(b.out.answers).doesNotContainKey(read);
     harness.settle();
-    assertThat(b.out.answers).containsEntry(read, 2L); // read from the bucket, without the leader
+    // The follower served the read from the bucket without contacting the leader.
+    assertThat(b.out.answers).containsEntry(read, 2L);
     long again = b.read(ReadConsistency.bounded(Duration.ofMillis(900)));
     assertThat(b.out.answers).containsEntry(again, 2L);
     assertThat(b.out.storeRequests).isEmpty();

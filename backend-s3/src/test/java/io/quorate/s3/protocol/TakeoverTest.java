@@ -176,7 +176,8 @@ class TakeoverTest {
     }
     assertThat(harness.root().epoch()).isEqualTo(1);
     assertThat(a.leads()).isTrue();
-    assertThat(member(B).committed()).isGreaterThan(10); // read from the bucket
+    // B has read the new entries from the bucket.
+    assertThat(member(B).committed()).isGreaterThan(10);
   }
 
   @Test
@@ -257,7 +258,7 @@ class TakeoverTest {
     a.held = true;
     a.submit();
     a.submit();
-    a.take(ObjectRequest.Create.class, slot(1, 2)); // never executed
+    a.take(ObjectRequest.Create.class, slot(1, 2)); // Drop the write to slot 2 to leave a gap.
     harness.bucket.execute(a.take(ObjectRequest.Create.class, slot(1, 3)).request());
     harness.running.remove(A);
     harness.run(Duration.ofSeconds(8));
@@ -302,7 +303,7 @@ class TakeoverTest {
     int roles = a.out.roles.size();
     a.applyPaused = true;
     a.answer(lost, new ObjectResult.Unclear("timeout"));
-    a.settle(); // finds a seal, then the root
+    a.settle(); // The old leader finds a seal in its slot and then reads the new root manifest.
     assertThat(a.out.notCommitted).singleElement().matches(n -> n.fromSlot() == 3);
     assertThat(a.out.commits.getLast()).isGreaterThanOrEqualTo(2);
     // The role changes only after the results of committed slots have been delivered.

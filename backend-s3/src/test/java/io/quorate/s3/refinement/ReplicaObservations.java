@@ -192,7 +192,7 @@ final class ReplicaObservations {
   private void takeOver(ObjectRequest.Replace replace, RootManifest next, SealedEpoch ended) {
     RootManifest known = root;
     if (known != null && known.epoch() == next.epoch()) {
-      return; // a snapshot publication, not a takeover
+      return; // This update publishes a snapshot and is not a takeover.
     }
     Long baseRoot = rootsHeardAt.get(replace.etag());
     ObservedSeal seal = seals.get(new ParsedKey.SlotKey(ended.epoch(), ended.end()));

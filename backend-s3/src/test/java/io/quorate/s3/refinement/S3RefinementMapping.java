@@ -33,7 +33,8 @@ final class S3RefinementMapping implements Explainer {
     if (event != null) {
       observations.onInput(event);
     }
-    long epoch = epochs.get(node); // the last epoch that it led before this step, or 0
+    // The last epoch in which the node was leader before this step, or 0 if there is none.
+    long epoch = epochs.get(node);
     observations.install(effects.installed());
     if (effects.committed() > 0) {
       observations.commit(effects.committed(), epoch);

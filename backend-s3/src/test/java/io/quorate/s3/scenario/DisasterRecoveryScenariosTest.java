@@ -20,7 +20,10 @@ import java.util.Objects;
 
 /** Runs the disaster recovery scenarios on S3, with a random configuration per seed. */
 public final class DisasterRecoveryScenariosTest implements DisasterRecoveryScenarios {
-  /** Omits the bucket invariants, which assume that the log starts at slot 1. */
+  /**
+   * Returns a backend without the bucket invariant checks, which assume that the log starts at slot
+   * 1.
+   */
   @Override
   public SimBackend backend() {
     SimBackend swarm = S3SimBackends.randomized();

@@ -54,7 +54,8 @@ public final class ReaderInterleavingsTest {
     final long n = b.next();
     cutOff(s, slow);
     Hold duplicate = b.bucket().hold(b.data().and(b.slot(n)), 1);
-    s.await(s.client(1).put(1, 11)); // succeeds on the second attempt
+    // The first PUT is delayed, so the write succeeds when the leader retries it.
+    s.await(s.client(1).put(1, 11));
     assertThat(duplicate.holds()).isTrue();
     b.truncateAbove(1, n + 4, 1);
     duplicate.release();
@@ -243,7 +244,8 @@ public final class ReaderInterleavingsTest {
             3, S3ScenarioFixture.leases(Duration.ofSeconds(1)), StoreOptions.CALM);
     Scenario s = b.scenario();
     SimNode old = s.leader();
-    s.await(s.client(3).put(3, 10)); // lets the client discover the leader
+    // Send a request first so that the client discovers the leader.
+    s.await(s.client(3).put(3, 10));
     final long n = b.next();
     Hold writes = b.bucket().hold(b.data().and(by(old)), 1_000);
     Hold reads = b.bucket().hold(by(old).and(r -> r.request() instanceof ObjectRequest.Get), 1_000);
@@ -260,7 +262,7 @@ public final class ReaderInterleavingsTest {
         () -> reads.caught().stream().anyMatch(b.slot(n).and(r -> !r.answered())),
         TIMEOUT,
         "the old leader reads back its slot");
-    reads.release(b.slot(n)); // confirms the write long after the takeover
+    reads.release(b.slot(n)); // The old leader's write is confirmed long after the takeover.
     for (int i = 0; i < 50; i++) {
       s.client(3).get(1, new ReadConsistency.Lease());
       s.run(Duration.ofMillis(10));
@@ -297,7 +299,8 @@ public final class ReaderInterleavingsTest {
     Scenario s = b.scenario();
     SimNode leader = s.leader();
     onlySees(s, "c1", leader);
-    s.await(s.client(1).get(1, consistency)); // lets the client discover the leader
+    // Send a request first so that the client discovers the leader.
+    s.await(s.client(1).get(1, consistency));
     final long n = b.next();
     Hold write = b.bucket().hold(b.data().and(by(leader)), 1);
     Hold readBack = b.bucket().hold(by(leader).and(b.slot(n)).and(r -> !r.mutates()), 1_000);

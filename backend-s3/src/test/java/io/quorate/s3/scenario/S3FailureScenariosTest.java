@@ -189,7 +189,7 @@ final class S3FailureScenariosTest {
         .as("a follower is ahead of the leader")
         .isGreaterThan(2 * leader.commitSlot());
     for (int client = 2; client < 8; client++) {
-      s.await(s.client(client).get(1)); // includes the followers' clients
+      s.await(s.client(client).get(1)); // Some of these clients are connected to followers.
     }
     s.await(s.client(1).get(1));
     readBack.release();

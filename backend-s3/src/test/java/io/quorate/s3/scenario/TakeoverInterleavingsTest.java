@@ -176,8 +176,8 @@ public final class TakeoverInterleavingsTest {
     assertThat(b.isSeal(1, n)).as("a stale seal exists below the watermark").isTrue();
     s.resume(old);
     s.await(first);
-    // Commands that reached the paused leader may be rejected. Its write to slot n is committed,
-    // and the check fails if that one was rejected.
+    // The paused leader may reject other commands. Its write to slot n is committed, so the history
+    // check fails if it reported that write as rejected.
     s.check();
   }
 

@@ -129,7 +129,8 @@ final class VsrCodecTest implements CodecContract<VsrMessage> {
     assertRefused(new DoViewChange(4, 3, 5, shape(), 7, List.of(8L)), "faulty op 8");
     assertRefused(new StartView(4, 9, shape(), 0), "");
     assertRefused(new StartViewChange(4, 4, false), "");
-    byte[] reconfigured = {0x08, 0x01, 0x10, 0x04, 0x3a, 0x00}; // configuration 1
+    // This message has configuration epoch 1.
+    byte[] reconfigured = {0x08, 0x01, 0x10, 0x04, 0x3a, 0x00};
     assertRefused(reconfigured, List.of(), "configuration epoch 1");
   }
 }

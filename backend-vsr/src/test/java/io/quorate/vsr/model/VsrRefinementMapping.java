@@ -79,7 +79,8 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
       specification.lead(node);
     }
     if (replica.leads && seen.committed() > replica.commit) {
-      specification.advanceCommit(node, seen.committed()); // new ops may depend on this commit
+      // Advance the commit-number first, because ops prepared in the same step may depend on it.
+      specification.advanceCommit(node, seen.committed());
     }
     seen.writes().forEach(write -> write(node, write));
     if (seen.committed() > replica.commit) {

@@ -229,7 +229,9 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // The new primary learns of the disk loss only from another DoViewChange.
+  // A DoViewChange sent before a disk loss is ignored, even if the new primary learns of the loss
+  // only from another replica's DoViewChange.
+  @Test
   public void ignoresDoViewChangeIfPeerReportsDiskLoss() {
     VsrFixture n1 = new VsrFixture().stored(2, 2, 2, 2).start().persist();
     NodeId lost = N3;

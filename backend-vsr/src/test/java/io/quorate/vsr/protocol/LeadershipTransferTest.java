@@ -73,7 +73,7 @@ final class LeadershipTransferTest {
     assertThat(n1.lastTo(N2, DoViewChange.class).lastNormalView()).isEqualTo(3);
   }
 
-  @Test // The target does not wait for a view-change timeout.
+  @Test // The transfer target becomes primary without waiting for a view-change timeout.
   void theTargetLeadsAtOnce() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     n1.receive(N2, new Commit(1, 1, 1, 0, 1, Long.MAX_VALUE, 0, 0)).persist();

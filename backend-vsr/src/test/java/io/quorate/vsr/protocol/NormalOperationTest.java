@@ -126,7 +126,9 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).as("acknowledged in the current view").isEqualTo(2);
   }
 
-  @Test // An acknowledgement includes the hash of the op.
+  // An acknowledgement includes the op's hash, so the primary can detect a backup whose log has
+  // diverged.
+  @Test
   void anAcknowledgementOfAnotherLogStopsThePrimary() {
     VsrFixture n1 = VsrFixture.serving().propose("a");
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, ChainHash.ROOT, 0)))
@@ -213,7 +215,7 @@ final class NormalOperationTest {
     assertThat(n1.sentTo(N2, GetState.class)).contains(new GetState(1, 3, Long.MAX_VALUE));
   }
 
-  @Test // §4.1: messages may be duplicated.
+  @Test // §4.1: the network may duplicate messages, so a repeated Prepare must have no effect.
   void aRepeatedPrepareChangesNothing() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).persist().clearOutputs();
     n1.receive(N2, prepare(0, 2));
@@ -295,7 +297,9 @@ final class NormalOperationTest {
         .hasMessageContaining("n3 is not the primary of this view");
   }
 
-  @Test // Each op contains the hash of its predecessor.
+  // Each op contains the hash of its predecessor, so a backup can detect an op that does not extend
+  // its log.
+  @Test
   void anOpThatDoesNotContinueTheLogStopsTheBackup() {
     VsrFixture n1 = backup(1);
     Entry unlinked = entries(0, 1).get(1);

@@ -157,7 +157,7 @@ public final class OpRepairTest {
     assertThat(n1.status().details()).containsEntry("repaired_slots", "1");
   }
 
-  @Test // The corruption reports refer to entries that are not in the log.
+  @Test // Corruption reports are ignored if they refer to entries that are not in the log.
   void ignoresStaleCorruptionReports() {
     VsrFixture n1 = new VsrFixture().stored(2, 2, 1, 2).start();
     n1.step(new Event.Damaged(List.of(new FaultySlot(2, 1, entries(1, 1).get(1).hash()))));

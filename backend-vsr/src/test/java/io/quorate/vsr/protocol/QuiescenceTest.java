@@ -62,7 +62,8 @@ final class QuiescenceTest {
   @Test
   void detectsQuorumLossAfterPause() {
     VsrFixture primary = idlePrimary(N2, N3);
-    beat(primary); // the missing replies are noticed only after the pause
+    // The primary notices the missing replies only after the idle heartbeat interval has elapsed.
+    beat(primary);
     assertThat(beat(primary).pauseNanos()).isZero();
     assertThat(primary.status().role()).isEqualTo(Role.LEADER);
     for (int i = 0; i < 20; i++) {

@@ -71,7 +71,9 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsOnlyKeys(first, second, third);
   }
 
-  @Test // A new primary may not know which ops its predecessor committed.
+  // A new primary may not know which ops its predecessor committed, so it delays reads until it has
+  // committed all ops of earlier views.
+  @Test
   void aNewPrimaryWaitsForWhatItInherited() {
     VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2);
     long read = n1.read();
@@ -149,7 +151,9 @@ public final class ReadTest {
     assertThat(n1.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
-  @Test // During a transfer, backups vote without waiting for the lease to expire.
+  // The primary gives up its lease during a leadership transfer, because the backups then vote
+  // without waiting for the lease to expire.
+  @Test
   void aHandoverForfeitsTheLease() {
     VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50).answerHeartbeat(N2, 2);
     n1.transfer(N2);
@@ -194,8 +198,9 @@ public final class ReadTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  // A backup knows that a heartbeat was sent after the reply that it echoes, which gives an upper
-  // bound on the heartbeat's age.
+  // Each heartbeat identifies the last reply that the primary received from the backup. The
+  // heartbeat must have been sent after that reply, which gives the backup an upper bound on its
+  // age.
   @Test
   void aBoundedReadIsAsFreshAsTheLastEcho() {
     VsrFixture n1 = backup().receive(N2, commit(2, 0, 1)).pass(30);

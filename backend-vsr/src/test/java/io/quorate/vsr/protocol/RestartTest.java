@@ -165,7 +165,9 @@ public final class RestartTest {
     assertThat(n1.out().rejectedReads.get(read).code()).isEqualTo(RefusalCode.NOT_LEADER);
   }
 
-  @Test // A snapshot may end before the last op that the primary reported.
+  // Installing a snapshot does not complete recovery if the snapshot ends before the last op that
+  // the primary reported.
+  @Test
   void snapshotAloneDoesNotCompleteRecovery() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     Entry fourth = entries(1, 1, 1, 1).get(3);

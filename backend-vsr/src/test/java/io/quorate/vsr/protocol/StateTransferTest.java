@@ -172,7 +172,9 @@ public final class StateTransferTest {
     assertThat(n1.sentTo(N3, StateChunk.class)).isEmpty();
   }
 
-  @Test // A backup that requests a corrupt op may already have acknowledged later ops.
+  // An acknowledgement must not end the snapshot transfer, because a backup that needs to repair a
+  // corrupt op may already have acknowledged later ops.
+  @Test
   void transferContinuesUntilCheckpointCoversMissingOp() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, 1));

@@ -145,7 +145,8 @@ public final class CheckpointScenariosTest {
   @Test
   public void aReplicaWhoseStateDivergedIsCaughtAtTheNextCheckpoint() {
     assertThat(run(NodeId.of("none")).failure()).isNull();
-    World world = run(NodeId.of("n1")); // primary of the first view is n2
+    // The diverging replica n1 is a backup, because n2 is the primary of the first view.
+    World world = run(NodeId.of("n1"));
     assertThat(world.failure())
         .startsWith("n1 halted")
         .contains("the state digest after command 23 differs from that on n2 and n3");

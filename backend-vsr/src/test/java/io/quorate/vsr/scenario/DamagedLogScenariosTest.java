@@ -73,7 +73,9 @@ public final class DamagedLogScenariosTest {
     return false;
   }
 
-  @Test // An unapplied op is corrupt on the new primary, and the peers have compacted it.
+  // A new primary must step down to receive a snapshot if one of its unapplied ops is corrupt and
+  // its peers have compacted that op.
+  @Test
   public void primaryWithUnrepairableOpStepsDownForSnapshot() {
     VsrConfig eager = VsrConfig.defaults().with(new VsrConfig.Snapshots(1 << 20, 0));
     Scenario s =

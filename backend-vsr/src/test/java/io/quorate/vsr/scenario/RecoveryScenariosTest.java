@@ -265,7 +265,9 @@ public final class RecoveryScenariosTest {
     return status == null ? "down" : status.roleReason();
   }
 
-  @Test // With an empty or outdated disk, the replica would nack ops that it has acknowledged.
+  // A replica with an empty or outdated disk is excluded from quorums, because it would report ops
+  // that it has acknowledged as absent.
+  @Test
   public void excludesReplicaWithStaleDiskUntilRecovered() {
     for (int empty = 0; empty < 2; empty++) {
       VsrTestCluster t = VsrTestCluster.start(3, 7);

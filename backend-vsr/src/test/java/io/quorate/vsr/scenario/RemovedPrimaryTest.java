@@ -45,7 +45,7 @@ public final class RemovedPrimaryTest {
     }
     s.until(leaves::isLeader, TIMEOUT, "the leaving voter leads");
     s.run(Duration.ofMillis(10));
-    s.client(3).get(2); // redirects this client to the new primary
+    s.client(3).get(2); // This read redirects the client to the new primary.
     s.run(Duration.ofMillis(100));
     long commit = leaves.commitSlot();
     for (String kind : ACKNOWLEDGEMENTS) {

@@ -289,7 +289,9 @@ public final class ViewChangeScenariosTest {
     s.check();
   }
 
-  @Test // A primary that resumes after a pause does not yet know that it was replaced.
+  // A primary that resumes after a pause must not serve a stale read, even though it does not yet
+  // know that it was replaced.
+  @Test
   public void resumedPrimaryServesNoStaleRead() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();

@@ -57,14 +57,14 @@ final class ViewInvariantTest {
         .hasMessageContaining(why);
   }
 
-  @Test // VRR §4.1 step 3
+  @Test // VRR §4.1 step 3: each op-number is assigned only once per view.
   void anOpThatIsPreparedTwiceInAViewIsFound() {
     rules.onLeave(N2, N1, prepare(1, 5, 10));
     rules.onLeave(N2, N3, prepare(1, 5, 10));
     refused(N2, N1, prepare(1, 5, 11), "was already prepared with a different hash");
   }
 
-  @Test // A view that is not durable is a violation even if no crash follows.
+  @Test // Sending a message before its view is durable is a violation, even if no crash follows.
   void detectsViewThatIsNotDurable() {
     byte[] behind = new Superblock(3, 2, false, null, false, List.of()).encode();
 
@@ -76,13 +76,13 @@ final class ViewInvariantTest {
     assertThatCode(() -> rules.onPromise(N1, N2, offer(3, 2), behind)).doesNotThrowAnyException();
   }
 
-  @Test // VRR §4
+  @Test // VRR §4: each view has only one primary.
   void aSecondPrimaryIsFound() {
     rules.onLeave(N2, N1, commit(1));
     refused(N3, N1, commit(1), "n3 is a second primary of view 1");
   }
 
-  @Test // VRR §4
+  @Test // VRR §4: only the primary of a view may send StartView.
   void aSecondPrimaryThatBeginsTheViewIsFound() {
     rules.onLeave(N2, N1, prepare(1, 1, 10));
     refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 is a second primary of view 1");
@@ -94,7 +94,7 @@ final class ViewInvariantTest {
     refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "n1 went back to view 1 from view 4");
   }
 
-  @Test // Sending DoViewChange also rules out earlier views.
+  @Test // After sending DoViewChange, a replica must not acknowledge ops in an earlier view.
   void aPromiseAfterALaterViewWasEnteredIsFound() {
     rules.onLeave(N1, N2, offer(4, 1));
     refused(N1, N2, new PrepareOk(1, 1, null, 0), "n1 went back to view 1 from view 4");
@@ -112,7 +112,7 @@ final class ViewInvariantTest {
     refused(N2, N3, offer(2, 0), "n2 reported last normal view 0 after operating in view 1");
   }
 
-  @Test // VRR §4.2 step 4
+  @Test // VRR §4.2 step 4: all StartView messages of a view must describe consistent logs.
   void twoLogsOfAViewAreFound() {
     rules.onLeave(N2, N1, new StartView(4, 0, log(3, new Run(1, 1)), 0));
     refused(
@@ -122,12 +122,14 @@ final class ViewInvariantTest {
         "conflicting logs in view 4");
   }
 
-  @Test // VRR §4.2 step 1
+  @Test // VRR §4.2 step 1: a replica may vote only for a view later than its current one.
   void aVoteForAnEarlierViewIsFound() {
     refused(N1, N2, new StartViewChange(3, 3, false), "n1 voted for a view that is not later");
   }
 
-  @Test // Messages released by one fsync are ordered only per receiver.
+  // Messages that wait for the same fsync may be reordered if they have different receivers, so the
+  // checker must accept that.
+  @Test
   void allowsValidMessages() {
     assertThatCode(
             () -> {

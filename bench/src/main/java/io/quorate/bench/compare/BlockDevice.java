@@ -62,7 +62,7 @@ final class BlockDevice {
             Files.exists(file) ? file.toRealPath() : file, statistics, Path.of("/sys/class/block"));
       }
     } catch (IOException e) {
-      // Treat it like a directory that is not on a local device.
+      // The device cannot be determined, so report no disk statistics.
     }
     return new BlockDevice(statistics, null, null);
   }

@@ -36,7 +36,7 @@ final class ClientCallRecorder {
   private byte[] ends = new byte[256];
 
   /**
-   * Creates an empty log.
+   * Creates an empty recorder.
    *
    * @param keys the number of keys
    * @param callsMax the maximum number of retained calls, unless a single key has more

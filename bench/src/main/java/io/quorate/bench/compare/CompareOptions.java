@@ -60,8 +60,8 @@ public record CompareOptions(
   static final int PAYLOAD_BYTES_MAX = 1 << 20;
 
   /**
-   * The maximum payload size for an existing group. Such a group stores one payload per key, so
-   * this bounds the growth of its state.
+   * The maximum payload size when benchmarking a group that is already running. Such a group stores
+   * one payload per key, so the limit bounds the growth of its state.
    */
   private static final int EXTERNAL_PAYLOAD_BYTES_MAX = 4096;
 
@@ -171,7 +171,8 @@ public record CompareOptions(
     if (!autoWarmup || deployment.runningGroup() != null) {
       return this;
     }
-    // A minimal delay keeps the proxies in use, so that they warm up too.
+    // Use a minimal nonzero delay, so that traffic still passes through the proxies and their code
+    // is also JIT-compiled.
     Duration roundTrip = deployment.roundTrip().isZero() ? Duration.ZERO : Duration.ofNanos(2);
     return new CompareOptions(
         backends,

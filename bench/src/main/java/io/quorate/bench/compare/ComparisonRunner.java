@@ -10,8 +10,8 @@ import java.util.Set;
 
 /**
  * Runs all contenders under the same load and fault. A discarded round warms up the JVM. Each
- * measured round reverses the order of the previous one, so that drift affects all contenders
- * equally.
+ * measured round reverses the order of the previous one, so that changes in machine performance
+ * affect all contenders equally.
  */
 public final class ComparisonRunner {
 

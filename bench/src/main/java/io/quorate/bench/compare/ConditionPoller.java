@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
  * timeout.
  *
  * @param contender the contender's name
- * @param check throws to abort the wait
+ * @param check a callback that aborts the wait by throwing an exception
  * @param nanos the clock
  */
 record ConditionPoller(String contender, Runnable check, LongSupplier nanos) {

@@ -13,7 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One run on one group: warm-up, measurement with a fault halfway through, and the history check.
+ * A single benchmark run on one replica group. It consists of a warm-up, a measurement with a fault
+ * injected halfway through, and a check of the recorded history.
  */
 final class ContenderRun {
   private static final int RECOVERY_SECONDS_MAX = 30;
@@ -98,8 +99,8 @@ final class ContenderRun {
     Duration half = duration.dividedBy(2);
     load("measuring", half, half);
     double rateBefore = load.measured() * 1e9 / (System.nanoTime() - start);
-    // Query the replicas before the fault, because a query right after it would increase the
-    // measured downtime.
+    // Read the replicas' counters before injecting the fault. Reading them during the failover
+    // would increase the measured downtime.
     double putsPerBatch = putsPerBatch(countsSince(before));
     String fault = runWithFault(half);
     load.measure(false);
@@ -150,7 +151,10 @@ final class ContenderRun {
     return fault;
   }
 
-  /** Runs the load and reports progress every second. The remaining time includes {@code after}. */
+  /**
+   * Runs the load for {@code length} and reports progress every second. {@code after} is the
+   * duration of later phases, which is added to the reported remaining time.
+   */
   private void load(String phase, Duration length, Duration after) throws InterruptedException {
     long end = System.nanoTime() + length.toNanos();
     for (long left = length.toNanos(); left > 0; left = end - System.nanoTime()) {

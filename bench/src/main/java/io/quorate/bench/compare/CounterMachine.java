@@ -59,7 +59,8 @@ public final class CounterMachine implements StateMachine {
   }
 
   /**
-   * Returns the query for each client's last number, command count and duplicates, 8 bytes each.
+   * Returns a query for the per-client statistics. The result contains each client's last sequence
+   * number, command count and duplicate count as 8-byte values.
    */
   public static byte[] clientStats() {
     return new byte[0];

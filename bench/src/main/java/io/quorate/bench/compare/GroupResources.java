@@ -44,10 +44,11 @@ final class GroupResources implements AutoCloseable {
       extra.add(free.subList(from, from + extraPorts));
     }
     SortedMap<String, String> settings = options.qualifiedSettings();
-    // The group's directory is already under the configured directory.
+    // Remove the data-dir override, because the group's temporary directory was already created
+    // under it.
     settings.remove("quorate.data-dir");
     if (bucket != null) {
-      // The group's prefix already includes the configured prefix.
+      // Remove the prefix override, because the group's unique key prefix already starts with it.
       settings.remove("quorate.s3.prefix");
     }
     return new GroupSetup(

@@ -21,7 +21,8 @@ final class JvmControl {
   }
 
   /**
-   * Runs a full collection without shrinking the heap, which the next run would have to grow again.
+   * Runs a full garbage collection without shrinking the heap, so that the next run does not spend
+   * time growing it again.
    */
   static synchronized void collectGarbage() {
     try {
@@ -32,7 +33,7 @@ final class JvmControl {
       System.gc();
       options.setVMOption(FREE_RATIO, previous);
     } catch (IllegalArgumentException e) {
-      System.gc(); // This JVM does not have the option.
+      System.gc(); // This JVM does not support setting MaxHeapFreeRatio.
     }
   }
 }

@@ -34,7 +34,10 @@ final class KvWorkloadDriver implements WorkloadDriver {
     acknowledged = new AtomicLongArray(keys.size());
   }
 
-  /** Pads a key so that its command has the payload size, because an increment carries no value. */
+  /**
+   * Pads a key so that its increment command reaches the configured payload size. The key is padded
+   * because an increment has no value to pad.
+   */
   private static String padded(String key, int payloadBytes) {
     return key + ".".repeat(Math.max(0, payloadBytes - increment(key).length));
   }

@@ -167,7 +167,7 @@ final class LinkProxies implements AutoCloseable {
       try {
         socket.close();
       } catch (Exception e) {
-        // The socket is being discarded anyway.
+        // Ignore the error, because the socket is no longer needed.
       }
     }
   }

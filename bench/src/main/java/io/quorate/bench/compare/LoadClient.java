@@ -28,7 +28,7 @@ public interface LoadClient extends AutoCloseable {
   /** Runs a query that reflects every acknowledged command. */
   CompletableFuture<byte[]> readLinearizable(byte[] query);
 
-  /** Like {@link #write}, but blocks until the result is available. */
+  /** Replicates a command like {@link #write}, and blocks until the result is available. */
   default byte[] writeAndWait(int client, byte[] command) {
     return write(client, command).join();
   }

@@ -111,7 +111,8 @@ final class PeerClassLoader extends URLClassLoader {
         try {
           loaded = findClass(name);
         } catch (ClassNotFoundException e) {
-          // The JDK has packages other than java and javax, such as org.w3c.
+          // Fall back to the platform class loader for JDK packages outside java and javax, such as
+          // org.w3c.
           loaded = ClassLoader.getPlatformClassLoader().loadClass(name);
         }
       }

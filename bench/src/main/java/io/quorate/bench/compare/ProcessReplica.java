@@ -132,7 +132,8 @@ final class ProcessReplica implements Replica {
   }
 
   private void handleLine(String line) throws IOException {
-    if (!line.startsWith(ReplicaMain.ANSWER)) { // for example, a JVM warning
+    // Other output, such as a JVM warning, is not a response to a request.
+    if (!line.startsWith(ReplicaMain.ANSWER)) {
       Files.write(log, List.of(line), StandardOpenOption.APPEND);
       return;
     }

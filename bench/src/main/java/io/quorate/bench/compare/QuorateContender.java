@@ -26,7 +26,10 @@ import java.util.stream.IntStream;
 
 /** A Quorate backend, configured and accessed through the public API. */
 final class QuorateContender implements Contender {
-  /** The S3 lease duration. It is shorter than a takeover, so the lease does not delay failover. */
+  /**
+   * The duration of the S3 leader lease. The lease expires before a new leader could take over, so
+   * it does not delay failover.
+   */
   private static final String S3_LEASE = "2 s";
 
   /** The settings that differ for each run. */
@@ -122,7 +125,10 @@ final class QuorateContender implements Contender {
         setup.customMachine() == null ? Receipt::result : QuorateContender::encodeIndex);
   }
 
-  /** Returns the result of a write as {@link CustomWorkloadDriver} expects it. */
+  /**
+   * Encodes the log index of a write, which {@link CustomWorkloadDriver} uses as the write's
+   * result.
+   */
   private static byte[] encodeIndex(Receipt receipt) {
     byte[] bytes = new byte[Long.BYTES];
     Bytes.putLong(bytes, 0, receipt.index());
@@ -162,8 +168,8 @@ final class QuorateContender implements Contender {
   }
 
   private static String section(GroupSetup.Store store, String url) {
-    // The startup probe takes several seconds per replica, and the embedded server is known to
-    // pass.
+    // Skip the startup check of the object store for the embedded server. The check takes several
+    // seconds per replica, and that server is known to pass it.
 
     return """
     quorate.s3 {

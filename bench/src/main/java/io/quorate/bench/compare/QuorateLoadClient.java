@@ -53,7 +53,8 @@ final class QuorateLoadClient implements LoadClient {
   }
 
   /**
-   * Joins the client's own future, because a derived one would go through the callback executor.
+   * Submits a command and blocks on the client's original future. Blocking on a dependent stage
+   * would add a handoff to the callback executor.
    */
   @Override
   public byte[] writeAndWait(int client, byte[] command) {

@@ -60,8 +60,8 @@ final class ReplicaGroup implements ContenderGroup {
             node,
             isInProcess() ? contender.start(setup, node) : ProcessReplica.start(setup, node, logs));
       }
-      // Wait for startup. A client that cannot reach a replica would switch to its proxy address,
-      // which a partition later cuts.
+      // Wait for the replicas to start before connecting the client. Otherwise the client would
+      // fall back to a replica's proxy address, and an injected partition would disconnect it too.
       for (Replica replica : replicas.values()) {
         if (setup.isProxied() && replica instanceof ProcessReplica process) {
           process.awaitStart();
@@ -222,9 +222,8 @@ final class ReplicaGroup implements ContenderGroup {
       awaitVerifiedResults();
       return true;
     }
-    // A call that timed out may be applied while the states are being read. Divergence is
-    // permanent,
-    // so a second comparison cannot hide it.
+    // Compare twice, because a call that timed out may be applied while the states are being read.
+    // Real divergence is permanent, so the retry cannot hide it.
     for (int attempt = 0; attempt < 2; attempt++) {
       if (countersAgree()) {
         return true;
@@ -283,7 +282,8 @@ final class ReplicaGroup implements ContenderGroup {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (ExecutionException | TimeoutException e) {
-      // The replicas' processes or threads end with this process. At worst, files are left behind.
+      // Ignore the failure. The replicas stop when this process exits, so at worst some files are
+      // left behind.
     }
   }
 

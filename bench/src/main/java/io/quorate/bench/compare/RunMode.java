@@ -24,9 +24,9 @@ public record RunMode(Layout layout, Durability durability, String reads, Caller
 
   /** Where the replicas run. */
   public enum Layout {
-    /** In the same process as the load generator. */
+    /** All replicas run in the same process as the load generator. */
     LOCAL,
-    /** One process per replica. */
+    /** Each replica runs in its own process. */
     PROCESS
   }
 

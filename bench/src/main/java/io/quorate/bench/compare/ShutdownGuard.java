@@ -6,8 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a cleanup action once: when it is closed, or when the JVM shuts down on Ctrl-C. Create the
- * guard before the resource, so that a shutdown waits for a resource that is still starting.
+ * Runs a cleanup action exactly once, either when the guard is closed or when the JVM shuts down,
+ * for example on Ctrl-C. Create the guard before the resource, so that a shutdown waits for a
+ * resource that is still starting.
  */
 final class ShutdownGuard implements AutoCloseable {
   private static final int START_SECONDS_MAX = 30;
@@ -34,7 +35,8 @@ final class ShutdownGuard implements AutoCloseable {
 
   @Override
   public void close() {
-    cleanup.complete(() -> {}); // The resource may have failed to start.
+    // If the resource failed to start, no cleanup action was set, so use a no-op.
+    cleanup.complete(() -> {});
     cleanUp();
     try {
       Runtime.getRuntime().removeShutdownHook(hook);

@@ -48,7 +48,7 @@ final class StallableDisk {
         try {
           lock.wait();
         } catch (InterruptedException e) {
-          // I/O on a hung disk is uninterruptible too.
+          // Keep waiting, because I/O on a real hung disk cannot be interrupted.
           interrupted = true;
         }
       }
@@ -128,7 +128,10 @@ final class StallableDisk {
       return real.recover(snapshot, tailBytesMax);
     }
 
-    /** Also waits after writing, so that a stall blocks a write that is already in progress. */
+    /**
+     * Writes to the underlying store. Checks for a stall both before and after the write, so that a
+     * stall also blocks a write that is already in progress.
+     */
     @Override
     public void write(List<DurableWrite> writes) {
       await();

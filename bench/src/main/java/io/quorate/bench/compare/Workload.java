@@ -110,8 +110,9 @@ final class Workload {
   }
 
   /**
-   * Returns true if the group has not yet recovered from the fault, meaning that all calls
-   * completed since then may already have been in flight.
+   * Returns true if the group has not yet recovered from the fault. Each client may have had one
+   * call in flight at the time of the fault, so recovery requires more responses than there are
+   * clients.
    */
   boolean awaitsRecovery() {
     return gapWatched && answered.sum() <= answeredAtFault + options.clients();
@@ -198,7 +199,7 @@ final class Workload {
     private long number;
     private long total;
 
-    // The call in flight.
+    // The state of the call that is currently in flight.
     private int key;
     private boolean read;
 
@@ -232,7 +233,8 @@ final class Workload {
         call(due);
         return;
       }
-      // If the load stops in the meantime, the client notices when this call is due.
+      // The task need not be cancelled, because it checks whether the load has stopped when it
+      // runs.
       var unused = calls.schedule(() -> dueNow(due), wait, TimeUnit.NANOSECONDS);
     }
 

@@ -43,7 +43,8 @@ public final class IdleGroups {
   private static final int QUIET_POLLS_MAX = 60;
   // Leave this much disk space for other programs.
   private static final long FREE_BYTES_MIN = 4L << 30;
-  // Longer than the keep-alive time of idle threads.
+  // The number of consecutive one-second polls with stable resource usage. It must exceed the
+  // keep-alive time of idle threads.
   private static final int SETTLED_POLLS = 12;
   private static final long IDLE_MILLIS =
       TimeUnit.SECONDS.toMillis(Integer.getInteger("quorate.idle.seconds", 10));
@@ -81,7 +82,9 @@ public final class IdleGroups {
       e.printStackTrace(System.err);
     } finally {
       System.out.flush();
-      Runtime.getRuntime().halt(status); // A clean shutdown of thousands of replicas takes minutes.
+      // Halt instead of closing the nodes, because a clean shutdown of thousands of replicas takes
+      // minutes.
+      Runtime.getRuntime().halt(status);
     }
   }
 
@@ -91,7 +94,7 @@ public final class IdleGroups {
     IdleGroups idle = new IdleGroups();
     final long begun = System.nanoTime();
     Files.createDirectories(directory);
-    List<Integer> ports = FreePorts.of(replicas); // shared by all groups
+    List<Integer> ports = FreePorts.of(replicas); // All groups share these ports.
     for (int group = 0; group < count; group++) {
       idle.start(directory, backend, group, ports, settings);
     }
@@ -175,7 +178,8 @@ public final class IdleGroups {
   private boolean allApplied() {
     for (List<QuorateNode> nodes : groups) {
       for (QuorateNode node : nodes) {
-        if (node.status().appliedIndex() < 2) { // opening the session takes index 1
+        // The command has index 2, because opening the session takes index 1.
+        if (node.status().appliedIndex() < 2) {
           return false;
         }
       }

@@ -46,8 +46,8 @@ final class BenchmarkBackends {
   /** Returns a new, modifiable map of the settings that differ from the defaults. */
   static Map<String, String> settings(String name) {
     Map<String, String> settings = new TreeMap<>(STORE);
-    // The default limit of 20 PUTs per second exists to control cost. Raise it so that it is not
-    // the bottleneck.
+    // Disable the PUT rate limit so that it is not the bottleneck. The default of 20 PUTs per
+    // second exists only to control cost.
     settings.put("quorate.s3.max-puts-per-second", "0");
     settings.putAll(overrides(name));
     return settings;

@@ -139,7 +139,8 @@ final class BenchmarkSelection {
             || given.getJvmArgsPrepend().hasValue()
             || given.getJvmArgsAppend().hasValue()
             || given.getWarmupForkCount().hasValue()
-            // After a failure JMH skips the teardown, and the group would disturb later benchmarks.
+            // JMH skips the teardown after a failure. Without a fork, the leftover replicas would
+            // affect later benchmarks.
             || !given.shouldFailOnError().orElse(true);
     return sharedOnly && given.getForkCount().orElse(needsFork ? 1 : 0) == 0;
   }

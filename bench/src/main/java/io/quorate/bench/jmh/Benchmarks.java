@@ -132,7 +132,8 @@ public final class Benchmarks {
     try {
       return new Runner(options, monitor).run();
     } catch (RunnerException | RuntimeException e) {
-      // JMH's exception does not name the benchmark, so prefer the monitor's.
+      // Report the failure recorded by the monitor if there is one, because JMH's exception does
+      // not name the benchmark.
       requireSuccess(monitor);
       throw e;
     }

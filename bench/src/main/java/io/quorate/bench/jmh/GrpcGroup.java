@@ -67,7 +67,8 @@ final class GrpcGroup implements BenchmarkCluster {
             .map(node -> QuorateConfig.parse("", node, settings))
             .toList();
     for (QuorateConfig config : configs) {
-      // close() would wait for a leadership transfer, which is useless when all nodes stop.
+      // Abort the node instead of closing it. close() would wait for a leadership transfer, which
+      // is unnecessary when all nodes are stopping.
       cleanup.push(QuorateNode.start(config, new CountingMachine())::abort);
     }
     QuorateClient remote = QuorateClient.connect(configs.get(0).groupConfig());

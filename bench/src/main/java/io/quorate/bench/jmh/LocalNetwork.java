@@ -44,7 +44,7 @@ final class LocalNetwork {
     public void send(NodeId to, List<ProtocolMessage> messages) {
       Listener listener = listeners.get(to);
       if (listener == null) {
-        return; // not started yet, or closed: drop the messages
+        return; // Drop the messages, because the receiver has not started yet or is closed.
       }
       for (int i = 0; i < messages.size(); i++) {
         listener.onMessage(self, travelled(messages.get(i)));

@@ -7,7 +7,10 @@ import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
 import io.quorate.core.protocol.Proposal;
 
-/** A prebuilt batch. Sealing it only copies and hashes its commands. */
+/**
+ * A batch of commands that is built in advance. Converting it to a log entry only requires copying
+ * and hashing the commands.
+ */
 record PrebuiltProposal(byte[] frame, int count) implements Proposal {
   /** Returns a batch of {@code count} commands. */
   static PrebuiltProposal of(int count) {

@@ -17,16 +17,16 @@ final class RecordingEffects extends WritePathOutputSink {
   /** The number of messages sent so far, including those that wait for a write. */
   long messages;
 
-  /** The last message sent or released. */
+  /** The last message that was sent, either immediately or after a write. */
   @Nullable ProtocolMessage lastMessage;
 
-  /** Token of the last write. */
+  /** The token that identifies the most recent disk write. */
   long token;
 
-  /** Last slot committed. */
+  /** The most recently committed slot. */
   long committed;
 
-  /** Last slot proposed. */
+  /** The most recently proposed slot. */
   long proposed;
 
   @Override

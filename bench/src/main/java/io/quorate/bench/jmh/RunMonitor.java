@@ -105,7 +105,8 @@ final class RunMonitor implements OutputFormat {
 
   @Override
   public synchronized void println(String line) {
-    // These lines are the only sign of a failure. BenchmarksTest checks that JMH still prints them.
+    // JMH reports a failed benchmark only by printing one of these lines. BenchmarksTest checks
+    // that it still prints them.
     if (line.startsWith("<failure")
         || line.startsWith("<forked VM failed")
         || line.startsWith("<failed to invoke")) {
@@ -163,7 +164,7 @@ final class RunMonitor implements OutputFormat {
     full.flush();
   }
 
-  /** Leaves the stream open, because the table of results follows. */
+  /** Flushes the output without closing it, because the results table is printed afterwards. */
   @Override
   public void close() {
     full.flush();

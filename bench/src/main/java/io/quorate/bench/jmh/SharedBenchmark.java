@@ -76,7 +76,10 @@ public class SharedBenchmark {
       completed.release(callers);
     }
 
-    /** Restarts idle callers, so that completions between two iterations are not counted. */
+    /**
+     * Submits a new command for each caller that became idle between iterations, so that commands
+     * completed between iterations are not counted.
+     */
     @Setup(Level.Iteration)
     public void resume(SharedBenchmark benchmark) {
       for (int idle = completed.drainPermits(); idle > 0; idle--) {

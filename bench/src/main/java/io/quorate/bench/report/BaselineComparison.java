@@ -252,7 +252,10 @@ record BaselineComparison(
                 Metric.ALL.stream().filter(Metric::gatesRegression).map(Metric::title).toList()));
   }
 
-  /** Renders a terminal table of throughput and of every other change beyond noise. */
+  /**
+   * Renders a terminal table with the change in throughput and all other changes that exceed the
+   * noise threshold.
+   */
   String render() {
     List<ResultsTable.Line> lines = new ArrayList<>();
     lines.add(new ResultsTable.Line("since " + created, List.of("before", "after", "change", "")));

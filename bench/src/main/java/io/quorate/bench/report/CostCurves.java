@@ -28,7 +28,9 @@ final class CostCurves {
     }
   }
 
-  /** Computes costs from each contender's median run at the point with the highest throughput. */
+  /**
+   * Computes costs from each contender's median run at the sweep point with the highest throughput.
+   */
   static void fill(ObjectNode costs, ArrayNode table, List<SweepRun> runs) {
     ArrayNode assumptions = costs.putArray("assumptions");
     List<Line> lines = new ArrayList<>();

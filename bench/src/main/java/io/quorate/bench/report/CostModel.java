@@ -83,8 +83,8 @@ record CostModel(
                 + PriceList.reads(counts) * prices.perMillionReads())
             / 1e6;
     double gigabytes = (run.options().payloadBytes() + OVERHEAD_BYTES) / PriceList.GIGABYTE;
-    // The overhead is known only for Quorate's backends. They are the only contenders that report
-    // traffic counters.
+    // The per-command network overhead is known only for Quorate's backends, which can be
+    // recognized by their peer_bytes_sent counter.
     double sent =
         machines == 1 || counts.containsKey("peer_bytes_sent")
             ? (machines - 1) * gigabytes

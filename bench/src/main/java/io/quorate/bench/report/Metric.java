@@ -41,8 +41,8 @@ record Metric(
     ToDoubleFunction<SweepRun> value) {
 
   /**
-   * The difference between two medians that counts as noise, as a fraction of the larger one. It
-   * applies when there are too few runs to judge from their ranges.
+   * The relative difference between two medians below which a change is treated as noise. It is
+   * used when there are too few runs to estimate the noise from their minimum and maximum values.
    */
   enum NoiseThreshold {
     /** For metrics that are computed from prices alone and have no random variation. */
@@ -406,7 +406,10 @@ record Metric(
     return runs < RUNS_FOR_RANGES ? noise.share() : Math.min(noise.share(), DRIFT);
   }
 
-  /** Creates a metric from this machine's counters, which do not cover an external group. */
+  /**
+   * Creates a metric from this machine's operating system counters. The metric is omitted for an
+   * external group, whose replicas may run elsewhere.
+   */
   private static Metric machineWide(
       String key, String title, String meaning, Function<SweepRun, OptionalDouble> value) {
     return counted(

@@ -9,7 +9,10 @@ import java.util.stream.IntStream;
 
 /** Orders contenders by one metric, and determines which of them are tied. */
 final class Ranking {
-  /** The maximum speedup assumed for a contender that was still warming up. */
+  /**
+   * The maximum factor by which a contender that was still warming up is assumed to improve. It is
+   * ranked below another contender only if their results differ by more than this factor.
+   */
   private static final int WARM_UP_GAIN_MAX = 10;
 
   private final Metric metric;

@@ -67,7 +67,7 @@ public final class ResultsJson {
 
   private ResultsJson() {}
 
-  /** Returns the content of the file, with {@code made} as its timestamp. */
+  /** Builds the content of {@code results.json}, with {@code created} as its timestamp. */
   static JsonNode tree(
       ParameterSweep sweep, List<SweepRun> runs, @Nullable DiskProfile disk, Instant created) {
     ObjectNode root = JSON.createObjectNode();
@@ -276,7 +276,10 @@ public final class ResultsJson {
     }
   }
 
-  /** Adds each latency percentile that has at least one call above it, and the maximum. */
+  /**
+   * Adds the latency percentiles and the maximum latency. Percentiles for which there are too few
+   * samples are omitted.
+   */
   private static void curve(ArrayNode curve, Histogram latencies) {
     long calls = latencies.getTotalCount();
     for (double percentile : PERCENTILES) {

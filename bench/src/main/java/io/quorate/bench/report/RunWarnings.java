@@ -49,7 +49,10 @@ final class RunWarnings {
     }
   }
 
-  /** Warns of incomplete warm-up. Uses the median run, because the first is always the coldest. */
+  /**
+   * Adds a warning if the warm-up was incomplete. The median run is checked, because the first run
+   * is always the least warmed up.
+   */
   private static void warmUp(List<String> remarks, List<JsonNode> runs) {
     if (runs.stream().anyMatch(run -> run.has("warmUpTimedOut"))) {
       remarks.add(COLD + ": no steady state within the time limit; use a longer --warmup");

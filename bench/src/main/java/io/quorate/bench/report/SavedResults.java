@@ -47,7 +47,7 @@ public final class SavedResults {
     }
     try {
       upgrade(root);
-      // Rendering fails if a required field is missing.
+      // Validate the results by rendering them, which fails if a required field is missing.
       var unused = ComparisonReport.render(root, null);
     } catch (RuntimeException e) {
       throw new IllegalArgumentException(

@@ -13,21 +13,22 @@ import java.util.concurrent.TimeUnit;
  */
 final class WarmUpTrend {
   /**
-   * The throughput growth, in percent, at which a warning is shown. Of 88 undisturbed runs of 3 to
-   * 20 s, 21 grew by more. Another 9 fell by as much, which warm-up cannot explain, so a single
-   * warning may be noise. A threshold of 25% flagged 15 rises and 6 falls, which is barely more
-   * precise and less sensitive.
+   * The throughput growth, in percent, at which a warning is shown. In a calibration with 88
+   * fault-free runs of 3 to 20 s, throughput rose by more than this in 21 runs and fell by as much
+   * in 9. Warm-up cannot explain a decrease, so a single warning may be noise. A threshold of 25%
+   * flagged 15 increases and 6 decreases, so it was less sensitive and only slightly more precise.
    */
   static final int PERCENT_MIN = 15;
 
   /**
-   * The minimum measurement period, which gives one second per third. A single pause would dominate
-   * a shorter period.
+   * The minimum measurement period for detecting a trend. Each third of the period must last at
+   * least one second, or a single pause would dominate the result.
    */
   private static final long MEASURED_NANOS_MIN = TimeUnit.SECONDS.toNanos(3);
 
   /**
-   * Minimum number of responses in both thirds together. With fewer, noise exceeds the threshold.
+   * The minimum total number of responses in the first and last thirds of the measurement period.
+   * With fewer responses, random variation alone can trigger the warning.
    */
   private static final long ANSWERS_MIN = 200;
 

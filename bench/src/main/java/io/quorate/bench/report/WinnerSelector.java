@@ -19,11 +19,15 @@ import java.util.stream.Collectors;
  * wins.
  */
 final class WinnerSelector {
-  /** The ratio of failover gap to latency above which a warning is added. */
+  /**
+   * If the failover time exceeds a latency percentile by more than this factor, the report warns
+   * that the percentile does not reflect the outage.
+   */
   private static final int HIDDEN_GAP_RATIO = 20;
 
   /**
-   * The goal of a finding. {@code need} identifies it in {@code results.json} and must not change.
+   * A criterion by which contenders are ranked. {@code need} is its identifier in {@code
+   * results.json} and must not change.
    */
   enum Goal {
     CORRECTNESS("Wrong history", "Failed history check"),

@@ -52,7 +52,7 @@ final class ClientCallRecorderTest {
     calls.fail(10_003, false);
     calls.begin(7, true, 10_004);
     calls.fail(10_005, true);
-    calls.begin(7, false, 10_006); // never completes
+    calls.begin(7, false, 10_006); // This call never completes.
 
     assertThat(calls.writesAcknowledged()).isEqualTo(5_000);
     assertThat(calls.writesPossible()).isEqualTo(5_002);

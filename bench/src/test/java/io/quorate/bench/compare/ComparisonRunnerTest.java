@@ -185,7 +185,10 @@ final class ComparisonRunnerTest {
     assertThat(left).isSortedAccordingTo(Comparator.reverseOrder()).startsWith(1L).endsWith(0L);
   }
 
-  /** Without this collection, a GC pause during the run could be reported as failover time. */
+  /**
+   * Garbage must be collected before each run. Otherwise a GC pause during the run could be
+   * reported as failover time.
+   */
   @Test
   void collectsGarbageBeforeEachRun() throws InterruptedException {
     WeakReference<Object> garbage = new WeakReference<>(new Object());

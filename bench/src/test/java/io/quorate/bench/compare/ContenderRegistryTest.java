@@ -208,7 +208,10 @@ final class ContenderRegistryTest {
         .hasMessageContainingAll("raft n1 exited unexpectedly", "quorate.no-such-key");
   }
 
-  /** The first flag logs to standard output, and the second to standard error. */
+  /**
+   * The JVM's own output must go to the replica's log file. The first flag logs to standard output,
+   * and the second to standard error.
+   */
   @Test
   void redirectsJvmOutputToLog() throws IOException {
     List<String> flags = List.of("-Xlog:class+load", "-Xlog:gc:stderr");
@@ -241,7 +244,7 @@ final class ContenderRegistryTest {
         .contains("java.lang.Object", "[gc] Using");
   }
 
-  /** A slow machine only adds latency, so the lower bound always holds. */
+  /** Checks only a lower bound on the write latency, so the test also passes on a slow machine. */
   @Tag("full")
   @ParameterizedTest
   @ValueSource(strings = {"raft", "vsr", "paxos"})

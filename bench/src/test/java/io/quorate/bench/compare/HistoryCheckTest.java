@@ -86,14 +86,14 @@ final class HistoryCheckTest {
   void acceptsEitherOutcomeOfIndeterminateCall() {
     calls(0).begin(1, false, ++nanos);
     calls(0).fail(++nanos, false);
-    numbers[0]++; // sent, but it never took effect
+    numbers[0]++; // This command is sent but never applied.
     calls(1).begin(1, false, ++nanos);
     calls(1).fail(++nanos, false);
     long unused = apply(1, 1, ++numbers[1]);
     write(0, 1);
-    calls(0).begin(2, false, ++nanos); // never completes, and is applied
+    calls(0).begin(2, false, ++nanos); // This write gets no response, but is applied.
     unused = apply(0, 2, ++numbers[0]);
-    calls(1).begin(2, false, ++nanos); // never completes, and is not applied
+    calls(1).begin(2, false, ++nanos); // This write gets no response and is not applied.
 
     assertThat(verdict().problems()).isEmpty();
     assertThat(verdict().good()).isTrue();
@@ -102,7 +102,7 @@ final class HistoryCheckTest {
   @Test
   void detectsLostWrite() {
     calls(0).begin(1, false, ++nanos);
-    calls(0).end(++nanos, value(1) + 1); // acknowledged, but it never took effect
+    calls(0).end(++nanos, value(1) + 1); // This write is acknowledged but never applied.
 
     assertThat(verdict().lost()).isEqualTo(1);
     assertThat(verdict().linearizable()).as("no client has read the key yet").isTrue();
@@ -227,7 +227,7 @@ final class HistoryCheckTest {
     KvWorkloadDriver driver = new KvWorkloadDriver(OPTIONS);
     driver.command(0, 1, 1);
     driver.onResult(1, false, KvResult.encode(new KvResult.Sum(1, 1)));
-    driver.command(0, 1, 2); // outcome unknown
+    driver.command(0, 1, 2); // The outcome of this command is unknown.
 
     assertThat(driver.usedKeys()).containsExactly(driver.prefix() + 1);
     assertThat(driver.verdict(clients, key -> 0).lost()).isEqualTo(1);
@@ -240,7 +240,10 @@ final class HistoryCheckTest {
     assertThat(driver.verdict(clients, key -> key == 1 ? 1 : 0).linearizable()).isFalse();
   }
 
-  /** The first write runs from time 10 to 20 and has index 5. */
+  /**
+   * Each case gives the start time and log index of a second write. The first write runs from time
+   * 10 to 20 and has index 5.
+   */
   @ParameterizedTest
   @CsvSource({"21, 6, true", "15, 4, true", "21, 4, false", "15, 5, false"})
   void customDriverChecksLogOrderAgainstRealTime(long start, long index, boolean valid) {

@@ -39,7 +39,7 @@ final class LinkProxiesTest {
     try (Socket caller = echo.accept()) {
       caller.getInputStream().transferTo(caller.getOutputStream());
     } catch (IOException e) {
-      // The test is over.
+      // The socket was closed at the end of the test.
     }
   }
 

@@ -97,7 +97,10 @@ final class CostModelTest {
             "S3 on one machine" + row(S3, 1));
   }
 
-  /** The lab's browser test expects the same $470. */
+  /**
+   * Checks that the lab's cost calculator matches the cost model. The lab's browser test expects
+   * the same result of $470.
+   */
   @Test
   void labMatchesModel() {
     assertThat(source("lab/page/src/main/web/chooser.js"))

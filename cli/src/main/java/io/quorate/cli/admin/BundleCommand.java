@@ -144,7 +144,7 @@ final class BundleCommand extends Subcommand {
     }
     Path groupDirectory = settings.dataDirectory().getParent();
     if (groupDirectory == null || !Files.isDirectory(groupDirectory)) {
-      return; // The replicas run on other machines.
+      return; // There are no local files to inspect, because the replicas run on other machines.
     }
     List<Path> directories;
     try (Stream<Path> found = Files.list(groupDirectory)) {

@@ -60,7 +60,7 @@ final class CheckCommand extends Subcommand {
             findings.add(new Finding(node, "health", CheckResult.BAD, answer.failure()));
           } else {
             samples.put(
-                // Repeat the request now that the connection is established.
+                // Request the status again, so that the timing excludes connection setup.
                 node, sample(client, node, group.statusTimeout()));
           }
         } catch (CompletionException e) {

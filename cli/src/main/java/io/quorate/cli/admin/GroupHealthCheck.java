@@ -34,7 +34,10 @@ final class GroupHealthCheck {
    */
   private static final int SYNCS_PER_TIMEOUT = 3;
 
-  /** Matches the status text of {@code core.quorum.AdaptiveTimeout}, in any release's wording. */
+  /**
+   * Matches the election timeout description that {@code core.quorum.AdaptiveTimeout} adds to a
+   * status report. The pattern also accepts the wording of earlier releases.
+   */
   private static final Pattern TIMEOUT_DETAIL =
       Pattern.compile("\\D*(\\d+) to (\\d+) ms(\\D* up to (\\d+) ms late)?\\D*");
 

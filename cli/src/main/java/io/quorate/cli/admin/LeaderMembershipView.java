@@ -116,7 +116,7 @@ record LeaderMembershipView(
     List<NodeId> tolerable = new ArrayList<>();
     for (NodeId node : configuration().voters()) {
       if (!isAlive(node)) {
-        continue; // already down
+        continue; // This voter is already down.
       }
       boolean others =
           hasDynamicMembership()

@@ -74,8 +74,8 @@ final class SkipCommand extends Subcommand {
   }
 
   /**
-   * Prints the command to skip. A match in one log is enough, since another log may have an
-   * uncommitted command at the same index.
+   * Prints the command that will be skipped. It only has to be found in one replica's log, because
+   * other logs may contain a different, uncommitted command at the same index.
    */
   private void showCommand(CommandId id, PrintWriter out) {
     List<String> problems = new ArrayList<>();

@@ -75,7 +75,8 @@ final class UpgradeCommand extends Subcommand {
       return (dryRun ? admin.checkUpgrade(version) : admin.upgrade(version)).join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof ConsensusException failure) {
-        // The client retries this like a read, so a timeout wrongly looks like NOT_APPLIED.
+        // Omit the outcome from the message. The client retries an upgrade request like a read, so
+        // it reports a timeout as NOT_APPLIED even if the upgrade succeeded.
         throw CommandException.failed(
             failure.getMessage() + ". Run quorate status to see each replica's version");
       }

@@ -341,7 +341,10 @@ public final class CompareCommand extends Subcommand {
         custom);
   }
 
-  /** Treats the data-dir setting like --data-dir, because every round needs an empty directory. */
+  /**
+   * Returns the parent of the replicas' data directories. A {@code data-dir} setting is treated
+   * like {@code --data-dir}, because every round needs its own empty subdirectory.
+   */
   private Path dataDirectory() {
     String setting = settings.getOrDefault("quorate.data-dir", settings.get("data-dir"));
     if (setting == null) {

@@ -114,7 +114,8 @@ final class JsonItemParser implements ItemParser {
         parser.skipChildren();
       }
     }
-    // Suggest --ignore only for a complete item. In a plain map, the other fields are the data.
+    // Check for a missing key or value before reporting unknown fields. If the input is a plain
+    // JSON map, the unknown fields are the user's data, so suggesting --ignore would be wrong.
     if (key == null || value == null) {
       throw invalid(
           "must be an object like "

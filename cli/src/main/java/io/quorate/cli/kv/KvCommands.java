@@ -334,7 +334,8 @@ public final class KvCommands extends CommandGroup {
         changes.changes().forEach(this::print);
         seen = changes.upTo();
         if (!changes.changes().isEmpty()) {
-          eventTimeout = pollInterval; // no event reported these changes, so poll more often
+          // The watch did not report these changes, so poll more often.
+          eventTimeout = pollInterval;
         } else if (!follow(log)) {
           return fail(
               "a recovery truncated the history, and changes up to revision "
@@ -371,7 +372,8 @@ public final class KvCommands extends CommandGroup {
           }
         }
       } catch (EventsGone e) {
-        // Fall back to polling, because the store keeps a longer history.
+        // The events are no longer retained. Fall back to polling the key-value store, which keeps
+        // a longer change history.
         return !PostRecoveryIndexes.isRecoveryGap(seen, e.firstIndex());
       } catch (ReadRefused e) {
         supportsWatch = false;

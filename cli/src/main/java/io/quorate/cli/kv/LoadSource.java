@@ -14,7 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A source of keys and values to load, in a repeatable order. */
 interface LoadSource {
-  /** The length above which a value exceeds every valid {@code limits.command} setting. */
+  /**
+   * An upper bound on the length of a value. A longer value would exceed even the highest allowed
+   * {@code limits.command}.
+   */
   int VALUE_LENGTH_MAX = 1 << 24;
 
   /** A sequential reader of items. */
@@ -36,7 +39,7 @@ interface LoadSource {
   LargestItem largest();
 
   /**
-   * The command that is most likely to exceed the group's size limit.
+   * The largest command of a bulk load, which is checked against the group's command size limit.
    *
    * @param bytes its encoded size
    * @param location the origin of its value, for error messages

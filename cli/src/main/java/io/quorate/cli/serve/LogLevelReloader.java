@@ -42,7 +42,8 @@ final class LogLevelReloader {
   /** Configures logging for this process. Must be called before the first logger is created. */
   static LogLevelReloader begin(Path file, ServeSettings settings, Supplier<ServeSettings> reader) {
     System.setProperty("quorate.log.format", settings.logFormat().name().toLowerCase(Locale.ROOT));
-    if (System.getProperty(LEVEL) != null) { // The property always overrides the file.
+    // The system property takes precedence over the configuration file.
+    if (System.getProperty(LEVEL) != null) {
       return new LogLevelReloader(file, settings.logLevel(), () -> settings);
     }
     System.setProperty(LEVEL, settings.logLevel().name());
@@ -61,7 +62,7 @@ final class LogLevelReloader {
       LogLevel wanted = reader.get().logLevel();
       if (wanted != level) {
         level = wanted;
-        all.setLevel(Level.INFO); // make the next line visible at any level
+        all.setLevel(Level.INFO); // Temporarily enable INFO so that the change is always logged.
         all.info("log level changed to {}", wanted);
         all.setLevel(Level.toLevel(wanted.name()));
       }
@@ -72,7 +73,8 @@ final class LogLevelReloader {
   }
 
   /**
-   * Returns the file's modification time, or 0 if it is missing, as while an editor replaces it.
+   * Returns the file's modification time, or 0 if the file is missing, for example while an editor
+   * is replacing it.
    */
   private long changeMillis() {
     try {

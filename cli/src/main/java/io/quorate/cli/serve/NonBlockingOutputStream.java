@@ -96,7 +96,9 @@ public final class NonBlockingOutputStream extends OutputStream {
       out.write(bytes);
       out.flush();
     } catch (IOException e) {
-      dropped.addAndGet(lines(bytes)); // The reader is gone, but a named pipe may get a new one.
+      // The pipe has no reader. Drop these lines but keep writing later ones, because another
+      // reader may open a named pipe.
+      dropped.addAndGet(lines(bytes));
     }
   }
 

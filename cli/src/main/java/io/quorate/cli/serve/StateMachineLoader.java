@@ -35,7 +35,8 @@ final class StateMachineLoader {
   static void verifySame(Path dataDirectory, StateMachine machine) {
     Path nameFile = dataDirectory.resolve(NAME_FILE);
     if (!Files.exists(nameFile)) {
-      return; // A new directory, or one from an earlier release.
+      // The data directory is new, or was created by a release that did not record the name.
+      return;
     }
     try {
       String before = Files.readString(nameFile).strip();
@@ -62,7 +63,8 @@ final class StateMachineLoader {
       if (!Files.exists(nameFile)) {
         Files.writeString(nameFile, machine.name() + System.lineSeparator());
       }
-    } catch (IOException e) { // not fatal: the file only guards against operator mistakes
+    } catch (IOException e) {
+      // The failure is not fatal, because the file only guards against operator mistakes.
       LOG.warn("{} cannot be written: {}", nameFile, e.getMessage());
     }
   }

@@ -126,7 +126,8 @@ public final class LabCommand extends Subcommand {
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      // There may be no desktop. The address has already been printed.
+      // Ignore the failure, which is expected on a headless machine. The address has already been
+      // printed.
     }
   }
 }

@@ -241,8 +241,8 @@ public final class SimCommand extends Subcommand {
   }
 
   /**
-   * Applies {@code --without}. By default, this selects a backend that has the rule and does not
-   * minimize a user's scenario.
+   * Disables the protocol rule given by {@code --without}. Unless other options override it, also
+   * selects a backend that has the rule and turns off minimization of a user-supplied scenario.
    */
   private void disableRule() {
     if (without == null) {

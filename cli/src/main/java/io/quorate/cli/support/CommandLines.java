@@ -51,7 +51,8 @@ public final class CommandLines {
   private static List<String> argumentFiles(CommandLine command, String[] args) {
     List<String> unmatched =
         command.getUnmatchedArguments().stream().filter(CommandLines::isArgumentFile).toList();
-    // In "kv get @options key", the file was mistaken for the key, so it is not unmatched.
+    // If no unmatched argument is an @file, use the first @file argument. In "kv get @options key",
+    // for example, picocli parses @options as the key.
     return unmatched.isEmpty()
         ? Arrays.stream(args).filter(CommandLines::isArgumentFile).limit(1).toList()
         : unmatched;

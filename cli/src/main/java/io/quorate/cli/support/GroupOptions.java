@@ -75,7 +75,7 @@ public final class GroupOptions {
 
   /** Connects to the group. The caller must close the returned client. */
   public QuorateClient connect() {
-    // The option accepts zero, but ClientSettings does not.
+    // Replace a zero timeout with 1 ns, because ClientSettings requires a positive timeout.
     Duration limit = timeout.isZero() ? Duration.ofNanos(1) : timeout;
     Duration attempt = limit.compareTo(ATTEMPT_TIMEOUT) < 0 ? limit : ATTEMPT_TIMEOUT;
     ClientSettings options =

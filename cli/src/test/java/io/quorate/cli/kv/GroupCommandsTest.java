@@ -44,8 +44,8 @@ class GroupCommandsTest {
   }
 
   /**
-   * The tests share the group, and the previous one may have restarted a replica or changed the
-   * leader.
+   * Waits until all replicas agree on the leader. The tests share one group, and the previous test
+   * may have restarted a replica or changed the leader.
    */
   @BeforeEach
   void awaitStableGroup() {

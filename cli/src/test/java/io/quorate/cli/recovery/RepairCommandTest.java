@@ -112,8 +112,8 @@ class RepairCommandTest {
   }
 
   /**
-   * The replica was the leader in the old epoch, so both its log and its hard state are older than
-   * the snapshot.
+   * Repairs a former leader, whose log and hard state are both older than the snapshot that it
+   * receives.
    */
   @Tag("full")
   @ParameterizedTest

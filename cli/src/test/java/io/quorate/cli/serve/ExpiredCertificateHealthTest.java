@@ -52,7 +52,10 @@ final class ExpiredCertificateHealthTest {
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 
-  /** Only n1 runs, so the group of three has no leader. */
+  /**
+   * Only n1 is started, so the single-member group has a leader and the three-member group does
+   * not.
+   */
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
   void replicaIsUnhealthyWithOrWithoutLeader(int members, @TempDir Path data) throws Exception {

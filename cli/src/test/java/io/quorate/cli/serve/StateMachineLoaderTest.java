@@ -69,7 +69,10 @@ final class StateMachineLoaderTest {
     }
   }
 
-  /** Without this check, omitting --machine would replace the state with a key-value store. */
+  /**
+   * A replica must reject a state machine other than the one that wrote its data. Otherwise,
+   * omitting {@code --machine} would replace the user's state with a key-value store.
+   */
   @Test
   void rejectsDifferentStateMachine() throws IOException {
     jar("Echo", "implements io.quorate.api.statemachine.StateMachine", "");

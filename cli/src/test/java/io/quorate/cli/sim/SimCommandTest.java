@@ -70,7 +70,10 @@ class SimCommandTest {
     assertThat(Files.readString(trace)).contains("requests to the object store").contains("FAULT");
   }
 
-  /** Also checks that {@code docs/compare.md} lists the current results. */
+  /**
+   * Runs the sample scenarios on every backend, and checks that {@code docs/compare.md} lists the
+   * current results.
+   */
   @Test
   @Tag("full")
   void sampleScenariosPassOnEveryBackend() throws IOException {

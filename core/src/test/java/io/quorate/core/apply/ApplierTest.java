@@ -189,7 +189,8 @@ class ApplierTest {
         .command(session, 2, 2, "a") // executed
         .command(session, 1, 1, "a"); // stale
     for (int sequence = 3; sequence <= 10; sequence++) {
-      log.command(session, sequence, 2, "a"); // the last one is beyond the window of 8
+      // The last of these commands exceeds the session's window of 8.
+      log.command(session, sequence, 2, "a");
     }
     apply();
     assertThat(answers.lines.get(2)).startsWith("OUT_OF_ORDER command 3 of session 1");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Checks that the audit detects nondeterminism and accepts deterministic state machines. */
-@Isolated // sets system properties
+@Isolated // These tests set system properties.
 final class DeterminismAuditTest {
 
   /** A base state machine whose snapshot holds one number. */

@@ -117,7 +117,8 @@ class OutboxTest {
 
     log.timeNanos += early;
     assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty();
-    assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty(); // duplicate from a new leader
+    // A new leader fires the same timer again, which must have no effect.
+    assertThat(apply(CommandKind.TIMER, firing.encode())).isEmpty();
     assertThat(machine.commands()).containsOnlyOnce("wake up");
     assertThat(applier.outbox().timers().size()).isZero();
   }

@@ -60,7 +60,7 @@ class PublishedEventsTest {
     assertThat(applier.events().isGone(new Origin(5_000_001, 0))).isFalse();
   }
 
-  @Test // Like state changes, events are not rolled back.
+  @Test // If a command throws, its events are kept, just like its state changes.
   void eventsSurviveCommandFailure() {
     apply("fail publish a", "publish b");
     assertThat(events(applier, 1)).containsExactly("1.0 a", "2.0 b");

@@ -63,7 +63,8 @@ class RestoreTest {
   private static List<Entry> randomLog(long seed, int slots) {
     var random = new Random(seed);
     var log = new TestLog();
-    var sessions = new TreeMap<Long, Long>(Map.of(1L, 1L)); // id → next sequence number
+    // Maps each session id to its next sequence number.
+    var sessions = new TreeMap<Long, Long>(Map.of(1L, 1L));
     for (int slot = 0; slot < slots; slot++) {
       log.timeNanos += random.nextInt(3_000);
       int roll = random.nextInt(40);
@@ -131,7 +132,7 @@ class RestoreTest {
     assertThat(applier.deduplicated()).isGreaterThan(50);
     assertThat(applier.failed()).isGreaterThan(50);
 
-    // Write the captures only now, to check that later entries did not change them.
+    // Serialize the captured snapshots only now, to check that later entries did not change them.
     for (int i = 0; i < captures.size(); i++) {
       Snapshot snapshot = write(captures.get(i));
       captures.get(i).close();

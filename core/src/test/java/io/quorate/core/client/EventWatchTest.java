@@ -66,7 +66,7 @@ class EventWatchTest {
   }
 
   private String nextRequestTo(String node) throws InterruptedException {
-    pollFor(500); // longer than the maximum backoff
+    pollFor(500); // Wait longer than the maximum backoff.
     return replicas.at(node).takeOne().payload();
   }
 
@@ -91,7 +91,7 @@ class EventWatchTest {
     ReceivedRequest lost = replicas.at("n1").takeOne();
     pollFor(2_500); // n1 does not respond
     ReceivedRequest refused = replicas.at("n2").takeOne();
-    lost.page(page(new Origin(9, 1), event(9, 0))); // arrives after the timeout
+    lost.page(page(new Origin(9, 1), event(9, 0))); // This response arrives after the timeout.
     refused.refuse(RefusalCode.NOT_READY, null);
     pollFor(500);
     ReceivedRequest served = replicas.at("n3").takeOne();

@@ -103,7 +103,7 @@ class LogClientTest {
     CompletableFuture<Receipt> receipt = client.submitIdempotent(bytes("a"));
     ReceivedRequest slow = replicas.at("n1").takeOne();
     host.advance(2_500);
-    slow.refuse(RefusalCode.HALTED, null); // a late response to an abandoned attempt
+    slow.refuse(RefusalCode.HALTED, null); // This is a late response to an abandoned attempt.
     host.advance(31_000);
     assertThatThrownBy(receipt::join)
         .hasCauseInstanceOf(Indeterminate.class)
@@ -300,7 +300,8 @@ class LogClientTest {
     assertThat(arrived).hasSize(1024);
     assertThatThrownBy(session.submit(bytes("x"))::join).hasCauseInstanceOf(Overloaded.class);
 
-    answers.get(1025).cancel(false); // It has no sequence number yet.
+    // Cancel a queued command, which has not been assigned a sequence number yet.
+    answers.get(1025).cancel(false);
     arrived.get(1).done("");
     assertThat(replicas.at("n1").take()).isEmpty();
     arrived.get(0).done("");
@@ -382,7 +383,8 @@ class LogClientTest {
     ReceivedRequest repeated = replicas.at("n1").takeOne();
     assertThat(List.of(repeated.session(), repeated.sequence(), repeated.payload()))
         .isEqualTo(List.of(first.session(), first.sequence(), first.payload()));
-    repeated.refuse(RefusalCode.OUT_OF_ORDER, null); // An earlier command is also being retried.
+    // Reject the retry as if an earlier command of the session had not arrived yet.
+    repeated.refuse(RefusalCode.OUT_OF_ORDER, null);
     host.advance(300);
     replicas.at("n1").takeOne().done("A");
     assertThat(again.join().result()).isEqualTo(bytes("A"));
@@ -394,7 +396,7 @@ class LogClientTest {
     session.submit(bytes("a"));
     List<byte[]> tickets = new ArrayList<>();
     session.submitRepeatable(bytes("b"), tickets::add);
-    session.close(); // stops all resends
+    session.close(); // Closing the session stops all retries.
     replicas.takeAll();
     CompletableFuture<Receipt> again = client.repeat(tickets.getFirst());
     replicas.at("n1").takeOne().opened(7, Duration.ofHours(1).toNanos());
@@ -502,7 +504,7 @@ class LogClientTest {
     List<ReceivedRequest> arrived = replicas.at("n1").take();
     arrived.get(1).refuse(RefusalCode.TOO_LARGE, null);
     host.advance(5);
-    replicas.at("n1").take(); // discards the resent first command
+    replicas.at("n1").take(); // Discard the retry of the first command.
     session.submit(bytes("c"));
     assertThat(replicas.at("n1").take()).isEmpty();
     arrived.get(0).done("");

@@ -33,7 +33,7 @@ class ResponseFutureTest {
     CompletableFuture<String> both =
         first.thenApply(one -> one + second.thenApply(two -> two + "!").join());
 
-    first.done("a"); // returns even though the callback blocks
+    first.done("a"); // This call returns even though the callback blocks.
     second.done("b");
 
     assertThat(both.join()).isEqualTo("ab!");
@@ -50,7 +50,9 @@ class ResponseFutureTest {
     assertThat(ranOn).isCompleted();
   }
 
-  @Test // No task is submitted to the executor.
+  // A thread that is blocked on the future completes it directly, without submitting a task to the
+  // executor.
+  @Test
   void blockedThreadCompletesFutureItself() throws Exception {
     FutureTask<String> joined = waiting(answer::join);
     FutureTask<String> got = waiting(() -> answer.get());

@@ -24,7 +24,7 @@ class EpochRunsTest {
   void matchesReferenceModel(long seed) {
     var random = new Random(seed);
     var runs = new EpochRuns(LogBase.EMPTY);
-    var model = new TreeMap<Long, Long>(); // slot → epoch, base included
+    var model = new TreeMap<Long, Long>(); // Maps each slot, including the log base, to its epoch.
     model.put(0L, 0L);
     for (int step = 0; step < 5_000; step++) {
       int roll = random.nextInt(100);

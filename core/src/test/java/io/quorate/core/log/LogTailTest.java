@@ -24,7 +24,8 @@ class LogTailTest {
     var random = new Random(seed);
     long windowMax = 60_000;
     var tail = new LogTail(LogBase.EMPTY, windowMax);
-    var all = new TreeMap<Long, Entry>(); // the whole log, including evicted entries
+    // The reference copy of the whole log, including evicted entries.
+    var all = new TreeMap<Long, Entry>();
     long base = 0;
     ChainHash baseHash = ChainHash.ROOT;
     long first = 1;

@@ -141,7 +141,7 @@ class OutboxRunnerTest {
     advance(outage);
   }
 
-  /** Advances the clock, and runs enough turns for the runner to become idle. */
+  /** Advances the clock, and then runs the outbox runner until it is idle. */
   private void advance(Duration time) {
     timeNanos += time.toNanos();
     for (int i = 0; i < 4; i++) {

@@ -104,7 +104,7 @@ class ThreadHostTest {
                 handle.wake();
               }
               while (taken.get() < own) {
-                Thread.onSpinWait(); // until a turn has seen the update
+                Thread.onSpinWait(); // Wait until the actor has seen the update.
               }
             }
           });
@@ -161,7 +161,7 @@ class ThreadHostTest {
     }
     handle.wakeHere();
     while (turns.get() < 100) {
-      Thread.onSpinWait(); // the actor's own thread does the rest
+      Thread.onSpinWait(); // The remaining iterations run on the actor's own thread.
     }
     assertThat(inline.get()).isBetween(0, 2);
     handle.close();
@@ -240,7 +240,8 @@ class ThreadHostTest {
 
   @Test
   void exitedThreadRestartsAtDeadline() throws Exception {
-    // On a busy machine, a short delay can pass before the thread exits.
+    // Try increasing delays, because on a busy machine a short delay can elapse before the idle
+    // thread exits.
     assertThat(restartsAfter(50) || restartsAfter(500) || restartsAfter(5_000)).isTrue();
   }
 

@@ -25,7 +25,7 @@ class SessionPayloadsTest {
     String golden =
         "0102000000000000" + "0807060504030201" + "feffffffffffffff" + "00046bf414000000";
     assertThat(HexFormat.of().formatHex(request.encode())).isEqualTo(golden);
-    // The request for the group id is in a byte that earlier releases do not read.
+    // The flag that requests the group id uses a byte that earlier releases ignore.
     assertThat(HexFormat.of().formatHex(OpenSession.request(nonce, options)))
         .isEqualTo("010201" + golden.substring(6));
     assertThat(OpenSession.decode(HexFormat.of().parseHex(golden))).isEqualTo(request);

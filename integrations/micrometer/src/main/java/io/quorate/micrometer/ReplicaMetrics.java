@@ -388,7 +388,9 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
               .tags(tags.and(more))
               .baseUnit(unit)
               .description(description)
-              .strongReference(true) // also keeps the source reachable for the counters
+              // Counters reference the status cache weakly, so the gauges keep it from being
+              // garbage collected.
+              .strongReference(true)
               .register(registry));
     }
 
@@ -440,7 +442,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
 
   private static long requests(ReplicaReport report, String request) {
     String prefix = "object_" + request + "_";
-    // '`' is the character after '_'.
+    // Sum all counters with the prefix. The upper bound uses '`', which follows '_' in ASCII.
     return sum(report.counters().subMap(prefix, "object_" + request + "`"));
   }
 

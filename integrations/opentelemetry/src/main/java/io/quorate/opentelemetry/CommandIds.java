@@ -16,7 +16,7 @@ import io.quorate.core.session.Nonce;
  * nonce is random, so the ids are random enough for id-based samplers.
  */
 final class CommandIds {
-  // The step is odd so that the ids within a session are distinct.
+  // The multiplier is odd, so different sequence numbers in a session produce different ids.
   private static final long STEP = 0x9e3779b97f4a7c15L;
 
   private CommandIds() {}
@@ -36,7 +36,7 @@ final class CommandIds {
     SpanContext common =
         SpanContext.createFromRemoteParent(
             TraceId.fromLongs(high(nonce, sequence), low),
-            SpanId.fromLong(low | 1), // 0 is not a valid id
+            SpanId.fromLong(low | 1), // Set the lowest bit, because 0 is not a valid span id.
             TraceFlags.getSampled(),
             TraceState.getDefault());
     return Context.root().with(Span.wrap(common));

@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Records named values over time, and keeps only their changes. */
+/** Records the history of named values. A row is added only when a value changes. */
 final class ChangeLog {
   private final Map<String, Object> latest = new HashMap<>();
   private final List<List<Object>> rows = new ArrayList<>();

@@ -17,7 +17,10 @@ import io.quorate.sim.oracle.ForwardingCore;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A backend wrapper that tracks each replica's current core, so that the page can show its log. */
+/**
+ * A backend wrapper that tracks each replica's current protocol core, so that the page can show its
+ * log.
+ */
 final class CoreTrackingBackend extends ForwardingBackend {
   private final TreeMap<NodeId, ReplicaCore> cores = new TreeMap<>();
 

@@ -69,7 +69,7 @@ public final class LabApi {
 
   /**
    * Runs a script as {@code ./quorate sim --scenario} does. Returns the trace hash, any failure,
-   * and the command-line option that disables the same rule.
+   * and the command-line option that disables the same protocol rule as the script.
    */
   @JSExport
   public static String check(String protocol, String script) {

@@ -48,21 +48,27 @@ public record Lesson(
     List<Step> steps,
     List<Question> questions) {
 
-  /** The maximum length of a lesson or scenario, which must also fit into a link. */
+  /**
+   * The maximum number of characters in a lesson or scenario. The limit ensures that it fits into a
+   * shareable URL.
+   */
   static final int CHARACTERS_MAX = 65_536;
 
   /** Limits the duration of a scenario, because the page keeps all events in memory. */
   private static final long TIME_MAX_NANOS = 300_000_000_000L;
 
   /**
-   * A part of the run with its narration or question.
+   * One step of a lesson: an interval of the simulation, and the text or question shown during it.
    *
    * @param question the index of the step's question, or -1 if it has none
    * @param highlights the servers and entries to highlight when the step ends
    */
   public record Step(long untilNanos, String text, int question, List<String> highlights) {}
 
-  /** A multiple-choice question. Playback pauses for a prediction, then reveals the outcome. */
+  /**
+   * A multiple-choice question. Playback pauses until the student predicts the outcome, and then
+   * continues to reveal it.
+   */
   public record Question(
       long askNanos, long untilNanos, String text, List<Option> options, String explanation) {}
 
@@ -107,7 +113,8 @@ public record Lesson(
   }
 
   /**
-   * Disables this lesson's rule if the protocol has it, and otherwise enables all rules.
+   * Disables the protocol rule named in this lesson's {@code without} directive. If the rule does
+   * not apply to the given protocol, all rules are enabled.
    *
    * @return the disabled rule, or null if all rules are enabled
    */

@@ -8,15 +8,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Rejects the lines of a lesson that {@link Lesson#parse} would ignore: unknown, duplicate and
- * misplaced ones. Links are not validated, because a student cannot fix a link that an earlier
- * release created.
+ * Validates a lesson file, rejecting the unknown, duplicate and misplaced directives that {@link
+ * Lesson#parse} would ignore. Lessons opened from a shared URL are not validated, because a student
+ * cannot fix a URL that an earlier release created.
  */
 final class LessonFileValidator {
   private static final Set<String> HEADERS =
       Set.of("title", "about", "run", "without", "play from");
 
-  /** One lower-case word, or two with an optional time, and a colon. Other comments are prose. */
+  /**
+   * Matches a lesson directive, such as {@code title:} or {@code ask at 2s:}. Comments that do not
+   * match are treated as plain text.
+   */
   private static final String DIRECTIVE = "[a-z]+( (at|to|from))?( [0-9][^:]*)?:(\\s.*)?";
 
   private final Map<String, Integer> firstLines = new HashMap<>();

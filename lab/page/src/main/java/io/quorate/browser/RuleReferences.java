@@ -11,7 +11,10 @@ final class RuleReferences {
 
   private RuleReferences() {}
 
-  /** Returns (regex, rule heading) pairs. The first match on an event's kind and text applies. */
+  /**
+   * Returns pairs of a regular expression and a rule heading. An event is linked to the first rule
+   * whose expression matches the event's kind and text.
+   */
   static List<List<String>> of(String protocol) {
     return switch (protocol) {
       case "raft" ->

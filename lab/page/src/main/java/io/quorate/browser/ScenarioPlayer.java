@@ -151,7 +151,8 @@ public final class ScenarioPlayer {
   }
 
   /**
-   * Returns a replica's state. Reuses the previous instance if unchanged, as calls are frequent.
+   * Returns a replica's state. This method is called frequently, so it reuses the previous instance
+   * if the state has not changed.
    */
   private ReplicaView view(SimNode node) {
     ReplicaView before = views.get(node.id());

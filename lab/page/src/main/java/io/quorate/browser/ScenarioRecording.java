@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * point in time.
  */
 public final class ScenarioRecording {
-  /** A replica's state from a point in time on. {@code events} is the number of earlier events. */
+  /**
+   * The state of a replica starting at a given time. {@code events} is the number of events
+   * recorded before this frame.
+   */
   private record ReplicaFrame(long nanos, int events, ReplicaView replica) {}
 
   private record BucketFrame(long nanos, int events, List<String> keys) {}

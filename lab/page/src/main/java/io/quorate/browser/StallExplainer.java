@@ -18,7 +18,10 @@ final class StallExplainer {
   /** How long an entry must remain uncommitted before the delay is explained. */
   private static final long ENTRY_NANOS = 15_000_000;
 
-  /** How long to wait before explaining a lost quorum, so that a lesson can ask about it first. */
+  /**
+   * How long to wait before explaining a loss of quorum. The delay prevents the explanation from
+   * revealing the answer to a lesson's question.
+   */
   private static final long GROUP_NANOS = 100_000_000;
 
   private final ScenarioPlayer player;
@@ -28,7 +31,10 @@ final class StallExplainer {
   private final Set<String> seals = new HashSet<>();
   private final Set<String> explained = new HashSet<>();
 
-  /** Whether to count quorums. False for S3, and if membership changes alter the group size. */
+  /**
+   * Whether to explain stalls in terms of quorums. This is false for S3, which has no quorums, and
+   * for scenarios that change the group size.
+   */
   private final boolean countsQuorums;
 
   private final int all;
@@ -61,7 +67,10 @@ final class StallExplainer {
     }
   }
 
-  /** Explains the result of a PUT. Ignores a 412 that is only caused by a hedged request. */
+  /**
+   * Explains the result of a PUT. A 412 (Precondition Failed) response is ignored if it was caused
+   * by the writer's own duplicate (hedged) request.
+   */
   private void explainWrite(String writer, String key, String what) {
     if (what.contains("(seal)")) {
       if (what.contains("-> 200")) {
@@ -104,7 +113,9 @@ final class StallExplainer {
         && slot < leader.last()
         && leader.epochAt(slot + 1) < leader.epoch()
         && 2 * copies(leader, slot + 1, replicas) > all) {
-      slot++; // find the last entry that only the current-term rule blocks
+      // Advance to the last entry that is stored on a majority but cannot be committed because it
+      // is from an earlier term.
+      slot++;
     }
     long epoch = leader.epochAt(slot);
     if (epoch == 0) {

@@ -83,7 +83,10 @@ class BrowserTest {
     }
   }
 
-  /** Uses the mouse on a light desktop, and the keyboard on a dark phone. */
+  /**
+   * Completes the course twice: with the mouse in a desktop viewport and the light theme, and with
+   * the keyboard in a phone viewport and the dark theme.
+   */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void wholeCourseCanBeCompleted(boolean phone) throws Exception {

@@ -28,7 +28,8 @@ import java.util.stream.Stream;
 /** A real headless Chromium with one page, driven over its DevTools protocol. */
 final class ChromiumDriver implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final long TIMEOUT_SECONDS = 240; // allows for compilation on first load
+  // The timeout allows for WebAssembly compilation on the first page load.
+  private static final long TIMEOUT_SECONDS = 240;
 
   private final Process process;
   private final Path profile;
@@ -56,7 +57,7 @@ final class ChromiumDriver implements AutoCloseable {
                 "--remote-debugging-port=0",
                 "--user-data-dir=" + profile));
     if (System.getProperty("user.name").equals("root")) {
-      command.add("--no-sandbox"); // required when running as root
+      command.add("--no-sandbox"); // Chromium requires this flag when it runs as root.
     }
     command.add("about:blank");
     process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -163,7 +164,8 @@ final class ChromiumDriver implements AutoCloseable {
   }
 
   void open(String address) throws Exception {
-    call("Page.navigate", Map.of("url", "about:blank")); // reload even if only the hash differs
+    // Open a blank page first to force a reload even if only the URL fragment differs.
+    call("Page.navigate", Map.of("url", "about:blank"));
     call("Page.navigate", Map.of("url", address));
   }
 

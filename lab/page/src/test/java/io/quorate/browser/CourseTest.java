@@ -51,8 +51,9 @@ class CourseTest {
   }
 
   /**
-   * The narration names servers and entries, so a change in timing can contradict it. Regenerate
-   * the file with {@code -Dquorate.golden=write}, and compare each changed step with its text.
+   * Compares the state at the end of each lesson step with a golden file. Lesson texts refer to
+   * specific servers and entries, so a change in timing can make them wrong. Regenerate the file
+   * with {@code -Dquorate.golden=write}, and check each changed step against its text.
    */
   @Test
   void everyStepEndsInTheStateThatItsTextDescribes() throws IOException {
@@ -80,7 +81,10 @@ class CourseTest {
     assertThat(golden).hasContent(actual.toString());
   }
 
-  /** Returns the role, the term, and the log from entry 3 on. A question mark means uncommitted. */
+  /**
+   * Describes a replica's role, term and log, starting at slot 3. Uncommitted entries are marked
+   * with a question mark.
+   */
   private static String describe(ScenarioRecording run, ReplicaView replica) {
     StringBuilder text =
         new StringBuilder(

@@ -80,7 +80,8 @@ final class SeedIndependence implements LongFunction<@Nullable String> {
   }
 
   /**
-   * The deciding moment depends on the seed, so extends each question to the next scripted event.
+   * Returns a copy of the lesson in which each question's interval extends to the next scripted
+   * event, because the time at which the outcome is decided depends on the seed.
    */
   private static Lesson withLatestEnds(Lesson lesson) {
     SimPlan plan = SimScript.parse(lesson.script());

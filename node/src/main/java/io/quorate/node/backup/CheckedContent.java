@@ -76,7 +76,7 @@ public final class CheckedContent extends InputStream {
   public void prove() {
     byte[] unused = new byte[1 << 16];
     while (read(unused, 0, unused.length) >= 0) {
-      // Reading updates the digest.
+      // Discard the data. It is read only to update the digest.
     }
   }
 

@@ -256,7 +256,8 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.deleteIfExists(part);
       } catch (IOException e) {
-        return; // A leftover temporary file is never mistaken for a backup.
+        // Ignore the failure, because a leftover temporary file is never mistaken for a backup.
+        return;
       }
     }
   }

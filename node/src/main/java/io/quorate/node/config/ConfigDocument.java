@@ -104,7 +104,10 @@ public final class ConfigDocument {
     return MisplacedSettings.find(config, root, reads.keySet());
   }
 
-  /** Includes a derived value in {@link #agreement()}. */
+  /**
+   * Adds a derived value to the hash of the settings that must be equal on all members; see {@link
+   * #agreement()}.
+   */
   public void agree(String what, String value) {
     agreed.put(what, value);
   }

@@ -51,7 +51,10 @@ public final class Quantities {
     return new DataSize(quantity(text, SIZE, "a size with its unit, such as 64 MiB"));
   }
 
-  /** Parses a range such as {@code 150 ms .. 300 ms}. Fails like {@link #duration}. */
+  /**
+   * Parses a range such as {@code 150 ms .. 300 ms}. Throws {@link IllegalArgumentException} if the
+   * text is invalid.
+   */
   static DurationRange range(String text) {
     int dots = text.indexOf("..");
     if (dots < 0) {

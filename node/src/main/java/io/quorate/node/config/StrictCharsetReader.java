@@ -64,7 +64,10 @@ final class StrictCharsetReader extends Reader {
     return count;
   }
 
-  /** Decodes more input. Returns valid text before reporting an error, so the line is accurate. */
+  /**
+   * Decodes more input. Any valid text before an encoding error is returned first, so that the
+   * error is reported with the correct line number.
+   */
   private void decode() throws IOException {
     chars.clear();
     CoderResult result = decoder.decode(bytes, chars, ended);

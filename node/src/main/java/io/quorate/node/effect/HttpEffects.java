@@ -218,7 +218,8 @@ public final class HttpEffects implements EffectHandler {
   }
 
   private static HttpRequest withDefaultHeaders(HttpRequest.Builder original, Attempt attempt) {
-    // The application may reuse its builder, which must not retain this effect's key.
+    // Copy the builder, so that this effect's idempotency key does not leak into other requests if
+    // the application reuses it.
     HttpRequest.Builder request = original.copy();
     HttpHeaders headers = request.build().headers();
     if (headers.firstValue(IDEMPOTENCY_KEY).isEmpty()) {

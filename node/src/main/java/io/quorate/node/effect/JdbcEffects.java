@@ -117,8 +117,8 @@ public final class JdbcEffects implements EffectHandler {
             Runnable::run, previous == 0 ? millis : Math.min(previous, millis));
         return new NetworkTimeout(connection, OptionalInt.of(previous));
       } catch (SQLException | UnsupportedOperationException | AbstractMethodError e) {
-        // Drivers report a missing feature in different ways. A broken connection fails on next
-        // use.
+        // Continue without a network timeout. Drivers report an unsupported feature with different
+        // exceptions, and a broken connection will fail on its next use anyway.
         return new NetworkTimeout(connection, OptionalInt.empty());
       }
     }
@@ -160,7 +160,8 @@ public final class JdbcEffects implements EffectHandler {
     try {
       insert(connection, attempt.key(), attempt.epoch());
     } catch (SQLException e) {
-      // Duplicate key errors differ between databases, so look for the row.
+      // Databases report duplicate keys with different errors, so check whether an earlier attempt
+      // has already inserted the row.
       connection.rollback();
       Row done = find(connection, query(table), attempt.key());
       if (done == null) {
@@ -182,7 +183,10 @@ public final class JdbcEffects implements EffectHandler {
     return answer;
   }
 
-  /** Advances the fence row, or fails if a higher epoch has already committed. */
+  /**
+   * Records this attempt's epoch as the highest one seen. Fails if a leader with a higher epoch has
+   * already committed a transaction.
+   */
   private void checkFence(Connection connection, Attempt attempt) throws SQLException {
     String key = attempt.key();
     String fence = key.substring(0, key.lastIndexOf('/') + 1) + "fence";
@@ -208,7 +212,9 @@ public final class JdbcEffects implements EffectHandler {
   private String lockingQuery(Connection connection) throws SQLException {
     return switch (connection.getMetaData().getDatabaseProductName()) {
       case "Microsoft SQL Server" -> query(table + " with (updlock, rowlock)");
-      case "SQLite" -> query(table); // The transaction's first insert has locked the database.
+      // SQLite needs no row lock, because the transaction's first insert has locked the whole
+      // database.
+      case "SQLite" -> query(table);
       default -> query(table) + " for update";
     };
   }

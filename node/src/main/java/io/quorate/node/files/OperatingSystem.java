@@ -46,7 +46,10 @@ public final class OperatingSystem {
         || localizedDiskFullMessage().filter(message::contains).isPresent();
   }
 
-  /** Obtains the message from Linux's {@code /dev/full}, where every write fails with ENOSPC. */
+  /**
+   * Obtains the localized "disk full" error message by writing to Linux's {@code /dev/full}, where
+   * every write fails with ENOSPC.
+   */
   private static Optional<String> localizedDiskFullMessage() {
     try (OutputStream device =
         Files.newOutputStream(Path.of("/dev/full"), StandardOpenOption.WRITE)) {

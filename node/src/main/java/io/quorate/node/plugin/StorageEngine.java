@@ -46,7 +46,9 @@ public interface StorageEngine {
     default void deleteResults() {
       SmallFile file = results();
       if (file != null) {
-        file.replace(new byte[0]); // A replica ignores a record that it cannot decode.
+        // An empty file is equivalent to a missing one, because the replica ignores content that it
+        // cannot decode.
+        file.replace(new byte[0]);
       }
     }
 

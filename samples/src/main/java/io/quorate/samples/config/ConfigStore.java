@@ -42,7 +42,8 @@ public final class ConfigStore implements StateMachine {
 
   @Override
   public SnapshotSource capture() {
-    TreeMap<String, Settings> captured = new TreeMap<>(services); // Settings is never mutated
+    // A shallow copy is enough, because Settings instances are never modified.
+    TreeMap<String, Settings> captured = new TreeMap<>(services);
     return out -> Json.writeTo(out, captured);
   }
 

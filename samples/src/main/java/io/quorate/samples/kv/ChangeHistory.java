@@ -57,8 +57,8 @@ final class ChangeHistory {
   }
 
   /**
-   * Returns true if a restore or a forced recovery skipped this position. Such a position is not a
-   * revision of this store, and the next revision is far ahead of it.
+   * Returns true if the position lies in a range of indexes that a restore or forced recovery
+   * skipped. This is detected by a large gap between the position and the next known revision.
    */
   private boolean isUndone(long position, long last, long index) {
     if (position == lastEvicted || position == last) {

@@ -106,7 +106,10 @@ final class FreezableMap<V> {
       return new MergingIterator<>(base, overlay);
     }
 
-    /** Allows the map to modify its base again. Must be called exactly once. */
+    /**
+     * Releases this view. The base map can be modified again once all views are closed. Must be
+     * called exactly once.
+     */
     @Override
     public void close() {
       openViews.decrementAndGet();

@@ -67,7 +67,7 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
 
   @Override
   public boolean validatesConcurrently() {
-    return true; // The codec has no state.
+    return true; // The codec is stateless and therefore thread-safe.
   }
 
   @Override
@@ -180,7 +180,10 @@ public final class KvStateMachine implements TypedStateMachine<KvCommand, KvResu
     return before;
   }
 
-  /** Returns the revision and the sum of all item hashes, which is maintained incrementally. */
+  /**
+   * Returns a digest of the state, which consists of the revision and the sum of all item hashes.
+   * The sum is maintained incrementally.
+   */
   @Override
   public byte[] digest() {
     return ByteBuffer.allocate(2 * Long.BYTES).putLong(revision).putLong(itemsDigest).array();

@@ -44,7 +44,8 @@ public final class LockClient implements AutoCloseable {
    */
   public Lease acquire(String lock, Duration time) throws InterruptedException {
     while (true) {
-      // Read first, because a read is much cheaper than a command in the log.
+      // Check whether the lock is free before trying to acquire it, because a read is much cheaper
+      // than a replicated command.
       if (holder(lock) == 0) {
         long token = submit(new Command.Acquire(lock, time.toMillis()));
         if (token > 0) {

@@ -66,7 +66,7 @@ public final class OrderDesk implements StateMachine {
       case Command.Paid paid when order.state() == State.ACCEPTED -> order.paid(paid.receipt());
       case Command.Declined declined when order.state() == State.ACCEPTED ->
           order.with(State.DECLINED);
-      default -> order; // Order.at has already handled expiry
+      default -> order; // Order.at() has already handled expiry.
     };
   }
 

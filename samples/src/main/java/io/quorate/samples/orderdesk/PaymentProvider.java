@@ -51,7 +51,7 @@ public final class PaymentProvider {
     } else {
       String receipt = ledger.charge(key, order);
       if (behavior == 1) {
-        exchange.close(); // charged, but no response is sent
+        exchange.close(); // Simulate a lost response after a successful charge.
       } else {
         if (behavior == 2) {
           Run.pause(Duration.ofMillis(500));

@@ -169,7 +169,7 @@ public final class MessageQueue implements StateMachine {
       if (group.isEmpty()) {
         groups.remove(message.group());
       } else {
-        put(existing(group.first())); // now first in its group
+        put(existing(group.first())); // The next message of the group can now be received.
       }
     }
   }

@@ -45,7 +45,8 @@ public final class QueueClient implements AutoCloseable {
    * the visibility timeout expires. Delete each processed message before then.
    */
   public List<Message> receiveMessages(int most, Duration visibilityTimeout) {
-    // Read first, because a read is much cheaper than a command in the log.
+    // Check whether any message is available first, because a read is much cheaper than a
+    // replicated command.
     return attributes(ReadConsistency.bounded(Duration.ofSeconds(1))).receivable() == 0
         ? List.of()
         : List.of(submit(new Command.Receive(most, visibilityTimeout.toMillis()), Message[].class));

@@ -98,7 +98,8 @@ public final class QueueRun {
     try (QueueClient queue = QueueClient.open(log)) {
       for (int i = 1; sending; i++) {
         int number = i % GROUPS_PER_PRODUCER;
-        String group = number == 0 ? "" : name + "-" + number; // no group means no ordering
+        // Messages without a group are not ordered.
+        String group = number == 0 ? "" : name + "-" + number;
         String body = name + "-" + i + (i % 200 == 0 ? "-poison" : "");
         for (int copy = 0; copy < (i % 10 == 0 ? 2 : 1); copy++) {
           checker.sent(queue.sendMessage(group, body, body), body);

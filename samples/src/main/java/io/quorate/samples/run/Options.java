@@ -97,7 +97,7 @@ public record Options(Path folder, String backend, boolean chaos, Duration time,
         return number;
       }
     } catch (NumberFormatException e) {
-      // Reported below, like a number that is out of range.
+      // Fall through to the invalid number error below.
     }
     throw new IllegalArgumentException(
         option + " must be a number from " + least + " to " + most + ", not " + value);

@@ -74,7 +74,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the modules with running replicas, which the node module cannot start on its own. */
 @Timeout(60)
-@SuppressWarnings("try") // nodes and clients are opened only to be closed at the end of a block
+// Some nodes and clients are not referenced inside their try-with-resources blocks.
+@SuppressWarnings("try")
 class QuorateModuleTest {
   private static final Key<TypedLog<String, Total, String>> TIME = new Key<>() {};
 

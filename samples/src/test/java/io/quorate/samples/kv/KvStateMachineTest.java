@@ -177,7 +177,9 @@ class KvStateMachineTest {
   void aRevisionThatARecoveryHasUndoneIsLost() {
     apply(new Put("kept", "1"));
     apply(new Put("kept", "2"));
-    index = 9_000_000; // revisions from 3 on belonged to the lost group
+    // Simulate a recovery, which discards all revisions from 3 on and skips ahead to a much higher
+    // index.
+    index = 9_000_000;
     apply(new Delete("absent"));
     apply(new Put("new", "1"));
 

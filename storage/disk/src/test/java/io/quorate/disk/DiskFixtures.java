@@ -183,8 +183,8 @@ final class DiskFixtures {
     }
 
     /**
-     * Keeps RocksDB's checksums valid, so that only the entry's own checksums can detect the
-     * corruption.
+     * Corrupts an entry. RocksDB's checksums stay valid, so only the entry's own checksums can
+     * detect the corruption.
      */
     @Override
     public boolean corrupt(long slot, int offset) throws IOException {

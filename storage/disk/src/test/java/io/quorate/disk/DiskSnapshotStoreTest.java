@@ -110,7 +110,10 @@ final class DiskSnapshotStoreTest {
     }
   }
 
-  /** If the last fsync failed, its blocks may exist only in the page cache. */
+  /**
+   * The blocks covered by the last fsync are rewritten after a restart. If that fsync failed, they
+   * may exist only in the page cache.
+   */
   @Test
   void theBlocksOfTheLastSyncAreWrittenAgainAfterARestart() throws IOException {
     for (int blocks : new int[] {1, 8, 11}) {
@@ -167,7 +170,10 @@ final class DiskSnapshotStoreTest {
     }
   }
 
-  /** Startup already reads the latest snapshot to restore it, and a second pass would be slow. */
+  /**
+   * A snapshot that has been read completely is not verified again. The latest snapshot is already
+   * read at startup to restore the state, and a second pass would be slow.
+   */
   @Test
   void fullyReadSnapshotIsNotVerifiedAgain() throws IOException {
     SnapshotRef older;

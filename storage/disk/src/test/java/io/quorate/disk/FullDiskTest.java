@@ -116,7 +116,7 @@ final class FullDiskTest {
         assertThat(storage.log().room().text())
             .contains("the disk of " + disk.resolve("n1") + " is full", "free some space");
 
-        filler = fill(disk); // simulates another process filling the disk
+        filler = fill(disk); // Simulate another process filling the disk.
         for (int term = 1; term <= 100; term++) {
           vote(storage.log(), log, term);
         }

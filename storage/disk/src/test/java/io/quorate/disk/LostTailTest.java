@@ -82,10 +82,10 @@ class LostTailTest extends LogRecoveryTestBase {
     // The vote survives the loss, because the marker has a copy of the hard state.
     assertThat(found.hardState()).isEqualTo(hardState(20));
 
-    // The head stays uncertain after a restart.
+    // The possible loss of the log tail is still reported after a restart.
     assertThat(reopen().certain()).isFalse();
-    // Growing the log back to its old length does not end the uncertainty, because the sync marker
-    // may predate the lost writes.
+    // The possible data loss is still reported after the log grows back to its old length, because
+    // the sync marker may predate the lost writes.
     append(16, 20);
     found = reopen();
     assertThat(found.entries()).isEqualTo(20);
@@ -241,7 +241,10 @@ class LostTailTest extends LogRecoveryTestBase {
         .isEqualTo(new RecoveredLog(7, true, hardState(2)));
   }
 
-  /** If a write that replaced the tail is lost, the old tail must not be reported as certain. */
+  /**
+   * If a write that replaced the log tail is lost, recovery must report possible data loss instead
+   * of trusting the old tail.
+   */
   @Test
   void lostTailOverwriteMakesHeadUncertain() throws IOException {
     Path left;

@@ -45,7 +45,8 @@ final class LargeRocksStateTest {
 
   private void put(RocksState state, long key) {
     byte[] value = new byte[VALUE_BYTES];
-    byte[] noise = new byte[VALUE_BYTES / 2]; // half zeros, to compress like real data
+    // Half of each value is zeros, so that it compresses like real data.
+    byte[] noise = new byte[VALUE_BYTES / 2];
     random.nextBytes(noise);
     System.arraycopy(noise, 0, value, 0, noise.length);
     long begun = System.nanoTime();

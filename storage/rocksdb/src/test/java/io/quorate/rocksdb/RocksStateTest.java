@@ -83,7 +83,9 @@ final class RocksStateTest {
       put(state, "b", "");
       state.delete(bytes("c"));
       state.delete(bytes("never there"));
-      state.capture().close(); // writes the marker key, which must stay hidden
+      // Capturing a snapshot writes an internal marker key, which must not be visible to the
+      // application.
+      state.capture().close();
 
       assertThat(state.get(bytes("b"))).isEmpty();
       assertThat(state.get(bytes("c"))).isNull();
@@ -173,7 +175,7 @@ final class RocksStateTest {
       for (int i = 0; i < 4; i++) {
         put(state, "x", "" + i);
         snapshots.add(written(state.capture()));
-        written(state.capture()); // The state is unchanged, so no new checkpoint.
+        written(state.capture()); // The state is unchanged, so no new checkpoint is created.
       }
       assertThat(copies("a")).hasSize(2);
       for (int i = 2; i < 4; i++) {
@@ -211,7 +213,9 @@ final class RocksStateTest {
       byte[] snapshot;
       try (SnapshotSource source = state.capture()) {
         put(state, "x", "2");
-        state.capture().close(); // flushes the change before the checkpoint is created
+        // A second capture flushes the change to disk before the first snapshot creates its
+        // checkpoint.
+        state.capture().close();
         put(state, "x", "3");
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         source.writeTo(out);

@@ -32,7 +32,7 @@ final class StateWriterProcess {
           Path saving = directory.resolve("saving");
           try (SnapshotSource source = state.capture();
               OutputStream out = Files.newOutputStream(saving)) {
-            change(state, ++count); // modifies the state during the snapshot
+            change(state, ++count); // Modify the state while the snapshot is in progress.
             source.writeTo(out);
           }
           Files.move(saving, snapshot(directory), StandardCopyOption.ATOMIC_MOVE);

@@ -312,7 +312,7 @@ final class GrpcGatewayTest {
     }
   }
 
-  @Test // sending it would close the connection and fail all other calls
+  @Test // Sending an oversized call would close the connection and fail all other calls.
   void rejectsOversizedCallLocally() {
     try (GrpcServer server = serving(new EchoRequestHandler());
         GrpcGateway gateway = GrpcGateway.connect(QUICK, server.endpoint())) {
@@ -381,7 +381,7 @@ final class GrpcGatewayTest {
             if (answers.refusals().containsKey(next[0])) {
               overloaded.add(next[0]);
             } else {
-              overloaded.clear(); // The queue still drains.
+              overloaded.clear(); // The call was accepted, so the queue is not full yet.
             }
             next[0]++;
             return overloaded.size() > 20;

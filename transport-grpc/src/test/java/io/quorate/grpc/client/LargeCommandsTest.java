@@ -34,7 +34,8 @@ final class LargeCommandsTest {
                 new TreeMap<>(),
                 null,
                 ServerConfig.Limits.DEFAULT))) {
-      server.serveClients(handler); // must come first, or the server rejects the client
+      // Start serving before the client connects, or the server would reject it.
+      server.serveClients(handler);
       try (GrpcGateway gateway = GrpcGateway.connect(ClientConfig.of(group), server.endpoint())) {
         for (int i = 0; i < COMMANDS; i++) {
           gateway.submit(CommandKind.SESSION, 1, i, 0, command, 0, command.length, answers, i);

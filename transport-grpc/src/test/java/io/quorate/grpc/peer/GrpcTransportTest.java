@@ -159,7 +159,9 @@ final class GrpcTransportTest {
     }
   }
 
-  @Test // The peer that normally dials keeps the old address until it restarts.
+  // A member whose address has changed must initiate the connection, because the peer that normally
+  // does so keeps the old address until it restarts.
+  @Test
   void aMemberThatMovedFindsTheOthers() throws IOException {
     try (TransportCluster group = new TransportCluster(A, B)) {
       PeerConfig outdated = group.config(A);
@@ -217,7 +219,8 @@ final class GrpcTransportTest {
   }
 
   /**
-   * The replica with the name that sorts last waits at least this long for the other one to dial.
+   * Returns a copy with the given handshake timeout. Of two replicas, the one whose name sorts last
+   * waits at least this long for the other to connect.
    */
   private static PeerConfig withHandshakeTimeout(PeerConfig config, Duration timeout) {
     PeerConfig.Limits usual = config.limits();

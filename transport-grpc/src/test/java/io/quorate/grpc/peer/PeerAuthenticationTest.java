@@ -118,7 +118,10 @@ final class PeerAuthenticationTest {
     }
   }
 
-  /** The members are A, B and "ann". A is down, and B has missed the change that added "ann". */
+  /**
+   * A new member whose certificate has operator access is accepted without confirmation by another
+   * member. Here A is down, and B has missed the change that added the member "ann".
+   */
   @Test
   void aNewMemberThatMayOperateNeedsNoConfirmation() {
     NodeId ann = NodeId.of("ann");

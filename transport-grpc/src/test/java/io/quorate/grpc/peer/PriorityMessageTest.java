@@ -25,7 +25,7 @@ final class PriorityMessageTest {
     try (TransportCluster group = new TransportCluster(A, B);
         ThrottlingProxy line = new ThrottlingProxy(group.members.get(B))) {
       group.members.put(B, line.endpoint());
-      line.allow(64 << 10); // for the handshake
+      line.allow(64 << 10); // Allow enough bytes for the handshake.
       TestReplica b = group.started(B);
       TestReplica a = group.started(A);
       a.awaitConnected(B);
@@ -48,7 +48,7 @@ final class PriorityMessageTest {
     }
   }
 
-  @Test // sends from the side that accepted the connection
+  @Test // The replica that accepted the connection can also send priority messages.
   void acceptingSideHasPriorityStream() {
     try (TransportCluster group = new TransportCluster(A, B)) {
       TestReplica b = group.started(B);
@@ -69,7 +69,9 @@ final class PriorityMessageTest {
     }
   }
 
-  @Test // peers of earlier releases have no priority stream
+  // Peers that run earlier releases have no priority stream, so priority messages are sent first on
+  // the main stream.
+  @Test
   void priorityMessageGoesFirstOnMainStream() {
     RecordingStream line = new RecordingStream();
     PeerStream stream = stream(line);
@@ -108,7 +110,7 @@ final class PriorityMessageTest {
     stream.offer(message("quick", 0), true);
     stream.drain();
     assertThat(fast.frames).containsExactly("quick");
-    stream.priorityStream(null); // simulates a failed priority stream
+    stream.priorityStream(null); // Simulate a failure of the priority stream.
     stream.offer(message("quick again", 0), true);
     line.ready = 1;
     stream.drain();

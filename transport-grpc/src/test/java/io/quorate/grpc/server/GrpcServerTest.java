@@ -128,7 +128,10 @@ final class GrpcServerTest {
     }
   }
 
-  /** Kubernetes probes and load balancers use this service. */
+  /**
+   * The server implements the standard gRPC health service, which Kubernetes probes and load
+   * balancers use.
+   */
   @Test
   void answersTheHealthServiceOfGrpc() {
     EchoRequestHandler handler = new EchoRequestHandler();

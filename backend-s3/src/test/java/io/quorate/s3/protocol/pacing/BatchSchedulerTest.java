@@ -29,7 +29,7 @@ final class BatchSchedulerTest {
   void waitEndsWhenAllCallersResubmit() {
     BatchScheduler scheduler = departures(4, 20, 0, 1);
     scheduler.onSent(0);
-    scheduler.gathered(30); // submitted while the batch of 100 was in flight
+    scheduler.gathered(30); // Another 30 commands arrive while the batch of 100 is in flight.
     scheduler.committed(1, 100, 40 * MS);
     scheduler.gathered(129);
     assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isEqualTo(43 * MS);
@@ -101,11 +101,12 @@ final class BatchSchedulerTest {
     scheduler.onSent(0);
     scheduler.committed(1, 100, 40 * MS);
     assertThat(scheduler.nextAt(false, 0, 0, 40 * MS))
-        .isEqualTo(43 * MS); // 20 µs per caller + 1 ms
+        .isEqualTo(43 * MS); // The scheduler waits 20 µs per caller, plus 1 ms.
     assertThat(scheduler.nextAt(true, 0, 0, 40 * MS)).isLessThanOrEqualTo(40 * MS);
     scheduler.applied(0, 40 * MS);
     assertThat(scheduler.nextAt(false, 0, 0, 40 * MS)).isEqualTo(43 * MS);
-    scheduler.applied(1, 40 * MS + MS / 2); // wait twice the 0.5 ms apply time, plus 1 ms
+    // Applying the batch took 0.5 ms. The scheduler waits twice that long, plus 1 ms.
+    scheduler.applied(1, 40 * MS + MS / 2);
     assertThat(scheduler.nextAt(false, 0, 0, 41 * MS)).isEqualTo(42 * MS);
     assertThat(scheduler.nextAt(false, 0, 0, 42 * MS)).isLessThanOrEqualTo(42 * MS);
   }

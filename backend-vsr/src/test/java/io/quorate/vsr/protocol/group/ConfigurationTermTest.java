@@ -20,7 +20,9 @@ class ConfigurationTermTest {
   private static final Configuration INITIAL_VOTERS =
       Configuration.ofVoters(List.of(SELF, NodeId.of("b"), NodeId.of("c")));
 
-  @Test // An earlier release stored a view-number this large when it restored a two-day-old backup.
+  // Large view-numbers must be accepted. An earlier release stored the one used here when it
+  // restored a two-day-old backup.
+  @Test
   void restoredGroupAcceptsViewsOfLaterTerm() {
     VsrLog log = new VsrLog(INITIAL_VOTERS, 1 << 20);
     LogBase base = LogBase.EMPTY;

@@ -68,7 +68,7 @@ final class LogSelectorTest {
         .isEqualTo(new Selected(later.log(), 2));
   }
 
-  @Test // No replica stores the op, and a quorum nacks it.
+  @Test // An op is truncated if no replica stores it and a quorum reports it as absent.
   void truncatesAfterNackQuorum() {
     DoViewChange names = bodies(change(2, 1, log(0, 1, 2, 2)), 1);
     DoViewChange without = change(1, 1, log(0, 1));
@@ -86,7 +86,9 @@ final class LogSelectorTest {
         .isEqualTo(new Undecided(2));
   }
 
-  @Test // One intact copy is enough, regardless of its holder's last normal view.
+  // One intact copy is enough to keep an op, regardless of the last normal view of the replica that
+  // stores it.
+  @Test
   void usesIntactCopyFromEarlierView() {
     DoViewChange damaged = faulty(change(3, 1, log(0, 1, 2)), 2L);
     DoViewChange whole = change(2, 1, log(0, 1, 2));
@@ -196,7 +198,7 @@ final class LogSelectorTest {
     }
     int committed = Math.max(committedInOne, second(acknowledged));
     if (committedInOne > begins) {
-      return; // impossible history: view 2 would have lost a committed op
+      return; // Skip this impossible history, in which view 2 would have lost a committed op.
     }
     for (int damaged = 0; damaged < 64; damaged++) {
       for (int absent = -1; absent < 3; absent++) {

@@ -58,7 +58,7 @@ public final class AeronContender implements Contender {
 
   private static final int ARCHIVE_PORT = 3;
 
-  /** Called by reflection, in the library's class loader. */
+  /** Creates the contender. Invoked reflectively in the library's isolated class loader. */
   public AeronContender() {}
 
   @Override

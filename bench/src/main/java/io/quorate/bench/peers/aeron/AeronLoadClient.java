@@ -40,7 +40,7 @@ final class AeronLoadClient implements LoadClient, EgressListener {
    */
   private static final long NEW_LEADER_NANOS_MAX = TimeUnit.SECONDS.toNanos(60);
 
-  /** Limits consecutive offers, so that responses are polled in between. */
+  /** The maximum number of calls to send before polling for responses. */
   private static final int OFFERS_MAX = 64;
 
   private final GroupSetup setup;
@@ -192,7 +192,10 @@ final class AeronLoadClient implements LoadClient, EgressListener {
     return offered;
   }
 
-  /** Returns the next call to send, which stays the same until it is accepted or refused. */
+  /**
+   * Returns the next call to send. The same call is returned until it has been accepted or
+   * rejected.
+   */
   private @Nullable Call head() {
     if (next == null) {
       next = poller.poll();

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * the client statistics.
  */
 final class CounterService implements ClusteredService {
-  /** Maximum time that a client which does not read its responses can block the others. */
+  /**
+   * The maximum time to retry sending a response. It limits how long a slow client can block other
+   * clients.
+   */
   private static final long OFFER_NANOS_MAX = TimeUnit.SECONDS.toNanos(1);
 
   private final CounterMachine counters;

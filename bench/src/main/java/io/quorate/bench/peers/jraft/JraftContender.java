@@ -64,7 +64,7 @@ public final class JraftContender implements Contender {
     }
   }
 
-  /** Called by reflection, in the library's class loader. */
+  /** Creates the contender. Invoked reflectively in the library's isolated class loader. */
   public JraftContender() {}
 
   @Override

@@ -82,7 +82,8 @@ final class JraftLoadClient implements LoadClient {
             (result, failure) -> onEnd(asked, result, failure),
             CALL_MILLIS_MAX);
       } catch (RemotingException e) {
-        // No connection: nothing was sent.
+        // The request was not sent because there is no connection, so it is safe to retry on
+        // another replica.
         tryAnother(asked, "");
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -93,7 +94,8 @@ final class JraftLoadClient implements LoadClient {
     private void onEnd(int asked, @Nullable Object result, @Nullable Throwable failure) {
       if (!(result instanceof RpcMessage response)) {
         leader = other(asked);
-        // The callback sends the next call, and connecting must not block a network thread.
+        // Complete the future on another thread. Its callback sends the next call, which may block
+        // while connecting and so must not run on a network thread.
         retries.execute(
             () -> answer.completeExceptionally(new Indeterminate("no response: " + failure)));
         return;
@@ -127,7 +129,10 @@ final class JraftLoadClient implements LoadClient {
       var unused = retries.schedule(this::ask, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Returns the next replica to try, unless another call has already switched to one. */
+    /**
+     * Returns the replica to try after {@code asked} has failed. If another call has already
+     * switched to a different replica, returns that one.
+     */
     private int other(int asked) {
       int now = leader;
       return now != asked ? now : (asked + 1) % members.size();

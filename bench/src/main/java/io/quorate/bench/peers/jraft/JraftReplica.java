@@ -54,7 +54,8 @@ final class JraftReplica implements Replica {
     try {
       service.shutdown();
     } catch (RejectedExecutionException e) {
-      // The leadership transfer failed. The node has stepped down, so a second shutdown skips it.
+      // The first shutdown tried to transfer leadership over the closed connections. The node has
+      // now stepped down, so a second shutdown skips the transfer.
       service.shutdown();
     }
     try {

@@ -35,7 +35,8 @@ final class WriteClosure implements Closure {
     if (status.getRaftError() == RaftError.EBUSY) {
       return new RpcMessage(RpcMessage.BUSY, new byte[0]);
     }
-    // A leader that stepped down returns the same error whether or not it logged the command.
+    // The outcome is unknown, because a leader that steps down returns the same error whether or
+    // not it has appended the command.
     return new RpcMessage(
         RpcMessage.UNCLEAR, String.valueOf(status).getBytes(StandardCharsets.UTF_8));
   }

@@ -37,10 +37,13 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 public final class RatisContender implements Contender {
   private static final int OUTSTANDING_DEFAULT = 100;
 
-  /** The console logger of Ratis's gRPC. A strong reference keeps its level from being lost. */
+  /**
+   * The logger of Ratis's shaded gRPC library. A strong reference prevents it from being garbage
+   * collected, which would reset its level.
+   */
   private static final Logger GRPC_LOGGER = Logger.getLogger("org.apache.ratis.thirdparty");
 
-  /** Called by reflection, in the library's class loader. */
+  /** Creates the contender. Invoked reflectively in the library's isolated class loader. */
   public RatisContender() {
     GRPC_LOGGER.setLevel(Level.OFF);
   }

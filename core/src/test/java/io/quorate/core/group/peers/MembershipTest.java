@@ -279,7 +279,7 @@ final class MembershipTest {
     joining.begin(a::status);
     assertThat(handshake(joining, d, a)).contains("d is not a member yet");
 
-    a.replica.inForce(after); // in the log, not committed yet
+    a.replica.inForce(after); // The new configuration is in the log, but is not committed yet.
     assertThat(handshake(joining, d, a)).isNull();
     assertThat(a.handshakeWith(b)).isTrue();
     assertThat(joining.isMember()).isFalse();
@@ -292,7 +292,7 @@ final class MembershipTest {
     assertThat(b.replica.exclusionReason()).contains("removed from the group at slot 60");
     assertThat(a.replica.exclusionReason()).isNull();
 
-    TestNode behind = new TestNode(C); // has not seen the membership change
+    TestNode behind = new TestNode(C); // This node has not seen the membership change.
     assertThat(handshake(joining, d, behind)).isNull();
   }
 

@@ -27,7 +27,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Tests the verifier of a single voter that leads epoch 2. */
+/** Tests result verification on a replica that is the only voter and the leader of epoch 2. */
 final class ResultVerifierTest {
   private static final NodeId SELF = NodeId.of("n1");
   private static final RoleChange LEADER = new RoleChange(Role.LEADER, 2, SELF, "elected");

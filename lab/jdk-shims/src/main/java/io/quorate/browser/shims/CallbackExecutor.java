@@ -4,7 +4,7 @@ package io.quorate.browser.shims;
 
 import java.util.concurrent.Executor;
 
-/** An executor that runs tasks on the calling thread, because the browser has only one. */
+/** An executor that runs tasks on the calling thread, because the browser has only one thread. */
 public final class CallbackExecutor implements Executor {
   /** The shared, stateless instance. */
   public static final CallbackExecutor INSTANCE = new CallbackExecutor();

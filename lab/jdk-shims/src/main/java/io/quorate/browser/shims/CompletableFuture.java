@@ -97,7 +97,7 @@ public class CompletableFuture<T> implements Future<T> {
         }
         from = this;
       } else if (from != this) {
-        push(next); // avoids deep recursion on long chains of stages
+        push(next); // Defer the callback to avoid deep recursion on long chains of stages.
       } else {
         CompletableFuture<?> completed = next.run();
         from = completed == null ? this : completed;

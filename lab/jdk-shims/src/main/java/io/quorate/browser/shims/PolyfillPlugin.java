@@ -52,7 +52,8 @@ public final class PolyfillPlugin implements TeaVMPlugin {
     private static void redirect(Instruction instruction) {
       if (instruction instanceof InvokeInstruction call) {
         MethodReference called = call.getMethod();
-        boolean itself = called.getReturnType().isObject(BigDecimal.class); // private in Duration
+        // Do not redirect Duration's private toSeconds() method, which returns a BigDecimal.
+        boolean itself = called.getReturnType().isObject(BigDecimal.class);
         if (!itself && called.getClassName().equals(OWNERS.get(called.getName()))) {
           List<ValueType> signature = new ArrayList<>(List.of(called.getSignature()));
           Variable object = call.getInstance();

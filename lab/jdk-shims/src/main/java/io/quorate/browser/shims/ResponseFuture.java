@@ -19,7 +19,10 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     this(callbacks, null);
   }
 
-  /** Creates a future with a handler for results that arrive after the caller has completed it. */
+  /**
+   * Creates a future. If the caller completes or cancels it before the result arrives, the result
+   * is passed to {@code unclaimed}.
+   */
   public ResponseFuture(Executor callbacks, @Nullable Consumer<T> unclaimed) {
     this.unclaimed = unclaimed;
   }

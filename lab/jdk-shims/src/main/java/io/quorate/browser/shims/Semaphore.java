@@ -33,7 +33,7 @@ public class Semaphore {
     return tryAcquire();
   }
 
-  /** Takes all permits and returns their number. */
+  /** Acquires all available permits and returns the number acquired. */
   public int drainPermits() {
     int drained = permits;
     permits = 0;

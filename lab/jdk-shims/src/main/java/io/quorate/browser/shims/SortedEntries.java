@@ -10,7 +10,10 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Map entries in an array sorted by key. Most keys are increasing, so most inserts append. */
+/**
+ * Map entries in an array sorted by key. Keys are usually inserted in ascending order, so most
+ * inserts append to the array.
+ */
 final class SortedEntries<K, V> {
   private final List<Map.Entry<K, V>> entries = new ArrayList<>();
   private final @Nullable Comparator<? super K> order;

@@ -18,7 +18,7 @@ final class RocksStoragePluginTest {
   @TempDir private Path directory;
 
   @Test
-  @SuppressWarnings("deprecation") // tests the deprecated plugin
+  @SuppressWarnings("deprecation") // This class tests the deprecated plugin.
   void deprecatedPluginStillWorks() {
     StoragePlugin plugin = new RocksStoragePlugin();
     ConfigDocument document = ConfigDocument.parse("quorate.rocksdb.log = rocksdb");

@@ -50,7 +50,9 @@ final class SimLogStoreTest extends LogStoreContract {
 
     @Override
     public boolean checkpointLog() {
-      return true; // The simulated disk remembers the log before each truncation.
+      // There is nothing to save, because the simulated disk keeps a copy of the log from before
+      // each truncation.
+      return true;
     }
 
     @Override

@@ -121,7 +121,8 @@ class ScheduledBackupsTest {
         StandardOpenOption.APPEND);
 
     try (QuorateNode foreign = other.start("a1")) {
-      Session unused = foreign.log().openSession().join(); // ensures that the group has an id
+      // Opening a session ensures that the group has an id.
+      Session unused = foreign.log().openSession().join();
       try (QuorateNode node = group.start("n1")) {
         Await.until(
             () -> detail(node, "last_backup_failed").contains("another group"),

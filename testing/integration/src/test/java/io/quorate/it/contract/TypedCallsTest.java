@@ -141,7 +141,8 @@ class TypedCallsTest {
     var session = log.openSession(options).join();
     var idle = log.openSession(options).join();
     var waiting = session.submit(new Wait());
-    for (int i = 0; i < 12; i++) { // A client that sends commands sends no keep-alives.
+    // Keep submitting commands, so that the client sends no keep-alives for this session.
+    for (int i = 0; i < 12; i++) {
       assertThatThrownBy(() -> waiting.get(500, TimeUnit.MILLISECONDS))
           .isInstanceOf(TimeoutException.class);
       session.submit(new Pay("ben", 1));

@@ -24,7 +24,8 @@ final class CommandOverrides {
     }
     if (command.startsWith("./quorate bench") && !command.matches(".* (-l|-h|--help)\\b.*")) {
       String line = set(set(set(command, "-wi", "0"), "-i", "1"), "-r", "10ms");
-      // JMH starts a JVM for each combination of parameters. Other commands cover those forks.
+      // Disable forking, because JMH would start a JVM for each combination of parameters. Other
+      // documented commands test forked runs.
       if (line.contains("--all") || line.contains("|")) {
         return line + " -f 0" + ONE_COMBINATION;
       }

@@ -24,7 +24,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that application code cannot stall a replica by blocking under a native frame. */
 @Timeout(60)
 class BlockedHandlersTest {
-  /** Enough threads to occupy every carrier, if they were virtual threads. */
+  /**
+   * The number of threads needed to occupy all carrier threads if the handlers ran on virtual
+   * threads.
+   */
   private static final int THREADS = Runtime.getRuntime().availableProcessors();
 
   private final CountDownLatch handlers = new CountDownLatch(THREADS);
@@ -55,7 +58,10 @@ class BlockedHandlersTest {
     }
   }
 
-  /** Waits through a dependent stage, which needs the client's callback executor. */
+  /**
+   * Submits an order and waits for its index. It waits on a dependent stage, so that it also
+   * exercises the client's callback executor.
+   */
   private static long submit(QuorateNode node, String order) throws Exception {
     return node.log()
         .submitIdempotent(OrderEffectMachine.bytes(order))

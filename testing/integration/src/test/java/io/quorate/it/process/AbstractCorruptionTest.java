@@ -87,7 +87,7 @@ abstract class AbstractCorruptionTest {
   @Test
   void corruptEntriesAreRepairedFromPeers() throws IOException {
     if (kind == LogKind.ROCKSDB) {
-      victim.restart(); // flushes RocksDB's write-ahead log to SST files
+      victim.restart(); // Restarting flushes RocksDB's write-ahead log to SST files.
     }
     FileCorruptor.corruptEntries(victim.files(), kind);
 

@@ -42,7 +42,7 @@ abstract class AbstractCrashAndRepairTest extends AbstractCrashTest {
             "kv", "load", "--config", group.config(), "--generate", "500", "--key-prefix", "c-");
     assertThat(load.code()).as(load.err()).isZero();
     group.awaitCaughtUp(client);
-    restart(victim); // flushes RocksDB's write-ahead log to SST files
+    restart(victim); // Restarting flushes RocksDB's write-ahead log to SST files.
     kill(victim);
     FileCorruptor.corruptEntries(group.data(victim), LogKind.ROCKSDB);
 

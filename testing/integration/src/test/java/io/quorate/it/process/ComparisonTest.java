@@ -35,7 +35,8 @@ class ComparisonTest {
             report,
             "--backends",
             "raft,vsr,s3",
-            // With latency, PUTs in flight would distort the number of PUTs per batch.
+            // Disable the simulated latency, because PUTs that are still in flight would distort
+            // the number of PUTs per batch.
             "--s3-latency",
             "none",
             "--reads",

@@ -124,7 +124,8 @@ class DamagedBucketTest {
     byte[] damaged = intact.clone();
     damaged[damaged.length / 2] ^= 4;
     Files.write(slot, damaged);
-    Files.move(group.data(NODE), tempDir.resolve("cache")); // forces a read from the bucket
+    // Move the local data away to force a read from the bucket.
+    Files.move(group.data(NODE), tempDir.resolve("cache"));
 
     assertHalts("/orders/log/", "000000003");
 

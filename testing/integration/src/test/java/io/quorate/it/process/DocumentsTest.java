@@ -38,7 +38,10 @@ class DocumentsTest {
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
 
-  /** Only parses the commands. {@code DocumentedCommandsTest} runs them. */
+  /**
+   * Checks that every documented command can be parsed. {@code DocumentedCommandsTest} runs the
+   * commands.
+   */
   @Test
   void everyCommandParses() {
     List<DocumentedCommand> commands =

@@ -30,7 +30,7 @@ class FaultToleranceTableTest {
   private static final Pattern HEAD = Pattern.compile("(?m)^\\| replicas \\| (.+) \\|$");
   private static final Pattern ROW = Pattern.compile("(?m)^\\| (\\d+) \\| ([\\d |]+) \\|$");
 
-  /** Longer than any election or step-down timeout. */
+  /** A duration that exceeds every election and step-down timeout. */
   private static final Duration LONG = Duration.ofSeconds(10);
 
   /** The number of live replicas that a backend needs for a given group size. */

@@ -12,7 +12,7 @@ import java.util.concurrent.CountDownLatch;
 public final class LargeSnapshotNode {
   private LargeSnapshotNode() {}
 
-  /** Takes the configuration file and the name of the node. */
+  /** Starts the replica. The arguments are the configuration file and the node name. */
   public static void main(String[] args) throws InterruptedException {
     QuorateConfig config = QuorateConfig.load(Path.of(args[0]), NodeId.of(args[1]));
     try (QuorateNode node = QuorateNode.start(config, new LargeSnapshotMachine())) {

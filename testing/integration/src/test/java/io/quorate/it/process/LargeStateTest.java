@@ -70,7 +70,8 @@ class LargeStateTest {
       long begun = busyNanos();
       long first = ByteBuffer.wrap(command).getLong() % COMMANDS * VALUES_PER_COMMAND;
       for (int i = 0; i < VALUES_PER_COMMAND; i++) {
-        byte[] noise = new byte[VALUE_BYTES / 4]; // padded with zeros to be compressible
+        // The rest of each value is zeros, so that it is compressible.
+        byte[] noise = new byte[VALUE_BYTES / 4];
         new SplittableRandom(context.index() + i).nextBytes(noise);
         byte[] key = ByteBuffer.allocate(Long.BYTES).putLong(first + i).array();
         state.put(key, Arrays.copyOf(noise, VALUE_BYTES));

@@ -56,7 +56,8 @@ final class ListenAddressTest {
   void waitsWhileItsRecordIsMissingOrStale() throws IOException {
     try (ChildJvm replica = serve("")) {
       Await.until(() -> replica.err().contains("the host is unknown"), replica::output);
-      dns.put("n1.test", "192.0.2.1"); // The replica only tries to bind this address.
+      // No traffic is sent to this address. The replica only tries to bind to it.
+      dns.put("n1.test", "192.0.2.1");
       Await.until(() -> replica.err().contains("resolves to 192.0.2.1"), replica::output);
       dns.put("n1.test", "127.0.0.1");
 

@@ -19,8 +19,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that programs written for a release still compile and link with the current classes. */
 class ReleasedApiTest {
   /**
-   * The one accepted change, which the changelog lists. As a {@code PrivateModule}, {@code
-   * QuorateModule} could provide the log only by breaking every program that binds the log itself.
+   * The only accepted incompatible change, which is listed in the changelog: {@code QuorateModule}
+   * no longer extends {@code PrivateModule}. As a private module, it could not provide the log
+   * without breaking programs that bind the log themselves.
    */
   private static final List<String> ACCEPTED =
       List.of(

@@ -40,7 +40,10 @@ public final class SignatureFixtures {
     private BrokenOptions() {}
   }
 
-  /** Reaches each of the types below in a different way, except for {@link Unreached}. */
+  /**
+   * A type whose signatures reference each of the types below in a different way, except for {@link
+   * Unreached}.
+   */
   public abstract static class Root {
     public abstract List<? extends Element[]> elements();
 

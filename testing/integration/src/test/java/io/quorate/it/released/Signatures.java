@@ -41,7 +41,10 @@ import java.util.zip.ZipFile;
  * <p>Uses only the JDK, because {@code keep.sh} runs this source file on the jars of a release.
  */
 final class Signatures {
-  /** Precedes each line that describes a type; the type's name is not indented. */
+  /**
+   * The indentation of the lines that describe a type. The line with the type's name is not
+   * indented.
+   */
   static final String INDENT = "  ";
 
   private static final String SUBCLASSABLE = "can be implemented or extended";
@@ -242,7 +245,7 @@ final class Signatures {
       if (isAccessible(raw.get(i))) {
         supertypes.add(generic.get(i));
       }
-      // The supertypes of a JDK class depend on the JDK that runs.
+      // Skip the supertypes of JDK classes, because they vary between JDK versions.
       if (isQuorate(raw.get(i))) {
         supertypes.addAll(supertypes(raw.get(i)));
       }
@@ -292,7 +295,10 @@ final class Signatures {
         + (checked.isEmpty() ? "" : " throws " + checked);
   }
 
-  /** Returns the modifier that restricts subtypes, but makes no difference to callers. */
+  /**
+   * Returns a method's {@code abstract} or {@code final} modifier, or an empty string. These
+   * modifiers affect subclasses but not callers.
+   */
   private static String restriction(Member member) {
     int modifiers = member instanceof Method ? member.getModifiers() : 0;
     return Modifier.isAbstract(modifiers)

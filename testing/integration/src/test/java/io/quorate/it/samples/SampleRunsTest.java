@@ -79,7 +79,7 @@ class SampleRunsTest {
     try {
       assertThat(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
     } finally {
-      process.destroy(); // its shutdown hook stops its child processes
+      process.destroy(); // The sample's shutdown hook stops its child processes.
     }
     assertThat(process.exitValue()).as(Files.readString(output)).isZero();
     assertThat(output).content().endsWith("all checks passed\n");

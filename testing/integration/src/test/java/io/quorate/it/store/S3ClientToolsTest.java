@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("external")
 @Timeout(600)
 final class S3ClientToolsTest {
-  /** Large enough that every tool uses a multipart upload. */
+  /** An object size for which every tool uses a multipart upload. */
   private static final int LARGE_BYTES = 40_000_000;
 
   @TempDir Path temporary;

@@ -157,7 +157,9 @@ final class BuggyStateMachines {
       for (int i = 0; i < 99 && items.size() < 90; i++) {
         items.put("item " + i, i);
       }
-      items.keySet().removeIf(name -> name.length() == 7); // A restored map has a different order.
+      // Removing keys does not shrink the hash table. A restored map has a smaller table, and
+      // therefore a different iteration order.
+      items.keySet().removeIf(name -> name.length() == 7);
       return super.apply(command, context);
     }
 

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /** Checks which differences between replicas the runtime detects, whatever the protocol. */
 final class DivergenceTest {
-  private static final int COMMANDS = 600; // one log entry each, enough for two digest checks
+  // Each command uses one log entry, so this many commands trigger two digest checks.
+  private static final int COMMANDS = 600;
 
   /** The output through which a state machine exposes its state. */
   private enum StateVisibility {

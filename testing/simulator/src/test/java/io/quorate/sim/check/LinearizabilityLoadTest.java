@@ -127,7 +127,8 @@ final class LinearizabilityLoadTest {
         open[client] = history.call(client, call, now);
         done[client] = false;
       }
-      if (!done[client] && (ends || random.nextBoolean())) { // apply before or at completion
+      // The operation takes effect either at its invocation or at its completion.
+      if (!done[client] && (ends || random.nextBoolean())) {
         Call call = history.operation(open[client]).call();
         List<String> list = lists.computeIfAbsent(call.key(), key -> new ArrayList<>());
         done[client] = true;

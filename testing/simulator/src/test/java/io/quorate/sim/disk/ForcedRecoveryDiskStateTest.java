@@ -125,7 +125,8 @@ class ForcedRecoveryDiskStateTest {
     assertThatThrownBy(this::plan).hasMessageContaining("is already the only member");
   }
 
-  @Test // The replica died after it had received the snapshot.
+  // Simulates a replica that crashed after it stored a snapshot, but before it truncated its log.
+  @Test
   void aSnapshotThatIsAheadOfTheLogReplacesIt() throws Backend.CannotRecover {
     append(CommandKind.PLAIN, 0, true);
     ChainHash hash = new ChainHash(1, 2);

@@ -33,7 +33,8 @@ final class ObjectStoreFaultsTest {
   void storeFaultsRoundTripThroughText() {
     for (String family : FaultScheduleGenerator.STORE) {
       List<Fault> drawn = new ArrayList<>();
-      for (long seed = 1; seed <= 30; seed++) { // some families inject only one fault per run
+      // Use many seeds, because some fault families inject only one fault per run.
+      for (long seed = 1; seed <= 30; seed++) {
         drawn.addAll(
             FaultScheduleGenerator.generate(
                 family, new SimRandom(seed), 3, 2, 200_000_000, 20_000_000_000L));

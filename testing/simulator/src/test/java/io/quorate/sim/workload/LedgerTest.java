@@ -70,7 +70,8 @@ final class LedgerTest {
   @Test
   void decreasingIndexFailsTheRun() {
     put(1, "k1", "5", 4, 10);
-    put(1, "k2", "6", 3, 20); // linearizable (different key), but violates session order
+    // This write is linearizable because it uses a different key, but it violates session order.
+    put(1, "k2", "6", 3, 20);
 
     ledger.checkAll();
 
