@@ -35,8 +35,8 @@ final class S3ReplicatedLogTest extends ReplicatedLogContract {
   }
 
   /**
-   * Lowers the failure timeout from three seconds to one. Disables the store probe, which is slow
-   * and tested separately.
+   * Lowers the failure timeout to one second. Disables the store probe, which is slow and tested
+   * separately.
    */
   @Override
   public ReplicatedLogHarness group() {
