@@ -7,15 +7,13 @@ import io.quorate.api.NodeId;
 import io.quorate.core.log.Checksums;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ObjectStore;
-import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.StartException;
+import io.quorate.s3.layout.CorruptObjectException;
 import io.quorate.s3.layout.LeaderId;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
-import io.quorate.s3.layout.SnapshotManifest;
-import io.quorate.s3.layout.SnapshotPart;
 import io.quorate.s3.request.BlockingStore;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -46,7 +44,18 @@ public final class GroupRestorer {
 
   /** Returns an error message if the group already exists, or an empty string otherwise. */
   public String existingGroupError() throws IOException {
-    return calls.get(keys.root()) == null ? "" : alreadyExistsMessage();
+    byte[] object = calls.get(keys.root());
+    if (object == null) {
+      return "";
+    }
+    try {
+      RootManifest root = RootManifest.decode(keys.root(), name, object);
+      return root.isRetired()
+          ? root.describeRetirement(keys) + ". " + keys.reuseInstructions()
+          : alreadyExistsMessage();
+    } catch (CorruptObjectException e) {
+      return alreadyExistsMessage();
+    }
   }
 
   private String alreadyExistsMessage() {
@@ -63,35 +72,18 @@ public final class GroupRestorer {
    * @param leader the initial leader; another replica takes over if it does not start
    */
   public void createGroup(NodeId leader, GroupSeed seed, int partBytes) throws IOException {
-    if (!existingGroupError().isEmpty()) {
-      throw new StartException(alreadyExistsMessage());
+    String error = existingGroupError();
+    if (!error.isEmpty()) {
+      throw new StartException(error);
     }
     UUID group = UUID.randomUUID();
     LeaderId first = new LeaderId(leader, UUID.randomUUID());
-    SnapshotRef draft = seed.snapshot();
-    // The snapshot's size is not known yet, but writing a part requires only the slot, epoch and
-    // nonce.
-    SnapshotLocation location =
-        new SnapshotLocation(
-            draft.slot(),
-            draft.epoch(),
-            UUID.randomUUID().getLeastSignificantBits(),
-            draft.hash(),
-            draft.lastIndex(),
-            0);
-    PartsOutputStream parts =
-        new PartsOutputStream(
-            calls,
-            partBytes,
-            (part, bytes) ->
-                new ObjectRequest.Put(
-                    keys.part(location, part),
-                    SnapshotPart.bytes(group, first.incarnation(), location, part, bytes)));
+    SnapshotUpload upload =
+        new SnapshotUpload(calls, keys, group, first.incarnation(), seed.snapshot(), partBytes);
     boolean referenced = false;
     try {
-      SnapshotRef snapshot = write(seed, parts);
-      SnapshotManifest manifest = new SnapshotManifest(snapshot, partBytes);
-      calls.put(keys.manifest(location), manifest.bytes(group, first.incarnation()));
+      SnapshotRef snapshot = write(seed, upload.content());
+      SnapshotLocation location = upload.complete(snapshot);
       RootManifest root =
           RootManifest.fromSnapshot(
               name,
@@ -99,7 +91,7 @@ public final class GroupRestorer {
               UUID.randomUUID(),
               seed.epoch(),
               first,
-              manifest.location(location.nonce()),
+              location,
               snapshot.timeFloorNanos());
       // A request that got no response may still be executed later, so the parts may be deleted
       // only if the store definitely rejects this write.
@@ -110,8 +102,7 @@ public final class GroupRestorer {
       }
     } finally {
       if (!referenced) {
-        parts.awaitUploads();
-        remove(location, parts.parts());
+        upload.discard();
       }
     }
   }
@@ -123,17 +114,5 @@ public final class GroupRestorer {
     }
     SnapshotRef draft = seed.snapshot();
     return draft.completed(parts.sizeBytes(), sum.digest());
-  }
-
-  /**
-   * Tries to delete the snapshot. A leader's garbage collector later removes any remaining objects.
-   */
-  private void remove(SnapshotLocation location, int parts) {
-    BlockingStore.cleanUp(() -> {
-      calls.delete(keys.manifest(location));
-      for (int part = 0; part < parts; part++) {
-        calls.delete(keys.part(location, part));
-      }
-    });
   }
 }

@@ -1,11 +1,11 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * Internal: Stores backups in a bucket and restores groups from backups. Unlike a replica, these
- * classes block until the store responds.
+ * Internal: Stores backups in a bucket, creates logs from snapshots, and retires logs after a
+ * backend switch. Unlike a replica, these classes block until the store responds.
  *
- * <p>Starting points: {@link io.quorate.s3.backup.S3BackupStore} and {@link
- * io.quorate.s3.backup.GroupRestorer}.
+ * <p>Starting points: {@link io.quorate.s3.backup.S3BackupStore}, {@link
+ * io.quorate.s3.backup.GroupRestorer} and {@link io.quorate.s3.backup.S3RemoteLog}.
  */
 @NullMarked
 package io.quorate.s3.backup;

@@ -73,6 +73,8 @@ public final class BucketInspector {
       RootManifest root = inspector.root();
       if (root == null) {
         inspector.noRoot(findings);
+      } else if (root.isRetired()) {
+        throw new IOException(root.describeRetirement(keys));
       } else {
         new BucketLogVerifier(root, keys, inspector.reader, findings, 0, entries).verify();
       }
@@ -116,6 +118,10 @@ public final class BucketInspector {
       noRoot(findings);
       return findings.report(0);
     }
+    if (root.isRetired()) {
+      describeTombstone(root, findings);
+      return findings.report(root.version());
+    }
     describe(root, findings);
     new BucketLogVerifier(root, keys, reader, findings, nowNanos, entry -> {}).verify();
     new SnapshotVerifier(root, keys, reader, findings).check();
@@ -146,8 +152,17 @@ public final class BucketInspector {
           "segment", "epoch " + segment.epoch() + " from slot " + segment.start() + ", " + to);
     }
     findings.fact("watermark", "slot " + root.truncateSlot());
-    if (root.state() == RootManifest.GroupState.TOMBSTONE) {
-      findings.note("the group was destroyed");
-    }
+  }
+
+  private void describeTombstone(RootManifest root, ReportBuilder findings) {
+    findings.fact("root", keys.root());
+    findings.fact("group", root.name() + " " + root.group());
+    findings.fact("state", "retired");
+    findings.fact("successor", root.leader().node());
+    findings.note(
+        root.describeRetirement(keys)
+            + ". Its root and seals remain to fence stale replicas, and the group can switch back"
+            + " to this location. "
+            + keys.reuseInstructions());
   }
 }

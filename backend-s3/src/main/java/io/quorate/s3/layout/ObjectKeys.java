@@ -8,6 +8,7 @@ import io.quorate.core.log.Checksums;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Locale;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * {base}/{hh}/{group}/root
+ * {base}/{hh}/{group}/retired/{id}
  * {base}/{hh}/{group}/nodes/{node}
  * {base}/{hh}/{group}/log/{epoch}/{slot}
  * {base}/{hh}/{group}/snap/{slot}-{epoch}-{nonce}/manifest
@@ -75,6 +77,18 @@ public final class ObjectKeys {
   /** Returns the key of the root manifest, the only mutable object in the protocol's state. */
   public String root() {
     return prefix + "root";
+  }
+
+  /** Returns the key that holds a log's tombstone once a later log has replaced it as the root. */
+  public String retired(UUID log) {
+    return prefix + "retired/" + log;
+  }
+
+  /** Returns a sentence that explains how to use the location of a retired log for a new group. */
+  public String reuseInstructions() {
+    return "To create or restore a group here, stop all replicas of the old group and delete all"
+               + " objects under "
+        + prefix;
   }
 
   /** Returns the key prefix of all registrations. */

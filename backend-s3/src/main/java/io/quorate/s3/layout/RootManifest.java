@@ -3,6 +3,7 @@
 package io.quorate.s3.layout;
 
 import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
 import io.quorate.core.log.ChainHash;
 import java.util.ArrayList;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *     succeeded
  * @param version a counter incremented by each replacement
  * @param epoch the epoch of the last segment
- * @param leader the owner of that epoch
+ * @param leader the owner of that epoch; in a tombstone, the name of the next backend
  * @param segments the segments that reach {@code truncateSlot} or beyond, ascending and contiguous;
  *     the last one is open
  * @param snapshot the latest complete snapshot, or null if there is none
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseMillis how long the leader may rely on one confirmation of its leadership, and so how
  *     long its successor must wait; 0 if leases are disabled
  * @param timeFloorNanos the earliest consensus time of the next leader's first entry
- * @param state whether the group is active or destroyed
+ * @param state whether the group is active or retired
  */
 public record RootManifest(
     GroupId name,
@@ -57,7 +58,7 @@ public record RootManifest(
   public enum GroupState {
     /** The group is in use. */
     ACTIVE(1),
-    /** The group was destroyed. Its root remains to prevent accidental re-creation. */
+    /** The group has switched to another log. The root remains to prevent re-creation. */
     TOMBSTONE(2);
 
     private final int number;
@@ -337,6 +338,44 @@ public record RootManifest(
         otherLeaseMillis,
         timeFloorNanos,
         state);
+  }
+
+  /**
+   * Returns the tombstone that replaces this root when the group has switched to another log. The
+   * name of the next backend takes the place of the leader, so that older releases can decode it.
+   */
+  public RootManifest retired(UUID otherNonce, String successor) {
+    String label = successor.matches("[\\w-]{1,64}") ? successor : "unknown";
+    return new RootManifest(
+        name,
+        group,
+        otherNonce,
+        version + 1,
+        epoch,
+        new LeaderId(NodeId.of(label), otherNonce),
+        segments,
+        snapshot,
+        previousSnapshot,
+        truncateSlot,
+        history,
+        leaseMillis,
+        timeFloorNanos,
+        GroupState.TOMBSTONE);
+  }
+
+  /** Returns true if this root is a tombstone. */
+  public boolean isRetired() {
+    return state == GroupState.TOMBSTONE;
+  }
+
+  /** Describes this tombstone for use in messages. */
+  public String describeRetirement(ObjectKeys keys) {
+    return "the log at "
+        + keys.prefix()
+        + " was retired when group "
+        + name
+        + " switched to backend = "
+        + leader.node();
   }
 
   /** Serializes this root manifest. The encoding is deterministic. */

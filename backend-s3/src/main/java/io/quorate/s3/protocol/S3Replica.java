@@ -87,6 +87,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
     SnapshotRef snapshot = durable.snapshot();
     if (snapshot != null) {
       log.restore(snapshot);
+      view.startFrom(snapshot);
       newest = snapshot;
     }
     following.start(now, out);

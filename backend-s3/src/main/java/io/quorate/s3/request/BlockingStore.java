@@ -13,8 +13,10 @@ import io.quorate.node.backup.Waits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -22,6 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Blocking access to an object store, which retries requests after transient failures. */
 public final class BlockingStore {
+  private static final int DELETES_IN_FLIGHT_MAX = 16;
+
   /**
    * A retry policy. The timeout and the pause double with each retry, up to their limits.
    *
@@ -100,6 +104,20 @@ public final class BlockingStore {
   /** Deletes an object if it exists. */
   public void delete(String key) throws IOException {
     finish(begin(new ObjectRequest.Delete(key)));
+  }
+
+  /** Deletes objects, with a limited number of requests in flight. */
+  public void deleteAll(Collection<String> keys) throws IOException {
+    ArrayDeque<PendingRequest> inFlight = new ArrayDeque<>();
+    for (String key : keys) {
+      if (inFlight.size() == DELETES_IN_FLIGHT_MAX) {
+        finish(inFlight.remove());
+      }
+      inFlight.add(begin(new ObjectRequest.Delete(key)));
+    }
+    for (PendingRequest delete : inFlight) {
+      finish(delete);
+    }
   }
 
   /** Lists all objects whose keys start with a prefix. */

@@ -6,18 +6,22 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.log.Entry;
 import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLog;
 import io.quorate.node.plugin.GroupSeed;
 import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.s3.aws.AwsObjectStore;
 import io.quorate.s3.backup.GroupRestorer;
+import io.quorate.s3.backup.S3RemoteLog;
 import io.quorate.s3.folder.DirectoryObjectStore;
 import io.quorate.s3.inspect.BucketInspector;
 import io.quorate.s3.inspect.InspectionReport;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -35,6 +39,7 @@ public final class S3SharedLog implements SharedLog {
   private final String prefix;
   private final int partBytes;
   private final ObjectStorage storage;
+  private final SecureRandom random = new SecureRandom();
 
   /**
    * Creates a log that opens the store on demand.
@@ -68,6 +73,12 @@ public final class S3SharedLog implements SharedLog {
     try (ObjectStore store = storage.open(group, first)) {
       new GroupRestorer(store, prefix, group).createGroup(first, seed, partBytes);
     }
+  }
+
+  @Override
+  public Optional<RemoteLog> remoteLog(GroupId group) {
+    return Optional.of(
+        new S3RemoteLog(new ConfiguredStoreProvider(location), prefix, group, partBytes, random));
   }
 
   @Override

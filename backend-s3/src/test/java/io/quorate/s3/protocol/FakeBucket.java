@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol;
 
+import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import java.util.ArrayList;
@@ -54,6 +55,19 @@ final class FakeBucket {
         });
         yield new ObjectResult.Listed(items, null);
       }
+    };
+  }
+
+  /** Returns a store that executes requests on the calling thread. */
+  ObjectStore open() {
+    return new ObjectStore() {
+      @Override
+      public void submit(ObjectRequest request, long timeoutNanos, Listener listener) {
+        listener.onDone(execute(request));
+      }
+
+      @Override
+      public void close() {}
     };
   }
 

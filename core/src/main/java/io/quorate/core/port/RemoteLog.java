@@ -46,7 +46,7 @@ public interface RemoteLog {
    *
    * @param id the ID of the new log
    * @param epoch a bound below the epochs of all leaders of the new log
-   * @param members the initial members
+   * @param members the initial members, of which the first becomes the leader if it is running
    * @param snapshot the snapshot that the log continues from
    * @param content writes the content of the snapshot
    * @throws IOException if the store fails or holds another live log

@@ -86,13 +86,14 @@ final class GarbageCollector {
 
   /**
    * Returns true if the snapshot object can be deleted. An upload in progress is kept, because it
-   * is newer than the published snapshot.
+   * is newer than the published snapshot. In a log that was created from a snapshot, the watermark
+   * also covers abandoned uploads of that snapshot.
    */
   private boolean isUnreferenced(ObjectKeys.ParsedKey.SnapshotKey key) {
     RootManifest root = view.known();
     SnapshotLocation newest = root.snapshot();
     return newest != null
-        && key.slot() < newest.slot()
+        && key.slot() < Math.max(newest.slot(), root.truncateSlot())
         && !key.belongsTo(newest)
         && !key.belongsTo(root.previousSnapshot());
   }

@@ -2,9 +2,11 @@
 
 package io.quorate.s3.protocol.store;
 
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.HardState;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,12 @@ public final class RootCache {
      */
     record Stale() implements ValidationResult {}
 
+    /** The root manifest is a tombstone, so the group has switched to another log. */
+    record Retired() implements ValidationResult {}
+
+    /** The root manifest belongs to a different log than the replica's local state. */
+    record OtherLog(UUID expected) implements ValidationResult {}
+
     /** The root manifest is invalid, and the replica must halt. */
     record Invalid(String message) implements ValidationResult {}
   }
@@ -38,6 +46,7 @@ public final class RootCache {
   private HardState floor = HardState.NONE;
   private @Nullable RootManifest root;
   private @Nullable String etag;
+  private @Nullable SnapshotRef localSnapshot;
 
   /** Creates an empty cache. */
   public RootCache(ObjectKeys keys) {
@@ -47,6 +56,16 @@ public final class RootCache {
   /** Restores the state persisted before a restart. */
   public void restore(HardState seen) {
     floor = seen;
+  }
+
+  /** Records the snapshot that the replica starts from, which implies that the log exists. */
+  public void startFrom(SnapshotRef snapshot) {
+    localSnapshot = snapshot;
+  }
+
+  /** Returns true if the replica started from a snapshot, and so must not create an empty group. */
+  boolean startedFromSnapshot() {
+    return localSnapshot != null;
   }
 
   /**
@@ -89,6 +108,13 @@ public final class RootCache {
    *     older than the current floor, but not older than this value
    */
   public ValidationResult accept(RootManifest found, String foundEtag, HardState atSend) {
+    if (found.isRetired()) {
+      return new ValidationResult.Retired();
+    }
+    UUID expected = floor.version() > 0 ? floor.group() : null;
+    if (expected != null && !expected.equals(found.group())) {
+      return new ValidationResult.OtherLog(expected);
+    }
     String fault = fault(found, atSend);
     if (fault != null) {
       return new ValidationResult.Invalid(fault);
@@ -117,15 +143,6 @@ public final class RootCache {
   }
 
   private @Nullable String fault(RootManifest found, HardState atSend) {
-    if (floor.version() > 0 && !found.group().equals(floor.group())) {
-      return keys.root()
-          + " belongs to another group with the same name (id "
-          + found.group()
-          + ", expected "
-          + floor.group()
-          + "). Correct quorate.s3.prefix or the bucket, or remove this replica's data "
-          + "directory to join the group in the bucket";
-    }
     boolean fork = found.version() == atSend.version() && !found.nonce().equals(atSend.nonce());
     if (found.version() < atSend.version() || (atSend.version() > 0 && fork)) {
       return keys.root()
@@ -135,9 +152,6 @@ public final class RootCache {
           + atSend.version()
           + ". The bucket was restored from an older copy. Restore its latest state, "
           + "or remove the data directories of all replicas to accept the data loss";
-    }
-    if (found.state() == RootManifest.GroupState.TOMBSTONE) {
-      return keys.root() + " marks this group as destroyed; choose another group or prefix";
     }
     return null;
   }

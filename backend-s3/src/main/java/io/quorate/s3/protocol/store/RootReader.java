@@ -8,10 +8,12 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import io.quorate.core.protocol.Trace;
 import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.protocol.log.HardState;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 
 /**
  * Reads the root manifest on behalf of all callers. At most one logical read is in progress, and
@@ -23,6 +25,9 @@ import java.util.List;
  */
 public final class RootReader {
   private static final long NEVER = Long.MIN_VALUE / 2;
+  private static final String FOLLOW_PEERS =
+      ". This replica will rejoin when it reaches a current member. If it does not, check"
+          + " quorate.members";
 
   /** A callback for a read of the root manifest. */
   public interface ReadCallback {
@@ -206,6 +211,14 @@ public final class RootReader {
         out.trace(new Trace.Noted("s3 root", "ignoring a stale response to an earlier read"));
         yield false;
       }
+      case RootCache.ValidationResult.Retired retired -> {
+        out.standAside(root.describeRetirement(context.keys()) + FOLLOW_PEERS);
+        yield false;
+      }
+      case RootCache.ValidationResult.OtherLog other -> {
+        onOtherLog(root.group(), other.expected(), now, out);
+        yield false;
+      }
       case RootCache.ValidationResult.Invalid fault -> {
         out.halt(fault.message());
         yield false;
@@ -213,12 +226,42 @@ public final class RootReader {
     };
   }
 
+  /**
+   * Stops the replica after its log was replaced. If a backend switch replaced it, the log has an
+   * archived tombstone. If the lookup fails, the next read of the root repeats it.
+   */
+  private void onOtherLog(UUID found, UUID expected, Now now, Effects out) {
+    ObjectKeys keys = context.keys();
+    requests.attempt(
+        new ObjectRequest.Get(keys.retired(expected), null),
+        failures + 1,
+        (result, sentNanos, then, effects) -> {
+          if (result instanceof ObjectResult.Found) {
+            effects.standAside(
+                "a backend switch has replaced the log at " + keys.prefix() + FOLLOW_PEERS);
+          } else if (!result.isTransient()) {
+            effects.halt(
+                keys.root()
+                    + " belongs to another group with the same name (id "
+                    + found
+                    + ", expected "
+                    + expected
+                    + "). Correct quorate.s3.prefix or the bucket, or remove this replica's data "
+                    + "directory to join the group in the bucket");
+          }
+        },
+        now,
+        out);
+  }
+
   private boolean onAbsent(HardState atSend, long sentNanos, Effects out) {
-    if (atSend.version() > 0) {
+    if (atSend.version() > 0 || view.startedFromSnapshot()) {
+      String evidence =
+          atSend.version() > 0 ? "seen version " + atSend.version() : "a snapshot of the group";
       haltIfConfirmed(
           context.keys().root()
-              + " is missing, but this replica has seen version "
-              + atSend.version()
+              + " is missing, but this replica has "
+              + evidence
               + "; restore the bucket's latest state, or correct the bucket and quorate.s3.prefix",
           sentNanos,
           out);

@@ -91,6 +91,9 @@ public final class RecordingEffects implements Effects {
   /** The reasons for which the replica halted. */
   public final List<String> halts = new ArrayList<>();
 
+  /** The subset of {@link #halts} for which the replica was excluded but kept running. */
+  public final List<String> exclusions = new ArrayList<>();
+
   /** The emitted trace events. */
   public final List<Trace> traces = new ArrayList<>();
 
@@ -204,6 +207,12 @@ public final class RecordingEffects implements Effects {
   @Override
   public void halt(String reason) {
     halts.add(reason);
+  }
+
+  @Override
+  public void standAside(String reason) {
+    exclusions.add(reason);
+    halt(reason);
   }
 
   @Override

@@ -1,0 +1,144 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.layout.CorruptObjectException;
+import io.quorate.s3.layout.LogObject;
+import io.quorate.s3.layout.ObjectHeader;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.request.BlockingStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fences the last leader of a retired log and deletes the log's entries, snapshots and
+ * registrations. It may run at any time after the tombstone is stored, even if a later log already
+ * uses the same location.
+ *
+ * <p>Rule: Keep the seal that ends an epoch. A leader does not read the root before it acknowledges
+ * a write, so the tombstone alone would not fence it.
+ */
+final class RetiredLogCleaner {
+  /** An upper bound on the listed size of a seal. Larger log objects are entries. */
+  private static final int SEAL_BYTES_MAX = 1024;
+
+  private static final int READ_BATCH_SIZE = 16;
+
+  private final BlockingStore calls;
+  private final ObjectKeys keys;
+  private final RootManifest tombstone;
+
+  RetiredLogCleaner(BlockingStore calls, ObjectKeys keys, RootManifest tombstone) {
+    this.calls = calls;
+    this.keys = keys;
+    this.tombstone = tombstone;
+  }
+
+  void run() throws IOException {
+    Set<String> entries = findEntries();
+    sealLastEpoch(entries);
+    calls.deleteAll(entries);
+    deleteSnapshots();
+    for (ObjectResult.Item registration : calls.list(keys.nodes())) {
+      // If this races with a replica of a later log, that replica registers again.
+      if (belongsToLog(registration.key())) {
+        calls.delete(registration.key());
+      }
+    }
+  }
+
+  /** Returns the keys of all entries up to the last epoch. Later logs use higher epochs. */
+  private Set<String> findEntries() throws IOException {
+    Set<String> entries = new TreeSet<>();
+    List<String> possibleSeals = new ArrayList<>();
+    for (ObjectResult.Item item : calls.list(keys.log())) {
+      if (keys.parse(item.key()) instanceof ObjectKeys.ParsedKey.SlotKey at
+          && at.epoch() <= tombstone.epoch()) {
+        if (item.sizeBytes() > SEAL_BYTES_MAX) {
+          entries.add(item.key());
+        } else {
+          possibleSeals.add(item.key());
+        }
+      }
+    }
+    for (int from = 0; from < possibleSeals.size(); from += READ_BATCH_SIZE) {
+      List<String> batch =
+          possibleSeals.subList(from, Math.min(from + READ_BATCH_SIZE, possibleSeals.size()));
+      List<byte @Nullable []> objects = calls.getAll(batch);
+      for (int i = 0; i < batch.size(); i++) {
+        if (isEntry(batch.get(i), objects.get(i))) {
+          entries.add(batch.get(i));
+        }
+      }
+    }
+    return entries;
+  }
+
+  /**
+   * Seals the first free slot, and adds any entries that it finds on the way to {@code entries}.
+   */
+  private void sealLastEpoch(Set<String> entries) throws IOException {
+    for (long slot = Math.max(tombstone.open().start(), tombstone.truncateSlot()); ; slot++) {
+      String key = keys.slot(tombstone.epoch(), slot);
+      if (entries.contains(key)) {
+        continue;
+      }
+      var seal =
+          new LogObject.Seal(
+              tombstone.epoch(),
+              slot,
+              tombstone.nonce(),
+              tombstone.version(),
+              LogObject.SealReason.TAKEOVER,
+              tombstone.timeFloorNanos());
+      // If the entry has disappeared, another cleaner has already sealed the epoch.
+      if (calls.create(key, seal.bytes(tombstone.group())) || !isEntry(key, calls.get(key))) {
+        return;
+      }
+      entries.add(key);
+    }
+  }
+
+  /**
+   * Deletes the log's snapshots, including incomplete ones. Only their headers identify the log.
+   */
+  private void deleteSnapshots() throws IOException {
+    Map<String, List<String>> directories = new TreeMap<>();
+    for (ObjectResult.Item item : calls.list(keys.snapshots())) {
+      String directory = item.key().substring(0, item.key().lastIndexOf('/'));
+      directories.computeIfAbsent(directory, unused -> new ArrayList<>()).add(item.key());
+    }
+    for (List<String> objects : directories.values()) {
+      if (belongsToLog(Collections.min(objects))) { // The manifest sorts before the larger parts.
+        calls.deleteAll(objects);
+      }
+    }
+  }
+
+  private boolean belongsToLog(String key) throws IOException {
+    ObjectHeader header = header(key, calls.get(key));
+    return header != null && header.group().equals(tombstone.group());
+  }
+
+  private static boolean isEntry(String key, byte @Nullable [] object) {
+    ObjectHeader header = header(key, object);
+    return header != null && header.kind() == ObjectHeader.ObjectType.DATA;
+  }
+
+  private static @Nullable ObjectHeader header(String key, byte @Nullable [] object) {
+    try {
+      return object == null ? null : ObjectHeader.of(key, object);
+    } catch (CorruptObjectException e) {
+      return null; // Keep objects that cannot be identified.
+    }
+  }
+}

@@ -1,0 +1,91 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.backup;
+
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.layout.SnapshotLocation;
+import io.quorate.s3.layout.SnapshotManifest;
+import io.quorate.s3.layout.SnapshotPart;
+import io.quorate.s3.request.BlockingStore;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.UUID;
+
+/** Uploads the snapshot that a new log starts from. Each upload has its own keys. */
+final class SnapshotUpload {
+  private final BlockingStore calls;
+  private final ObjectKeys keys;
+  private final UUID group;
+  private final UUID writer;
+  private final int partBytes;
+  private final SnapshotLocation location;
+  private final PartsOutputStream parts;
+
+  /**
+   * Prepares an upload.
+   *
+   * @param writer a random ID, which also makes the keys unique
+   * @param draft the snapshot, whose size and checksum need not be known yet
+   */
+  SnapshotUpload(
+      BlockingStore calls,
+      ObjectKeys keys,
+      UUID group,
+      UUID writer,
+      SnapshotRef draft,
+      int partBytes) {
+    this.calls = calls;
+    this.keys = keys;
+    this.group = group;
+    this.writer = writer;
+    this.partBytes = partBytes;
+    this.location =
+        new SnapshotLocation(
+            draft.slot(),
+            draft.epoch(),
+            writer.getLeastSignificantBits(),
+            draft.hash(),
+            draft.lastIndex(),
+            0);
+    this.parts =
+        new PartsOutputStream(
+            calls,
+            partBytes,
+            (part, bytes) ->
+                new ObjectRequest.Put(
+                    keys.part(location, part),
+                    SnapshotPart.bytes(group, writer, location, part, bytes)));
+  }
+
+  /** Returns the stream that receives the content of the snapshot. */
+  PartsOutputStream content() {
+    return parts;
+  }
+
+  /** Waits until all parts are stored, writes the manifest and returns the snapshot's location. */
+  SnapshotLocation complete(SnapshotRef snapshot) throws IOException {
+    parts.close();
+    if (parts.sizeBytes() != snapshot.sizeBytes()) {
+      throw new IOException(
+          "cannot upload " + snapshot + ": its content has " + parts.sizeBytes() + " bytes");
+    }
+    SnapshotManifest manifest = new SnapshotManifest(snapshot, partBytes);
+    calls.put(keys.manifest(location), manifest.bytes(group, writer));
+    return manifest.location(location.nonce());
+  }
+
+  /** Tries to delete the upload. A leader's garbage collector removes any remaining objects. */
+  void discard() {
+    parts.awaitUploads();
+    BlockingStore.cleanUp(() -> {
+      List<String> written = new ArrayList<>(List.of(keys.manifest(location)));
+      for (int part = 0; part < parts.parts(); part++) {
+        written.add(keys.part(location, part));
+      }
+      calls.deleteAll(written);
+    });
+  }
+}

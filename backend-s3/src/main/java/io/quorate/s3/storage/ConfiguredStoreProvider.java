@@ -1,0 +1,43 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.storage;
+
+import io.quorate.core.port.ObjectStore;
+import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.folder.DirectoryObjectStore;
+import io.quorate.s3.probe.ProbeOptions;
+import io.quorate.s3.probe.StoreProbe;
+import java.io.IOException;
+import java.util.Optional;
+
+/**
+ * Opens the configured store for a backend switch. Opening does not run the probe, because clients
+ * are waiting while the new log is created.
+ */
+record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLog.StoreProvider {
+
+  @Override
+  public ObjectStore open() throws IOException {
+    try {
+      return switch (location) {
+        case StoreLocation.Directory directory -> DirectoryObjectStore.open(directory.path());
+        case StoreLocation.Bucket bucket -> AwsObjectStore.open(bucket.access());
+      };
+    } catch (IllegalArgumentException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+  }
+
+  @Override
+  public void probe(ObjectStore store, String scratch) throws IOException {
+    if (location instanceof StoreLocation.Bucket bucket && bucket.probe()) {
+      Optional<String> refusal =
+          StoreProbe.run(store, scratch, ProbeOptions.QUICK)
+              .refusal("the bucket " + bucket.access().location());
+      if (refusal.isPresent()) {
+        throw new IOException(refusal.get());
+      }
+    }
+  }
+}

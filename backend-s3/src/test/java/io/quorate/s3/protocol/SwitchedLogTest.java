@@ -1,0 +1,179 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.protocol;
+
+import static io.quorate.s3.protocol.S3TestHarness.A;
+import static io.quorate.s3.protocol.S3TestHarness.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.DurableState;
+import io.quorate.core.log.EpochRuns;
+import io.quorate.core.log.LogBase;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.RemoteLog;
+import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.s3.layout.RootManifest;
+import io.quorate.s3.layout.SnapshotManifest;
+import io.quorate.s3.protocol.S3TestHarness.TestReplica;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Tests how replicas behave when a backend switch creates, retires or replaces their log. */
+final class SwitchedLogTest {
+  private static final UUID LOG_ID = new UUID(1, 1);
+  private static final long FLOOR = 2_000_000;
+  private static final SnapshotRef SNAPSHOT =
+      TestSnapshots.at(50, 3, new ChainHash(4, 5), 70, 0, 100);
+
+  private final S3TestHarness harness = new S3TestHarness(A, B);
+  private final RemoteLog log =
+      new S3RemoteLog(
+          harness.bucket::open,
+          harness.config.prefix(),
+          S3TestHarness.GROUP,
+          64,
+          new SplittableRandom(99));
+
+  @Test
+  void firstMemberLeadsWithoutATimeoutOrADownload() throws IOException {
+    create(LOG_ID);
+    harness.bucket.executed.clear();
+
+    TestReplica a = startFrom(A, SNAPSHOT);
+    TestReplica b = startFrom(B, SNAPSHOT);
+
+    assertThat(a.leads()).isTrue();
+    assertThat(harness.root().epoch()).isEqualTo(FLOOR + 1);
+    assertThat(b.committed()).isEqualTo(51);
+    assertThat(harness.bucket.executed).noneMatch(request -> request.key().contains("/snap/"));
+  }
+
+  @Test
+  void replicaWithALaterSnapshotTakesOverWithoutADownload() throws IOException {
+    create(LOG_ID);
+    TestReplica a = startFrom(A, SNAPSHOT);
+    a.submit();
+    harness.settle();
+    harness.running.clear();
+
+    TestReplica b = startFrom(B, TestSnapshots.after(a.out.proposed.getLast(), 100));
+    harness.run(Duration.ofSeconds(5));
+
+    assertThat(b.leads()).isTrue();
+    assertThat(b.out.chunkWrites).isEmpty();
+  }
+
+  @Test
+  void replicaWithASnapshotNeverCreatesAnEmptyGroup() {
+    TestReplica a = startFrom(A, SNAPSHOT);
+    harness.run(Duration.ofSeconds(20));
+
+    assertThat(harness.bucket.keys()).isEmpty();
+    assertThat(a.out.halts.getFirst()).contains("is missing, but this replica has a snapshot");
+  }
+
+  @Test
+  void leaderDeletesAnAbandonedUploadOfTheFirstSnapshot() throws IOException {
+    create(LOG_ID);
+    List<String> referenced = harness.bucket.keys();
+    String abandoned = harness.keys.part(new SnapshotManifest(SNAPSHOT, 64).location(7), 0);
+    harness.bucket.put(abandoned, new byte[1]);
+
+    startFrom(A, SNAPSHOT);
+    harness.run(harness.config.snapshots().sweepInterval().plusSeconds(1));
+
+    assertThat(harness.bucket.keys()).containsAll(referenced).doesNotContain(abandoned);
+  }
+
+  @Test
+  void lastLeaderCommitsNothingAfterRetirement() throws IOException {
+    TestReplica a = leader();
+    retire();
+
+    a.submit();
+    a.submit();
+    harness.settle();
+
+    assertThat(a.committed()).isEqualTo(1);
+    assertExcluded(a, "switched to backend = raft");
+  }
+
+  @Test
+  void deposedLeaderStaysFencedAfterRetirement() throws IOException {
+    TestReplica deposed = leader();
+    assertThat(leader().leads()).isTrue();
+    retire();
+
+    deposed.submit();
+    deposed.settle();
+
+    assertThat(deposed.committed()).isEqualTo(1);
+    assertExcluded(deposed, "was retired");
+  }
+
+  @Test
+  void replicaWithAnEmptyDiskWritesNothingToARetiredLog() throws IOException {
+    leader();
+    retire();
+    harness.bucket.executed.clear();
+
+    TestReplica a = harness.start(A);
+    harness.run(Duration.ofSeconds(10));
+
+    assertExcluded(a, "was retired");
+    assertThat(harness.bucket.executed).noneMatch(ObjectRequest::mutates);
+  }
+
+  @Test
+  void staleLeaderDoesNotModifyALaterLog() throws IOException {
+    TestReplica a = leader();
+    retire();
+    create(LOG_ID);
+    RootManifest created = harness.root();
+    List<String> keys = harness.bucket.keys();
+
+    a.submit();
+    harness.run(Duration.ofSeconds(10));
+
+    assertExcluded(a, "a backend switch has replaced the log");
+    assertThat(harness.root()).isEqualTo(created);
+    assertThat(harness.bucket.keys()).isEqualTo(keys);
+  }
+
+  private TestReplica leader() {
+    TestReplica a = harness.start(A);
+    harness.settle();
+    return a;
+  }
+
+  private TestReplica startFrom(NodeId node, SnapshotRef snapshot) {
+    LogBase base = snapshot.base();
+    TestReplica replica =
+        harness.start(
+            node,
+            new DurableState(
+                null, base, new EpochRuns(base), List.of(), List.of(), snapshot, true));
+    harness.settle();
+    return replica;
+  }
+
+  private void create(UUID id) throws IOException {
+    log.create(id, FLOOR, List.of(A, B), SNAPSHOT, out -> out.write(new byte[100]));
+  }
+
+  private void retire() throws IOException {
+    log.retire(harness.root().group(), 2 * FLOOR, "raft");
+  }
+
+  private static void assertExcluded(TestReplica replica, String reason) {
+    assertThat(replica.out.exclusions).isNotEmpty().isEqualTo(replica.out.halts);
+    assertThat(replica.out.exclusions.getFirst()).contains(reason);
+  }
+}

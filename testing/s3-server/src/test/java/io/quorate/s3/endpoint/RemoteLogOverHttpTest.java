@@ -1,0 +1,75 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.s3.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.core.log.ChainHash;
+import io.quorate.core.log.Checksums;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.ObjectStore;
+import io.quorate.core.port.RemoteLog;
+import io.quorate.core.protocol.ObjectResult;
+import io.quorate.s3.aws.AwsObjectStore;
+import io.quorate.s3.layout.ObjectKeys;
+import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.storage.S3ObjectStorage;
+import io.quorate.s3.storage.S3SharedLog;
+import io.quorate.s3.storage.StoreLocation;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Runs the bucket operations of a backend switch through the AWS SDK and the embedded server. */
+final class RemoteLogOverHttpTest {
+  private static final GroupId GROUP = GroupId.of("orders");
+  private static final byte[] STATE = new byte[300_000];
+
+  @Test
+  void reusesALocationAfterRetiringItsLog() throws IOException {
+    try (S3Endpoint endpoint = S3Endpoint.start(S3Endpoint.Options.DEFAULT)) {
+      var location = new StoreLocation.Bucket(EmbeddedS3Harness.access(endpoint), true);
+      var shared = new S3SharedLog(location, "p", 1 << 16, new S3ObjectStorage(location, "p"));
+      RemoteLog log = shared.remoteLog(GROUP).orElseThrow();
+      log.checkVacant();
+
+      for (long epoch = 100; epoch <= 300; epoch += 200) {
+        UUID id = new UUID(0, epoch);
+        var snapshot =
+            new SnapshotRef(
+                "s",
+                epoch,
+                epoch - 1,
+                ChainHash.ROOT,
+                9,
+                0,
+                new byte[5000],
+                STATE.length,
+                Checksums.sha256().digest(STATE));
+
+        log.create(id, epoch, List.of(NodeId.of("a")), snapshot, out -> out.write(STATE));
+        assertThat(log.id()).isEqualTo(id);
+        assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
+
+        log.retire(id, epoch + 100, "raft");
+        assertThat(log.id()).isNull();
+        assertThat(shared.occupant(GROUP)).contains("switched to backend = raft");
+      }
+
+      try (ObjectStore store = AwsObjectStore.open(location.access())) {
+        ObjectKeys keys = new ObjectKeys("p", GROUP);
+        assertThat(BlockingStore.forInspection(store).list(keys.prefix()))
+            .extracting(ObjectResult.Item::key)
+            .filteredOn(key -> !key.startsWith(keys.probes()))
+            .containsExactlyInAnyOrder(
+                keys.root(),
+                keys.retired(new UUID(0, 100)),
+                keys.slot(100, 101),
+                keys.slot(300, 301));
+      }
+    }
+  }
+}
