@@ -88,10 +88,10 @@ EnterTerm(n) ==
 OnRequestVote(n) ==
   \E question \in asked[term[n]] :
     /\ role[n] # "leader" /\ question.from # n
-    /\ vote[n] \in {Nil, question.from} \/ ~Keeps("One vote a term (5.2)")
+    /\ vote[n] \in {Nil, question.from} \/ ~Keeps("Vote at most once per term (5.2)")
     /\ \/ question.lastTerm > LastTerm(log[n])
        \/ question.lastTerm = LastTerm(log[n]) /\ question.last >= Len(log[n])
-       \/ ~Keeps("Votes for logs that are up to date (5.4.1)")
+       \/ ~Keeps("Vote only for an up-to-date candidate (5.4.1)")
     /\ vote' = [vote EXCEPT ![n] = question.from]
     /\ votes' = [votes EXCEPT ![term[n]] = @ \cup {<<n, question.from>>}]
     /\ UNCHANGED <<term, role, log, durable, agreed, commit, asked, ledger, announcedCommits, acked, decided, restarts>>
@@ -133,7 +133,7 @@ OnAppend(n, prev, count) ==
                     /\ Keeps("Truncate the log only at a conflicting entry")
   IN
   /\ role[n] # "leader" /\ through <= Len(leaders) /\ prev <= Len(log[n])
-  /\ TermAt(log[n], prev) = TermAt(leaders, prev) \/ ~Keeps("Entries behind what matches (5.3)")
+  /\ TermAt(log[n], prev) = TermAt(leaders, prev) \/ ~Keeps("Append only if the preceding entry matches (5.3)")
   /\ log' = [log EXCEPT ![n] = IF matches THEN @ ELSE Append(Prefix(@, prev), leaders[through])]
   /\ durable' = [durable EXCEPT ![n] = IF matches THEN @ ELSE Smaller(@, prev)]
   /\ agreed' = [agreed EXCEPT ![n] = Larger(@, through)]
