@@ -204,7 +204,7 @@ class UsageErrorsTest {
           {"key":"a","value":{"b":1,"b":2}} | line 1 is ambiguous: Duplicate field 'b'
           {"key":"a","value":"1","ttl":5} | line 1 has the unknown field "ttl"
           {"key":"a","value":"\\ud83d"} | line 1 has an unpaired surrogate
-          key,value\\na,1,2 | line 2 has more cells than the header: "2" belongs to no column
+          key,value\\na,1,2 | line 2 has more cells than the header: "2" is an extra value
           key,value\\na,1\\nb | line 3 has 1 of the 2 expected cells
           key,value\\n,1 | line 2 has a value without a key
           key,value\\na,"1\\n | line 2 opens a quote that is never closed

@@ -22,13 +22,13 @@ public record Effect(String type, String key, byte[] payload) {
     Objects.requireNonNull(payload, "payload");
     if (type.isEmpty() || type.length() > NAME_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "the type of an effect has 1 to " + NAME_CHARS_MAX + " characters, not " + type.length());
+          "effect type must have 1 to " + NAME_CHARS_MAX + " characters, but has " + type.length());
     }
     if (key.length() > NAME_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "the key of an effect has at most "
+          "effect key must have at most "
               + NAME_CHARS_MAX
-              + " characters, not "
+              + " characters, but has "
               + key.length());
     }
   }

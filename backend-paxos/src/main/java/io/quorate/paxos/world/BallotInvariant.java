@@ -175,7 +175,10 @@ public final class BallotInvariant implements ProtocolInvariant {
   private void checkSingleProposer(NodeId node, long ballot) {
     NodeId other = proposers.putIfAbsent(ballot, node);
     Check.that(
-        other == null || other.equals(node), "%s is a second proposer of ballot %s", node, ballot);
+        other == null || other.equals(node),
+        "%s proposed in ballot %s, which already has another proposer",
+        node,
+        ballot);
   }
 
   @Override

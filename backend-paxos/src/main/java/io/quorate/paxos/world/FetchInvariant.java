@@ -76,7 +76,7 @@ final class FetchInvariant implements ProtocolInvariant {
     boolean continuesInOwnLog = firstInStep <= known && promisedCommits.contains(committedInStep);
     if (committedInStep > known && !continuesInOwnLog) {
       throw new InvariantViolation(
-          "undecided votes were committed: "
+          "values were committed without being chosen: "
               + last.proposer()
               + " committed slot "
               + committedInStep

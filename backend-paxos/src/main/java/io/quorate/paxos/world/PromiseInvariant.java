@@ -113,7 +113,7 @@ final class PromiseInvariant implements ProtocolInvariant {
               + kept
               + " and lost promises from "
               + broken
-              + ", which reverted to a lower ballot");
+              + ", whose promised ballot has since decreased");
     }
   }
 

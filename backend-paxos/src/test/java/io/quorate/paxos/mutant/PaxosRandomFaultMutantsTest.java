@@ -44,7 +44,7 @@ final class PaxosRandomFaultMutantsTest implements MutantSuite {
         new MutantCase(
             PaxosMutants.fetchedVotesLearned(),
             new Worlds(FiveNodeElectionStorm.class, 1, 100),
-            "undecided votes were committed"),
+            "values were committed without being chosen"),
         new MutantCase(
             PaxosMutants.stalePromiseCounted(),
             new Worlds(ThreeNodeElectionStorm.class, 1, 150),

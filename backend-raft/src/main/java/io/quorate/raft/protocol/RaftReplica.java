@@ -311,8 +311,10 @@ public final class RaftReplica implements ReplicaCore {
       case AppendEntries append -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case InstallSnapshot chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case RequestVote request -> out.send(new Outgoing(from, new VoteReply(log.term(), false)));
-      case PreVote request -> throw new AssertionError("must be handled before the term check");
-      case PreVoteReply reply -> throw new AssertionError("must bypass the stale term check");
+      case PreVote request ->
+          throw new AssertionError("this message type must be handled before the term check");
+      case PreVoteReply reply ->
+          throw new AssertionError("this message type must bypass the stale term check");
       case VoteReply ignored -> {}
       case AppendOk ignored -> {}
       case AppendReject ignored -> {}
@@ -326,8 +328,10 @@ public final class RaftReplica implements ReplicaCore {
       case FetchEntries ask -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case FetchReply ignored -> {}
       case SnapshotWanted ignored -> {}
-      case TermQuery request -> throw new AssertionError("must be handled before the term check");
-      case TermReply reply -> throw new AssertionError("must bypass the stale term check");
+      case TermQuery request ->
+          throw new AssertionError("this message type must be handled before the term check");
+      case TermReply reply ->
+          throw new AssertionError("this message type must bypass the stale term check");
     }
     out.trace(
         new Trace.Ignored(
@@ -338,7 +342,8 @@ public final class RaftReplica implements ReplicaCore {
 
   private void dispatch(NodeId from, RaftMessage message, Now now, Effects out) {
     switch (message) {
-      case PreVote request -> throw new AssertionError("must be handled before the term check");
+      case PreVote request ->
+          throw new AssertionError("this message type must be handled before the term check");
       case PreVoteReply reply -> elections.onPreVoteReply(from, reply, now, out);
       case RequestVote request -> elections.onRequestVote(from, request, now, out);
       case VoteReply reply -> {
@@ -357,7 +362,8 @@ public final class RaftReplica implements ReplicaCore {
       case ToLeader routed -> toLeader(from, routed, now, out);
       case FetchEntries ask -> sender.onFetch(from, ask, loads.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, lastUnneededSlot(now), now, out);
-      case TermQuery request -> throw new AssertionError("must be handled before the term check");
+      case TermQuery request ->
+          throw new AssertionError("this message type must be handled before the term check");
       case TermReply reply -> {
         recovery.onTerm(from, reply, out);
         completeRecovery(now, out);

@@ -97,7 +97,11 @@ public record RootManifest(
               + " ms";
     }
     if (fault == null && snapshot != null && truncateSlot > snapshot.slot() + 1) {
-      fault = "watermark " + truncateSlot + " is beyond the snapshot at slot " + snapshot.slot();
+      fault =
+          "truncation watermark "
+              + truncateSlot
+              + " is beyond the snapshot at slot "
+              + snapshot.slot();
     }
     if (fault == null && snapshot == null && (truncateSlot != 1 || previousSnapshot != null)) {
       fault =

@@ -98,8 +98,8 @@ final class ConcurrencyChecks {
     String verdict(String race) throws CheckFailedException, InconclusiveException {
       if (twoWinners > 0 || lost > 0) {
         throw new CheckFailedException(
-            ("in %s rounds, %s writers raced to %s: %s rounds had several winners and "
-                    + "%s lost the winner's data")
+            ("in %s rounds, %s writers raced to %s: more than one write succeeded in %s rounds, and"
+                    + " the successful write was lost in %s rounds")
                 .formatted(rounds, options.writers(), race, twoWinners, lost));
       }
       if (undecided == rounds) {

@@ -303,14 +303,14 @@ public final class S3BucketInvariant implements BucketInvariant {
     } else {
       require(
           now.open().equals(before.open()),
-          "the open segment changed within an epoch:",
+          "the current segment changed without an epoch change:",
           now.open());
     }
   }
 
   private void takenOver(RootManifest before, RootManifest now) {
     SealedEpoch ended = now.endOf(before.epoch());
-    require(ended != null, "the root records no end for epoch", before.epoch());
+    require(ended != null, "the root manifest has no end slot for epoch", before.epoch());
     long end = Objects.requireNonNull(ended).end();
     ends.put(before.epoch(), end);
     require(

@@ -54,8 +54,8 @@ final class StoreProbeTest {
 
   @ParameterizedTest
   @CsvSource({
-    "CREATE_IS_CHECK_THEN_ACT, ATOMIC_CREATE, several winners",
-    "REPLACE_IS_CHECK_THEN_ACT, ATOMIC_REPLACE, several winners",
+    "CREATE_IS_CHECK_THEN_ACT, ATOMIC_CREATE, more than one write succeeded",
+    "REPLACE_IS_CHECK_THEN_ACT, ATOMIC_REPLACE, more than one write succeeded",
     "CREATE_IGNORES_ITS_CONDITION, CREATE_ONLY, creating an existing object " + "returned: stored",
     "REPLACE_IGNORES_ITS_CONDITION, COMPARE_AND_SET, with a wrong ETag returned: stored",
     "READS_ARE_STALE, READ_AFTER_WRITE, an object",

@@ -374,8 +374,10 @@ public final class VsrReplica implements ReplicaCore {
       case Recovery request -> onRecovery(from, request, now, out);
       case RecoveryResponse response -> onRecoveryResponse(from, response, now, out);
       case ToPrimary routed -> toPrimary(from, routed, now, out);
-      case Members routed -> throw new AssertionError("must be handled before the view check");
-      case GetMembers request -> throw new AssertionError("must be handled before the view check");
+      case Members routed ->
+          throw new AssertionError("this message type must be handled before the view check");
+      case GetMembers request ->
+          throw new AssertionError("this message type must be handled before the view check");
     }
   }
 

@@ -136,7 +136,10 @@ public final class ViewInvariant implements ProtocolInvariant {
   private void primary(NodeId node, NodeId to, long view) {
     NodeId other = primaries.putIfAbsent(view, node);
     Check.that(
-        other == null || other.equals(node), "%s is a second primary of view %s", node, view);
+        other == null || other.equals(node),
+        "%s acted as primary of view %s, which already has another primary",
+        node,
+        view);
     promise(node, to, view);
   }
 
@@ -149,7 +152,7 @@ public final class ViewInvariant implements ProtocolInvariant {
   /** Checks that the view-number never decreases on a link. */
   private void checkViewMonotonic(NodeId from, NodeId to, long view) {
     long latest = views.getOrDefault(new DirectedLink(from, to), 0L);
-    Check.that(latest <= view, "%s went back to view " + view + " from view %s", from, latest);
+    Check.that(latest <= view, "the view of %s decreased to " + view + " from %s", from, latest);
     views.put(new DirectedLink(from, to), view);
   }
 

@@ -223,12 +223,12 @@ final class VsrMutantsTest implements MutantSuite {
             VsrMutants.recoveredAmongOldVoters(),
             DiskLossDuringReconfigurationTest.class,
             "oldVotersThatMissedTheCommitDoNotRecoverALostDisk",
-            "went back to view"),
+            "decreased to"),
         story(
             VsrMutants.removedVotersAnswerCounted(),
             DiskLossDuringReconfigurationTest.class,
             "anAnswerOfARemovedVoterDoesNotCountAmongTheNewVoters",
-            "went back to view"),
+            "decreased to"),
         story(
             VsrMutants.incarnationReusedByNewVoters(),
             DiskLossRecoveryTest.class,

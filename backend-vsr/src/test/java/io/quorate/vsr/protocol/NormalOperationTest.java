@@ -305,7 +305,7 @@ final class NormalOperationTest {
     Entry unlinked = entries(0, 1).get(1);
     assertThatThrownBy(() -> n1.receive(N2, new Prepare(1, 0, unlinked)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("does not link to the last entry of the log");
+        .hasMessageContaining("has a parent hash that differs");
   }
 
   @Test // §4.1 step 2: only the primary accepts requests.

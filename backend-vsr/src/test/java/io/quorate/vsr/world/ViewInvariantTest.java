@@ -79,25 +79,25 @@ final class ViewInvariantTest {
   @Test // VRR §4: each view has only one primary.
   void aSecondPrimaryIsFound() {
     rules.onLeave(N2, N1, commit(1));
-    refused(N3, N1, commit(1), "n3 is a second primary of view 1");
+    refused(N3, N1, commit(1), "n3 acted as primary of view 1, which already has another primary");
   }
 
   @Test // VRR §4: only the primary of a view may send StartView.
   void aSecondPrimaryThatBeginsTheViewIsFound() {
     rules.onLeave(N2, N1, prepare(1, 1, 10));
-    refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 is a second primary of view 1");
+    refused(N1, N3, new StartView(1, 0, log(0), 0), "n1 acted as primary of view 1");
   }
 
   @Test // Rule: Persist before responding
   void aPromiseInAnEarlierViewIsFound() {
     rules.onLeave(N1, N2, new PrepareOk(4, 1, null, 0));
-    refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "n1 went back to view 1 from view 4");
+    refused(N1, N2, new CommitOk(1, 1, null, 0, 1, 0, 0), "the view of n1 decreased to 1 from 4");
   }
 
   @Test // After sending DoViewChange, a replica must not acknowledge ops in an earlier view.
   void aPromiseAfterALaterViewWasEnteredIsFound() {
     rules.onLeave(N1, N2, offer(4, 1));
-    refused(N1, N2, new PrepareOk(1, 1, null, 0), "n1 went back to view 1 from view 4");
+    refused(N1, N2, new PrepareOk(1, 1, null, 0), "the view of n1 decreased to 1 from 4");
   }
 
   @Test // Rule: Persist before responding

@@ -51,7 +51,7 @@ final class ExternalGroup implements ContenderGroup {
 
   @Override
   public ContenderDescription describe() {
-    return new ContenderDescription("as configured in the group", "");
+    return new ContenderDescription("determined by the group's configuration", "");
   }
 
   @Override

@@ -202,8 +202,8 @@ record CostModel(
     }
     sentences.add(
         ("A month has 730 hours. Each replica has its own machine: %s, at $%s per hour. A replica"
-             + " with a local log has %s GB of %s, at $%s per GB-month. A group in an object store"
-             + " has %s GB there, at $%s per GB-month.")
+             + " with a local log has %s GB of %s, at $%s per GB-month. A group that uses an object"
+             + " store is assumed to store %s GB, at $%s per GB-month.")
             .formatted(
                 hosting.machine(),
                 plain(hosting.machinePerHour()),
@@ -214,8 +214,8 @@ record CostModel(
                 plain(hosting.storedPerGigabyteMonth())));
     sentences.add(
         ("Each replica is in its own zone. Each follower receives %s bytes per command, at $%s per"
-                + " GB. The traffic of other libraries is unknown. Clients and system disks are not"
-                + " included.")
+             + " GB. Network traffic is not estimated for third-party libraries. Clients and system"
+             + " disks are not included.")
             .formatted(
                 run.options().payloadBytes() + OVERHEAD_BYTES,
                 plain(hosting.perGigabyteBetweenZones())));

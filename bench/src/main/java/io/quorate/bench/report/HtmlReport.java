@@ -207,7 +207,8 @@ final class HtmlReport {
           html,
           "load-cost",
           "Cost by load",
-          "Dollars per million commands, if the throughput of each point is sustained.");
+          "Cost in dollars per million commands, assuming that the measured throughput is"
+              + " sustained.");
     }
     if (!root.at("/costs/perMonth").isEmpty()) {
       plot(

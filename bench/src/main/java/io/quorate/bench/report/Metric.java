@@ -164,8 +164,8 @@ record Metric(
               "leader changes",
               "",
               Direction.NEITHER,
-              "New epochs during the measurement, including failed elections. Normally 0 without a"
-                  + " fault, and 1 after a leader failure.",
+              "Number of epoch changes during the measurement, including failed elections. Normally"
+                  + " 0 without a fault, and 1 after a leader failure.",
               NoiseThreshold.EXTREME,
               false,
               run -> {
@@ -251,8 +251,8 @@ record Metric(
           machineWide(
               "diskFlushesPerThousand",
               "disk flushes / 1,000 commands, machine-wide",
-              "Cache flushes of the replicas' disk by all processes. Concurrent syncs can share a"
-                  + " flush.",
+              "Number of cache flushes on the replicas' disk, including those of other processes."
+                  + " Concurrent syncs can share a flush.",
               run -> run.measured().diskFlushesPerThousand()),
           machineWide(
               "loopbackPacketsPerThousand",

@@ -109,7 +109,7 @@ final class RunWarnings {
           RATE_MISSED
               + " (only "
               + (int) percent
-              + " %), so its latency is queueing time; lower --rate or raise --clients");
+              + " %), so its latency is dominated by queueing; lower --rate or raise --clients");
     }
   }
 

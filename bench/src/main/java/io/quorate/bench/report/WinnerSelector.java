@@ -162,7 +162,7 @@ final class WinnerSelector {
       cautions.add(
           "This percentile does not reflect the outage of "
               + ReportFormat.withUnit(gap, "ms")
-              + ", which delayed only one call per client.");
+              + ", because an outage delays only one call per client.");
     }
     if (!cautions.isEmpty()) {
       finding.put("caution", String.join(" ", cautions));

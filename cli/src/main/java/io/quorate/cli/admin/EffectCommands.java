@@ -140,7 +140,8 @@ final class EffectCommands extends CommandGroup {
       name = "retry",
       description = {
         "Retries effects immediately and resets their attempt count.",
-        "Check old effects at the receiver first, because idempotency keys may expire."
+        "Before you retry an old effect, check whether the receiver has already executed it,"
+            + " because its idempotency key may have expired."
       })
   static final class RetryEffects extends EffectUpdateCommand {
     @Override

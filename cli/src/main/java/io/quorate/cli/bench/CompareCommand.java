@@ -92,13 +92,13 @@ public final class CompareCommand extends Subcommand {
       names = "--replicas",
       defaultValue = "3",
       paramLabel = "N",
-      description = "Size of each group (default: ${DEFAULT-VALUE}).")
+      description = "Number of replicas in each group (default: ${DEFAULT-VALUE}).")
   private int replicas;
 
   @Option(
       names = "--data-dir",
       paramLabel = "DIR",
-      description = "Directory on the disk to measure (default: the temporary directory).")
+      description = "Data directory for the replicas (default: the temporary directory).")
   private @Nullable Path dataDirectory;
 
   @Option(

@@ -180,7 +180,7 @@ final class CsvItemParser implements ItemParser {
             startLine,
             "has more cells than the header: "
                 + excerpt(cells.get(i))
-                + " belongs to no column. Quote values that contain the separator");
+                + " is an extra value. Quote values that contain the separator");
       }
     }
     if (repeatsHeader(cells)) {

@@ -31,8 +31,8 @@ final class RecoveryClockCheck {
               + data
               + " ("
               + written
-              + "). Correct the clock if it is behind, or indexes and epochs may repeat those of"
-              + " an earlier recovery");
+              + "). Check the system clock. If it is behind, indexes and epochs from an earlier"
+              + " recovery may be reused");
     }
   }
 }

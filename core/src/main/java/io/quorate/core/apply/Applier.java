@@ -395,7 +395,7 @@ public final class Applier {
     Check.that(entry.slot() == appliedSlot + 1, "%s does not follow slot %s", entry, appliedSlot);
     Check.that(
         entry.parentHash().equals(appliedHash),
-        "%s does not link to chain hash %s",
+        "%s has a parent hash that differs from the last applied hash %s",
         entry,
         appliedHash);
     Check.that(
@@ -411,7 +411,7 @@ public final class Applier {
         appliedIndex);
     Check.that(
         entry.timeNanos() >= timeFloorNanos,
-        "time of %s is below the minimum %s",
+        "consensus time of %s is earlier than the allowed minimum %s",
         entry,
         timeFloorNanos);
     try {

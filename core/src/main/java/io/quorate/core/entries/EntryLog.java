@@ -231,7 +231,7 @@ public final class EntryLog {
     ChainHash known = hashAt(at);
     Check.that(
         known == null || known.equals(slot.hash()),
-        "the header of slot %s belongs to a different entry of the same epoch",
+        "found two different entries with the same epoch at slot %s",
         at);
     faulty().add(slot);
     Entry held = tail.get(at);

@@ -48,7 +48,7 @@ public final class EventRingBuffer {
   public void publish(long index, byte[] payload) {
     if (payload.length > EVENT_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "an event may have " + EVENT_BYTES_MAX + " bytes, not " + payload.length);
+          "event size must be at most " + EVENT_BYTES_MAX + " bytes, was " + payload.length);
     }
     int ordinal = first < next && at(next - 1).index() == index ? at(next - 1).ordinal() + 1 : 0;
     if (next - first == events.length) {

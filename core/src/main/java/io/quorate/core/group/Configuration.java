@@ -62,7 +62,8 @@ public final class Configuration {
     this.next = nodes(part -> part.votesNext());
     this.last = nodes(part -> part.votedLast());
     this.voters = next.equals(last) ? next : nodes(Part::votes);
-    Check.that(members.isEmpty() || !next.isEmpty(), "a configuration needs a voter");
+    Check.that(
+        members.isEmpty() || !next.isEmpty(), "a configuration must have at least one voter");
   }
 
   private List<NodeId> nodes(Predicate<Part> parts) {

@@ -111,7 +111,8 @@ public final class ByteReader<E extends Exception> {
   public int getCount(int bytesEach) throws E {
     int count = getInt();
     if (count < 0 || (long) count * bytesEach > remaining()) {
-      throw errors.exception.apply("item count " + count + " does not fit the remaining input");
+      throw errors.exception.apply(
+          "item count " + count + " is invalid for the number of remaining bytes");
     }
     return count;
   }

@@ -39,7 +39,7 @@ public final class EpochRuns {
     reset(state.base());
     Check.that(
         found.baseSlot == baseSlot,
-        "epoch runs start at slot %s, but the log starts at %s",
+        "the epoch index starts at slot %s, but the log starts at %s",
         found.baseSlot,
         baseSlot);
     for (long slot = baseSlot + 1; slot <= found.lastSlot; slot++) {
@@ -95,7 +95,7 @@ public final class EpochRuns {
 
   /** Returns the first slot after the base that has the same epoch as {@code slot}. */
   public long firstSlotOfRun(long slot) {
-    Check.that(slot > baseSlot && slot <= lastSlot, "slot %s is not in any epoch run", slot);
+    Check.that(slot > baseSlot && slot <= lastSlot, "no epoch is recorded for slot %s", slot);
     return Math.max(firstSlots[runOf(slot)], baseSlot + 1);
   }
 

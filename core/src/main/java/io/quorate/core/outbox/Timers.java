@@ -25,13 +25,13 @@ public final class Timers {
   void put(Timer timer) {
     if (timer.name().length() > NAME_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "the name of a timer has at most "
+          "timer name must have at most "
               + NAME_CHARS_MAX
-              + " characters, not "
+              + " characters, but has "
               + timer.name().length());
     }
     if (byName.size() >= MAX && !byName.containsKey(timer.name())) {
-      throw new IllegalStateException("the group has " + MAX + " timers, the most it may have");
+      throw new IllegalStateException("the group has reached its limit of " + MAX + " timers");
     }
     Timer replaced = byName.put(timer.name(), timer);
     if (replaced != null) {

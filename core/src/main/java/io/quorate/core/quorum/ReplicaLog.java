@@ -188,7 +188,7 @@ public interface ReplicaLog {
         proposal.seal(last() + 1, epoch(), entries().nextIndex(), timeNanos, entries().lastHash());
     Check.that(
         entry.slot() == last() + 1 && entry.epoch() == epoch(),
-        "proposal was sealed with the wrong position: slot %s, epoch %s",
+        "the proposed entry has the wrong log position: slot %s, epoch %s",
         entry.slot(),
         entry.epoch());
     return entry;

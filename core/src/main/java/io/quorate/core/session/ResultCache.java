@@ -130,7 +130,10 @@ final class ResultCache {
    */
   void put(
       long sequence, EntryState what, long index, long epoch, byte[] result, long keptBytesMax) {
-    Check.that(sequence >= acknowledgedBelow, "sequence %s is below the window", sequence);
+    Check.that(
+        sequence >= acknowledgedBelow,
+        "sequence number %s is below the session's deduplication window",
+        sequence);
     if (sequence - acknowledgedBelow >= kept.length) {
       grow(sequence);
     }

@@ -71,7 +71,7 @@ final class SessionCodec {
     long acknowledgedBelow = Bytes.getLong(bytes, 48);
     long highest = Bytes.getLong(bytes, 56);
     require(acknowledgedBelow >= 1 && highest >= 0, "invalid window bounds");
-    require(highest - acknowledgedBelow < 1 << 30, "the window is too wide");
+    require(highest - acknowledgedBelow < 1 << 30, "the sequence number window exceeds the limit");
     long id = Bytes.getLong(bytes, 0);
     require(id >= 1, "invalid session id " + id);
     ResultCache window =

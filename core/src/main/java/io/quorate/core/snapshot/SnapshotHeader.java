@@ -45,7 +45,7 @@ public record SnapshotHeader(
       throw new CorruptSnapshot(
           "snapshot "
               + ref.id()
-              + " does not match its reference in position, time or configuration: expected"
+              + " has an unexpected log position, timestamp or configuration: expected"
               + " slot "
               + ref.slot()
               + " with hash "

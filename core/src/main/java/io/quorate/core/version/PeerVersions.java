@@ -75,7 +75,7 @@ public final class PeerVersions {
             .map(voter -> voter + " supports only version " + of(voter))
             .toList();
     if (!outdated.isEmpty()) {
-      return String.join(", and ", outdated) + ". Deploy the new code there";
+      return String.join(", and ", outdated) + ". Deploy the new code on all voters";
     }
     for (NodeId voter : voters) {
       if (of(voter) == UNKNOWN && !ignoreUnknown) {

@@ -303,7 +303,7 @@ class ApplierTest {
     other.plain("x");
     other.seal();
     other.plain("y");
-    rejects(other.seal(), "does not link");
+    rejects(other.seal(), "has a parent hash that differs");
     rejects(
         Entry.control(EntryKind.TAKEOVER, 2, 0, 2, log.timeNanos, first.hash(), new byte[0]),
         "below the last");

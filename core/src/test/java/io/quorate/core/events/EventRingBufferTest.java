@@ -86,7 +86,7 @@ class EventRingBufferTest {
         .containsExactly("101.0");
     assertThatIllegalArgumentException()
         .isThrownBy(() -> ring.publish(102, new byte[EventRingBuffer.EVENT_BYTES_MAX + 1]))
-        .withMessage("an event may have 33554432 bytes, not 33554433");
+        .withMessage("event size must be at most 33554432 bytes, was 33554433");
   }
 
   @Test

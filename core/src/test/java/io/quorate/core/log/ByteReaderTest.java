@@ -32,7 +32,7 @@ final class ByteReaderTest {
       ByteWriter out = new ByteWriter().putInt(length).putByte(0);
       assertThatThrownBy(reader(out)::getBytes).hasMessage("the record is truncated");
       assertThatThrownBy(() -> reader(out).getCount(1))
-          .hasMessageContaining("does not fit the remaining input");
+          .hasMessageContaining("is invalid for the number of remaining bytes");
       assertThatThrownBy(reader(out)::end).hasMessage("trailing bytes after the record");
     }
   }

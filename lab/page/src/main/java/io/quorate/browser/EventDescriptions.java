@@ -157,8 +157,8 @@ final class EventDescriptions {
   private static String raft(String name) {
     return switch (name) {
       case "PreVote" ->
-          "{at} asks whether {peer} would vote for it, before disrupting the group with a new"
-              + " term.";
+          "{at} asks whether {peer} would vote for it. This pre-vote avoids disrupting the group"
+              + " with an election that it cannot win.";
       case "PreVoteReply" -> "{at} replies whether it would vote for {peer}.";
       case "RequestVote" ->
           "{at} requests a vote from {peer}, and includes its last log index and term.";
@@ -183,7 +183,8 @@ final class EventDescriptions {
           "{at} sends {peer} the index that its log must reach before it may vote.";
       case "FetchEntries" -> "{at} asks {peer} for entries that its disk has lost.";
       case "FetchReply" -> "{at} sends {peer} the requested entries that it has.";
-      case "SnapshotWanted" -> "{at} asks {peer} for a snapshot in place of lost entries.";
+      case "SnapshotWanted" ->
+          "{at} asks {peer} for a snapshot, because it cannot repair its lost entries.";
       case "TermQuery" ->
           "{at} has lost its stored term and vote, and asks {peer} for the current term.";
       case "TermReply" -> "{at} sends {peer} its current term.";
@@ -238,7 +239,8 @@ final class EventDescriptions {
       case "SnapshotChunk" ->
           "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
       case "SnapshotAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
-      case "SnapshotWanted" -> "{at} asks {peer} for a snapshot in place of a damaged entry.";
+      case "SnapshotWanted" ->
+          "{at} asks {peer} for a snapshot, because it cannot repair a damaged entry.";
       case "TakeOver" -> "{at} transfers leadership: {peer} may start a new ballot immediately.";
       case "ReadIndex" -> READ_INDEX_REQUEST;
       case "ReadIndexReply" -> READ_INDEX_RESPONSE;

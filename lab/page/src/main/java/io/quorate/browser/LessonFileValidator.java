@@ -90,7 +90,8 @@ final class LessonFileValidator {
 
   private void requireNoQuestion() {
     require(
-        !inQuestion, "the previous question has no end; add \"# until TIME:\" before this line");
+        !inQuestion,
+        "the previous question has no end time; add \"# until TIME:\" before this line");
   }
 
   private void once(String name) {

@@ -64,7 +64,7 @@ record QuizAnswerCondition(String protocol, String[] words) {
     ScenarioRecording run = runs.get(protocol);
     if (run == null) {
       throw new IllegalArgumentException(
-          "the lesson has a condition for " + protocol + ", which it does not run");
+          "a condition refers to the protocol " + protocol + ", which this lesson does not run");
     }
     if (words[0].equals("needs")) {
       return isLeast(runs, fromNanos, untilNanos);

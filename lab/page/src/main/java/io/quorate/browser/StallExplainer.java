@@ -141,8 +141,8 @@ final class StallExplainer {
       emit(
           leader.name(),
           where + ", but the leader has too few acknowledgements: not committed",
-          "You can see all disks, but {at} knows only the acknowledgements it received in this"
-              + " epoch.");
+          "{at} cannot see the other replicas' disks. It counts only the acknowledgements that it"
+              + " received in this epoch.");
     } else {
       emit(
           leader.name(),

@@ -98,7 +98,8 @@ class LessonTest {
             """);
     Map<String, ScenarioRecording> runs =
         Map.of("vsr", ScenarioRecording.of("vsr", lesson.script()));
-    assertThatThrownBy(() -> lesson.outcomes(runs)).hasMessageContaining("raft, which it does not");
+    assertThatThrownBy(() -> lesson.outcomes(runs))
+        .hasMessageContaining("raft, which this lesson does not");
   }
 
   @ParameterizedTest

@@ -190,7 +190,8 @@ public final class ConfigSection {
       if (!literal.equals(text)) {
         warn(
             key,
-            "is read as the number %s. Write \"%s\" to keep the digits".formatted(text, literal));
+            "is read as the number %s. Write \"%s\" to use it as a string"
+                .formatted(text, literal));
       }
     }
   }

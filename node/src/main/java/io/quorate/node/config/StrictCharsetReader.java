@@ -98,10 +98,7 @@ final class StrictCharsetReader extends Reader {
       char c = chars.get(i);
       if (c == 0) {
         throw new ConfigurationException(
-            name
-                + ", line "
-                + line
-                + " contains a NUL byte. Check that it is an undamaged text file");
+            name + ", line " + line + " contains a NUL byte. The file may be binary or corrupt");
       }
       if (c == '\r' || (c == '\n' && !afterReturn)) {
         line++;

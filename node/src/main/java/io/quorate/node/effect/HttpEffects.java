@@ -124,8 +124,8 @@ public final class HttpEffects implements EffectHandler {
         throw new IllegalArgumentException(
             "status "
                 + status
-                + " cannot mean both done and refused. Call refusedOn() without this status"
-                + " before passing it to doneOn()");
+                + " cannot indicate both success and refusal. Remove it from the refusedOn() list"
+                + " before calling doneOn()");
       }
     }
   }

@@ -36,7 +36,7 @@ final class WireReader {
         return (value >>> 1) ^ -(value & 1);
       }
     }
-    throw new IllegalArgumentException("a number is longer than it can be");
+    throw new IllegalArgumentException("malformed varint: too many bytes");
   }
 
   int count() {
@@ -67,7 +67,7 @@ final class WireReader {
 
   private void need(int count) {
     if (bytes.length - at < count) {
-      throw new IllegalArgumentException("the bytes end too early");
+      throw new IllegalArgumentException("unexpected end of input");
     }
   }
 }

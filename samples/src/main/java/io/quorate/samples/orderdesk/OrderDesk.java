@@ -38,7 +38,7 @@ public final class OrderDesk implements StateMachine {
     Order next;
     if (order == null) {
       if (!(command instanceof Command.Reserve wanted)) {
-        throw new IllegalArgumentException("there is no order " + command.order());
+        throw new IllegalArgumentException("order not found: " + command.order());
       }
       next = reserve(wanted, context);
     } else {

@@ -65,7 +65,7 @@ class OrderDeskTest {
 
   @Test
   void rejectsUnknownOrder() {
-    assertThatThrownBy(() -> apply(new Command.Accept("o1"))).hasMessage("there is no order o1");
+    assertThatThrownBy(() -> apply(new Command.Accept("o1"))).hasMessage("order not found: o1");
   }
 
   @Test

@@ -332,8 +332,8 @@ public final class DataDirectory implements AutoCloseable {
       throw new StorageFault(
           "the recovery of "
               + path
-              + " was interrupted; run quorate recover --lost-disk or quorate admin restore "
-              + "again, whichever you used");
+              + " was interrupted; run quorate recover --lost-disk or quorate admin restore again"
+              + " to complete it");
     }
     if (Files.exists(path.resolve("log")) || Files.exists(path.resolve("marker"))) {
       throw new StorageFault(

@@ -140,7 +140,7 @@ public final class LogInspector {
     try {
       base = LogVerifier.readBase(db);
     } catch (StorageFault e) {
-      note("the base of the log is unreadable");
+      note("the log's start position is unreadable");
     }
     visitor.base(base);
     lastSlot = base.slot();

@@ -34,7 +34,7 @@ final class InjectedBugTest {
     "ACKNOWLEDGES_BEFORE_DURABLE, that is durable on",
     "EVERYBODY_LEADS, two leaders in epoch",
     "FOLLOWERS_FORGE, logs diverge",
-    "COMMIT_GOES_BACK, moves its commit slot backwards",
+    "COMMIT_GOES_BACK, decreased its commit slot",
     "NEVER_COMMITS, no recovery within",
     "DENIES_WHAT_IT_COMMITS, reported to clients as not committed",
     "SPINS, is busy-looping",

@@ -107,8 +107,9 @@ public final class GrpcNetwork implements Network {
       server.servePeers(transport);
       if (rules == null && (tls == null || !tls.clientCertificates())) {
         log.info(
-            "access control is disabled: any client that reaches {} can read, write and administer"
-                + " the group. Configure quorate.access and quorate.tls to restrict access",
+            "access control is disabled: any client that can reach {} can read, write and"
+                + " administer the group. Configure quorate.access and quorate.tls to restrict"
+                + " access",
             server.endpoint());
       }
       return new LocalReplicaServer(server, transport);

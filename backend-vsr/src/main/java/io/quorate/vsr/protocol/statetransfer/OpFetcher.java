@@ -160,7 +160,7 @@ public final class OpFetcher {
     }
     Check.that(
         entry.parentHash().equals(log.lastHash()),
-        "%s does not link to the last entry of the log, whose hash is %s",
+        "%s has a parent hash that differs from the last log entry's hash %s",
         entry,
         log.lastHash());
     log.append(entry);

@@ -77,8 +77,9 @@ public final class AeronContender implements Contender {
             + " of archive, catalog and cluster (0 is its default), leader heartbeat timeout "
             + TimeUnit.NANOSECONDS.toSeconds(
                 ConsensusModule.Configuration.LEADER_HEARTBEAT_TIMEOUT_DEFAULT_NS)
-            + " s (its default), driver and archive with one shared thread each, back-off idle"
-            + " strategies, linearizable reads through the log, one client without retries");
+            + " s (its default), shared threading mode for the media driver and archive, backoff"
+            + " idle strategies, reads replicated through the log, a single client with no"
+            + " retries");
   }
 
   private static int syncLevel(GroupSetup setup) {

@@ -16,12 +16,12 @@ public final class ErrorHints {
    * message states this condition, and {@code docs/operating/recovery.md} explains it.
    */
   public static final String REPLACE =
-      "keep the directory and leave this replica stopped. The group stays "
-          + "available while a majority of its members is running. Starting with an "
-          + "empty directory can lose acknowledged commands. It is safe only if, while "
-          + "this replica was stopped, a write succeeded and 'quorate status' then "
-          + "showed all other members up, with the same leader and epoch and no lag. "
-          + "See 'Lost or damaged files' in docs/operating/recovery.md";
+      "keep the directory and leave this replica stopped. The group stays available while a"
+          + " majority of its members is running. Starting with an empty directory can lose"
+          + " acknowledged commands. Before you do so, keep this replica stopped and confirm that a"
+          + " new write succeeds. Then check in 'quorate status' that all other members are up,"
+          + " with the same leader and epoch and no lag. See 'Lost or damaged files' in"
+          + " docs/operating/recovery.md";
 
   /** The suggested fix for a full disk. */
   public static final String SPACE = "free some space on the disk and restart";

@@ -50,7 +50,8 @@ public abstract class DamagedLogContract {
       LogFixture log = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, log, log.random(1, 9, 200));
-        assumeTrue(disk.corrupt(5, offset), "the adapter cannot damage an entry");
+        assumeTrue(
+            disk.corrupt(5, offset), "this store does not support injecting entry corruption");
         try (LogStore store = disk.open()) {
           DurableState state = store.recover(null, 1 << 20);
           assertFaulty(state, log, 5);
@@ -74,7 +75,9 @@ public abstract class DamagedLogContract {
   @Test
   public void aFaultyLastEntryIsStillTheHead() throws IOException {
     write(disk, log, log.random(3, 9, 200));
-    assumeTrue(disk.corrupt(9, Entry.HEADER_BYTES + 7), "the adapter cannot damage an entry");
+    assumeTrue(
+        disk.corrupt(9, Entry.HEADER_BYTES + 7),
+        "this store does not support injecting entry corruption");
     try (LogStore store = disk.open()) {
       DurableState state = store.recover(null, 1 << 20);
       assertFaulty(state, log, 9);
@@ -95,7 +98,7 @@ public abstract class DamagedLogContract {
     log.random(6, 8, 100);
     write(disk, log, log.entries());
     for (long slot : new long[] {1, 4, 5, 6, 10}) {
-      assumeTrue(disk.corrupt(slot, 110), "the adapter cannot damage an entry");
+      assumeTrue(disk.corrupt(slot, 110), "this store does not support injecting entry corruption");
     }
     try (LogStore store = disk.open()) {
       DurableState state = store.recover(null, 1 << 20);
@@ -110,8 +113,8 @@ public abstract class DamagedLogContract {
   @Test
   public void damagedEntryAndHeaderCopyFailRecovery() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
-    assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
+    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
+    assumeTrue(disk.corruptHeader(5), "this store does not support injecting header corruption");
     try (LogStore store = disk.open()) {
       assertThatThrownBy(() -> store.recover(null, 1 << 20))
           .isInstanceOf(StorageFault.class)
@@ -123,16 +126,16 @@ public abstract class DamagedLogContract {
   @Test
   public void damagedHeaderCopyIsRewritten() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corruptHeader(5), "the adapter cannot damage the copy of a header");
+    assumeTrue(disk.corruptHeader(5), "this store does not support injecting header corruption");
     LogStoreContract.assertSame(recovered(disk).tail(), log.entries());
-    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
     assertFaulty(recovered(disk), log, 5);
   }
 
   @Test
   public void misdirectedWriteIsDetected() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.misdirect(4, 7), "the adapter cannot misdirect a write");
+    assumeTrue(disk.misdirect(4, 7), "this store does not support injecting misdirected writes");
     try (LogStore store = disk.open()) {
       assertFaulty(store.recover(null, 1 << 20), log, 4);
       assertReadStopsAtDamage(store, 2, 9, log.entries(2, 3), faulty(log, 4));
@@ -142,8 +145,8 @@ public abstract class DamagedLogContract {
   @Test
   public void repairedEntryIsReadable() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
-    assumeTrue(disk.corrupt(9, 60), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
+    assumeTrue(disk.corrupt(9, 60), "this store does not support injecting entry corruption");
     try (LogStore store = disk.open()) {
       assertFaulty(store.recover(null, 1 << 20), log, 5, 9);
       store.write(List.of(DurableWrite.repairing(1, log.entries(5, 5))));
@@ -166,8 +169,8 @@ public abstract class DamagedLogContract {
   @Test
   public void aRepairComesBeforeTheOtherPartsOfItsWrite() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(3, 120), "the adapter cannot damage an entry");
-    assumeTrue(disk.corrupt(7, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(3, 120), "this store does not support injecting entry corruption");
+    assumeTrue(disk.corrupt(7, 120), "this store does not support injecting entry corruption");
     try (LogStore store = opened(disk)) {
       List<Entry> repair = List.of(log.entry(3), log.entry(7));
       log.truncateFrom(7);
@@ -185,7 +188,7 @@ public abstract class DamagedLogContract {
   @Test
   public void aRepairDoesNotOutliveItsEntry() throws IOException {
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(7, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(7, 120), "this store does not support injecting entry corruption");
     try (LogStore store = opened(disk)) {
       store.write(List.of(DurableWrite.repairing(1, log.entries(7, 7))));
       log.truncateFrom(6);
@@ -201,7 +204,7 @@ public abstract class DamagedLogContract {
   public void faultyEntriesCanBeTruncatedAndDropped() throws IOException {
     write(disk, log, log.random(1, 9, 200));
     for (long slot : new long[] {3, 4, 6, 7}) {
-      assumeTrue(disk.corrupt(slot, 120), "the adapter cannot damage an entry");
+      assumeTrue(disk.corrupt(slot, 120), "this store does not support injecting entry corruption");
     }
     try (LogStore store = opened(disk)) {
       store.write(List.of(log.write(null, 0, log.baseAt(3), List.of())));
@@ -217,7 +220,7 @@ public abstract class DamagedLogContract {
     LogFixture other = LogFixture.empty();
     other.random(2, 5, 30);
     write(disk, log, log.random(1, 9, 200));
-    assumeTrue(disk.corrupt(5, 120), "the adapter cannot damage an entry");
+    assumeTrue(disk.corrupt(5, 120), "this store does not support injecting entry corruption");
     try (LogStore store = opened(disk)) {
       assertThatThrownBy(() -> store.write(List.of(DurableWrite.repairing(1, other.entries(5, 5)))))
           .isInstanceOf(RuntimeException.class);
@@ -231,7 +234,8 @@ public abstract class DamagedLogContract {
       byte[] hardState = {5, 2, 3, 4, 5, 6, 7, 8};
       store.write(List.of(log.write(hardState, 0, null, log.random(1, 2, 10))));
     }
-    assumeTrue(disk.corruptHardState(), "the adapter cannot damage the hard state");
+    assumeTrue(
+        disk.corruptHardState(), "this store does not support injecting hard state corruption");
     assertThatThrownBy(() -> recovered(disk)).isInstanceOf(StorageFault.class);
   }
 
@@ -251,7 +255,7 @@ public abstract class DamagedLogContract {
       LogFixture old = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
-        assumeTrue(disk.checkpointLog(), "the adapter cannot roll a log back");
+        assumeTrue(disk.checkpointLog(), "this store does not support injecting lost writes");
         LogFixture log = old.fork().truncateFrom(6);
         try (LogStore store = opened(disk)) {
           store.write(
@@ -274,7 +278,7 @@ public abstract class DamagedLogContract {
       LogFixture old = LogFixture.empty();
       try (LogStoreHarness disk = disk()) {
         write(disk, old, old.random(1, 9, 200));
-        assumeTrue(disk.checkpointLog(), "the adapter cannot roll a log back");
+        assumeTrue(disk.checkpointLog(), "this store does not support injecting lost writes");
         LogFixture log = old.fork().truncateFrom(6);
         List<Entry> replacements = log.random(2, 7, 200);
         SnapshotRef snapshot = log.snapshotDraft(snapshotSlot);
@@ -298,7 +302,7 @@ public abstract class DamagedLogContract {
     for (int start = 1; start <= 2; start++) {
       try (LogStore store = disk.open()) {
         DurableState state = store.recover(snapshot, 1 << 20);
-        assertThat(state.headCertain()).as("the head is certain at start %s", start).isFalse();
+        assertThat(state.headCertain()).as("headCertain() at startup %s", start).isFalse();
         assertThat(state.hardState()).isEqualTo(hardState);
         assertThat(state.base()).isEqualTo(old.base());
         LogStoreContract.assertSame(state.tail(), old.entries());

@@ -147,7 +147,7 @@ final class DisasterRecoveryClients {
     if (other != null) {
       world.fail("index " + index + " is reused: for " + other + " and for " + what);
     } else if (begunInThisGroup && index <= lostIndex) {
-      world.fail("the index goes back from " + lostIndex + " to " + index + " for " + what);
+      world.fail("the index decreased from " + lostIndex + " to " + index + " for " + what);
     }
   }
 
@@ -197,7 +197,7 @@ final class DisasterRecoveryClients {
       if (begunInThisGroup) {
         servedAfterRecoveries = recoveriesBefore;
         if (!recoveryFloors.isEmpty() && receipt.epoch() <= lostEpoch) {
-          world.fail("the epoch goes back from " + lostEpoch + " to " + receipt.epoch());
+          world.fail("the epoch decreased from " + lostEpoch + " to " + receipt.epoch());
         }
       }
     }

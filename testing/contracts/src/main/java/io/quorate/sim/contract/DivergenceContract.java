@@ -91,7 +91,7 @@ public interface DivergenceContract {
     broken.order(new AdminCommand.TakeSnapshot());
     group.awaitHalt(broken);
     group.run(Duration.ofSeconds(6));
-    assertThat(broken.disk().snapshotSlots()).as("snapshots of the wrong state").isEmpty();
+    assertThat(broken.disk().snapshotSlots()).as("snapshots taken of the diverged state").isEmpty();
     group.deploy(broken, Variant.VERSION_1);
     group.awaitHealthy(8);
   }

@@ -429,7 +429,7 @@ public abstract class LogStoreContract extends DamagedLogContract {
 
   private static LogStoreHarness crashCopy(LogStoreHarness disk) throws IOException {
     Optional<LogStoreHarness> copy = disk.crashCopy();
-    assumeTrue(copy.isPresent(), "the adapter cannot simulate a power failure");
+    assumeTrue(copy.isPresent(), "this store cannot simulate a power failure");
     return copy.orElseThrow();
   }
 

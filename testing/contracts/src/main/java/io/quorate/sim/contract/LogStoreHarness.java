@@ -84,7 +84,7 @@ public interface LogStoreHarness extends AutoCloseable {
    * uses to detect such a loss. No store may be open.
    */
   default void rollBackLog() throws IOException {
-    throw new UnsupportedOperationException("the adapter cannot roll a log back");
+    throw new UnsupportedOperationException("this store does not support injecting lost writes");
   }
 
   /** Deletes the files that the store created. */

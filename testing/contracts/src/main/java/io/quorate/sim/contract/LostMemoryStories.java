@@ -46,7 +46,9 @@ public final class LostMemoryStories {
     s.heal();
     s.crash(leader); // Crash it again before it can send a message.
     s.run(Duration.ofSeconds(5));
-    assertThat(s.cluster().leader()).as("leader while the only complete log is offline").isNull();
+    assertThat(s.cluster().leader())
+        .as("elected leader while the only replica with a complete log is down")
+        .isNull();
     s.heal();
     Pending read = s.client(2).get(1);
     s.await(read);

@@ -39,7 +39,10 @@ public interface MemberStories {
     s.partition(leader, node(s, "n4"), node(s, "n5"));
     long committed = leader.commitSlot();
     Pending write = s.client(1).put(1, 11);
-    s.until(() -> node(s, "n5").disk().lastSlot() > committed, SOON, "a learner has the write");
+    s.until(
+        () -> node(s, "n5").disk().lastSlot() > committed,
+        SOON,
+        "a learner has replicated the write");
     s.run(AT_ONCE);
     assertThat(leader.commitSlot())
         .as("commit slot while only one of three voters has the entry")

@@ -63,7 +63,7 @@ public abstract class ObjectStoreConcurrencyContract {
         perhaps.add(i);
       } else {
         assertThat(result)
-            .as("a loser in round %s", round)
+            .as("result of an unsuccessful concurrent write in round %s", round)
             .isInstanceOf(ObjectResult.PreconditionFailed.class);
       }
     }

@@ -347,7 +347,9 @@ public abstract class SnapshotStoreContract {
           older = store.save(draft(3), out -> out.write(content(100)));
           damaged = store.save(draft(7), out -> out.write(content));
         }
-        assumeTrue(disk.corrupt(damaged, offset), "the adapter cannot damage a snapshot");
+        assumeTrue(
+            disk.corrupt(damaged, offset),
+            "this store does not support injecting snapshot corruption");
         try (SnapshotStore store = disk.open()) {
           assertThat(store.list()).contains(older);
           assertThatThrownBy(() -> readAll(store, damaged))
@@ -361,7 +363,7 @@ public abstract class SnapshotStoreContract {
 
   private static SnapshotStoreHarness crashCopy(SnapshotStoreHarness disk) throws IOException {
     Optional<SnapshotStoreHarness> copy = disk.crashCopy();
-    assumeTrue(copy.isPresent(), "the adapter cannot simulate a power failure");
+    assumeTrue(copy.isPresent(), "this store cannot simulate a power failure");
     return copy.orElseThrow();
   }
 

@@ -26,7 +26,7 @@ public final class DisasterRecoveryMutants {
             SourceMutant.named("continue the survivor's epochs")
                 .replace(FORCED, "endingAt(found, end), floor)", "endingAt(found, end), 0)"),
             worlds,
-            "goes back"),
+            "decreased from"),
         new MutantCase(
             SourceMutant.named("keep the sessions of entries that may have been replaced")
                 .replace(FORCED, "if (!sessions.isEmpty())", "if (false)"),
@@ -41,7 +41,7 @@ public final class DisasterRecoveryMutants {
                         + " (Math.max(epoch, index) / PER_SECOND + clock - writtenSecond + 3600)"
                         + " * PER_SECOND; }"),
             worlds,
-            "goes back"),
+            "decreased from"),
         new MutantCase(
             SourceMutant.named("trust a clock that is behind")
                 .replace(NUMBERING, "if (clock > reached)", "if (true)"),

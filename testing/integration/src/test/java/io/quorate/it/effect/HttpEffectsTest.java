@@ -99,7 +99,7 @@ class HttpEffectsTest {
   void conflictingStatusSettingsAreRejected() {
     HttpEffects charges = charges(client, "200");
     assertThatThrownBy(() -> charges.refusedOn(204)).hasMessageContaining("from 300 to 599");
-    assertThatThrownBy(() -> charges.doneOn(410)).hasMessageContaining("both done and refused");
+    assertThatThrownBy(() -> charges.doneOn(410)).hasMessageContaining("both success and refusal");
   }
 
   @Test

@@ -56,7 +56,9 @@ record ViolationDiagram(
     if (!placed.isEmpty()) {
       out.append("  it ends with: ").append(texts(placed)).append('\n');
     }
-    out.append("  none of these can follow: ").append(texts(waiting)).append("\n\n");
+    out.append("  none of these operations can be linearized next: ")
+        .append(texts(waiting))
+        .append("\n\n");
     return out + table(window(), last.endedAt(), waiting);
   }
 

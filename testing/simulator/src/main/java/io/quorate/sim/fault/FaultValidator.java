@@ -22,10 +22,10 @@ public final class FaultValidator {
     requireNonNegative("the start time", fault.atNanos());
     requireNonNegative("the duration", fault.forNanos());
     if (isRate(kind) && (fault.amount() < 0 || fault.amount() > 1000)) {
-      throw invalid(fault, "takes a rate from 0 to 1000 per thousand, was " + fault.amount());
+      throw invalid(fault, "requires a per-mille rate between 0 and 1000, was " + fault.amount());
     }
     if (fault.amount() < 0 && !allowsNegativeAmount(kind)) {
-      throw invalid(fault, "cannot take a negative amount after \"by\"");
+      throw invalid(fault, "does not accept a negative value after \"by\"");
     }
     if (kind == FaultKind.STORE_HOLD && !WRITE_KINDS.contains(fault.place())) {
       throw invalid(
@@ -79,7 +79,8 @@ public final class FaultValidator {
             || changesMembers(kind)
             || kind == FaultKind.STORE_CUT
             || kind == FaultKind.HOLD_UP)) {
-      throw invalid(fault, "cannot take the list " + target + ". Write one line for each target");
+      throw invalid(
+          fault, "does not accept the target list " + target + ". Write one line for each target");
     }
     if (hasClient(target)
         && !affectsLinks(kind)

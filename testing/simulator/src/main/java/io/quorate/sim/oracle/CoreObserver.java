@@ -156,7 +156,7 @@ public final class CoreObserver {
 
   void committing(long slot) {
     if (slot < committed) {
-      world.fail(node + " moves its commit slot backwards from " + committed + " to " + slot);
+      world.fail(node + " decreased its commit slot from " + committed + " to " + slot);
     }
     committed = Math.max(committed, slot);
   }
@@ -192,7 +192,7 @@ public final class CoreObserver {
 
   void roleChanging(RoleChange change) {
     if (change.epoch() < epoch) {
-      world.fail(node + " moves its epoch backwards from " + epoch + " to " + change.epoch());
+      world.fail(node + " decreased its epoch from " + epoch + " to " + change.epoch());
     }
     epoch = change.epoch();
     if (leads && change.role() != Role.LEADER) {

@@ -363,7 +363,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       }
       case DONE -> {
         if (index == null) {
-          world.fail(operation + " was acknowledged and is lost");
+          world.fail(operation + " was acknowledged but has been lost");
         }
       }
       case OPEN, UNKNOWN -> {}
