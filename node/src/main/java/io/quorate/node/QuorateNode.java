@@ -231,7 +231,7 @@ public final class QuorateNode implements AutoCloseable {
               watch,
               new HashSet<>());
       if (watch != null) {
-        watch.begin(replica, NonClosingLog.of(log));
+        watch.begin(() -> replica, NonClosingLog.of(log));
       }
       compareMembers(members);
     } catch (StorageFault e) {

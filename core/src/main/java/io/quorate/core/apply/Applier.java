@@ -78,7 +78,6 @@ public final class Applier {
   private ChainHash appliedHash = ChainHash.ROOT;
   private long appliedIndex;
   private long timeFloorNanos = Long.MIN_VALUE;
-  private byte[] configuration = {};
   private boolean inconsistent;
 
   /**
@@ -158,7 +157,21 @@ public final class Applier {
    * Returns the body of the last applied configuration entry, or an empty array. Do not modify it.
    */
   public byte[] configuration() {
-    return configuration;
+    return seal().configuration();
+  }
+
+  /** Returns the state that shows whether a backend switch has sealed the log. Thread-safe. */
+  public SealState seal() {
+    return commands.seal;
+  }
+
+  /** Prepares to apply entries from the backend of the given generation. */
+  public void startGeneration(int generation) {
+    seal().startGeneration(generation);
+    if (appliedSlot > 0) {
+      history.restart(
+          new AppliedPosition(appliedSlot, appliedEpoch, appliedHash, appliedIndex, Digest.NONE));
+    }
   }
 
   /**
@@ -273,7 +286,7 @@ public final class Applier {
     switch (entry.kind()) {
       case COMMANDS -> {}
       case TAKEOVER -> sessions().renewAll(entry.timeNanos());
-      case CONFIGURATION -> configuration = entry.body();
+      case CONFIGURATION -> seal().configure(entry.body());
     }
     appliedSlot = entry.slot();
     appliedEpoch = entry.epoch();
@@ -332,7 +345,7 @@ public final class Applier {
             appliedHash,
             appliedIndex,
             timeFloorNanos,
-            configuration);
+            seal().encode());
     history.pin();
     return new CapturedSnapshot(header, sessions().freeze(), source, outbox().freeze());
   }
@@ -379,7 +392,7 @@ public final class Applier {
     appliedHash = header.hash();
     appliedIndex = header.lastIndex();
     timeFloorNanos = header.timeFloorNanos();
-    configuration = header.configuration();
+    seal().restore(ref);
     restoredName = header.stateMachine();
     inconsistent = false;
   }

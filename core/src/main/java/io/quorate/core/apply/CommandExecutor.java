@@ -8,6 +8,7 @@ import io.quorate.core.apply.Applier.ReplyHandler;
 import io.quorate.core.apply.Applier.RetryStatus;
 import io.quorate.core.check.Check;
 import io.quorate.core.events.EventRingBuffer;
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Entry;
@@ -38,6 +39,7 @@ final class CommandExecutor {
   private final Slab.Cursor cursor = new Slab.Cursor();
 
   // These fields are package-private because the Applier reads them directly.
+  final SealState seal = new SealState();
   SessionTable sessions;
   Outbox outbox;
   long deduplicated;
@@ -48,6 +50,7 @@ final class CommandExecutor {
   @Nullable ResultRecord loggedResults;
   private @Nullable ReplyHandler replies;
   private @Nullable ExecutionListener listener;
+  private long slot;
   private long epoch;
 
   // State of the current command.
@@ -100,6 +103,7 @@ final class CommandExecutor {
   void apply(Entry entry, @Nullable ReplyHandler replies, @Nullable ExecutionListener listener) {
     this.replies = replies;
     this.listener = listener;
+    slot = entry.slot();
     epoch = entry.epoch();
     checkpoint = false;
     onlyInternal = entry.count() > 0;
@@ -111,7 +115,11 @@ final class CommandExecutor {
     index = entry.firstIndex();
     timeNanos = entry.timeNanos();
     for (ordinal = 0; cursor.advance(); ordinal++, index++, timeNanos++) {
-      applyCommand();
+      if (seal.isSealed()) {
+        refuse(SealState.SWITCHING.code(), SealState.SWITCHING.text());
+      } else {
+        applyCommand();
+      }
     }
     Check.that(
         ordinal == entry.count(),
@@ -141,6 +149,7 @@ final class CommandExecutor {
         checkpoint = true;
         done(index, epoch, NOTHING);
       }
+      case SEAL -> applySeal();
       case TIMER, EFFECT -> applyOutbox();
       case UNDER_EPOCH -> {
         if (cursor.sequence() == epoch) {
@@ -149,6 +158,15 @@ final class CommandExecutor {
           refuse(RefusalCode.EPOCH_OVER, Applier.epochMismatchMessage(cursor.sequence(), epoch));
         }
       }
+    }
+  }
+
+  private void applySeal() {
+    String rejection = seal.apply(Seal.decode(cursor.payload()), slot, epoch);
+    if (rejection == null) {
+      done(index, epoch, NOTHING);
+    } else {
+      refuse(RefusalCode.UNSUPPORTED, rejection);
     }
   }
 

@@ -4,6 +4,7 @@ package io.quorate.core.group;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.check.Check;
+import io.quorate.core.check.InvariantViolation;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import java.util.ArrayList;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * format 2:
  *   1 byte format, 8 bytes first epoch, 4 bytes number of members, then of each 1 byte part,
  *   and name, address and replaced voter, each as 2 bytes length and UTF-8
+ * format 3, in snapshots taken after a backend switch:
+ *   1 byte format, 4 bytes length and the {@link Seal}, then a configuration in format 1 or 2
  * </pre>
  */
 public final class Configuration {
@@ -221,7 +224,8 @@ public final class Configuration {
    * Decodes the result of {@link #encode}. The enclosing entry or snapshot must already be
    * verified.
    */
-  public static Configuration decode(byte[] bytes) {
+  public static Configuration decode(byte[] encoded) {
+    byte[] bytes = Seal.stripFrom(encoded);
     Check.that(
         bytes.length >= 5 && (bytes[0] == VOTERS || bytes[0] == MEMBERS),
         "unknown configuration format");
@@ -248,6 +252,24 @@ public final class Configuration {
         bytes.length,
         end);
     return new Configuration(members, firstEpoch);
+  }
+
+  /** Appends this configuration and its length to {@code out}. */
+  public void writeTo(ByteWriter out) {
+    out.putBytes(encode());
+  }
+
+  /**
+   * Reads a configuration written by {@link #writeTo} from unverified input.
+   *
+   * @throws IllegalArgumentException if the input is malformed
+   */
+  public static Configuration readFrom(ByteReader<IllegalArgumentException> in) {
+    try {
+      return decode(in.getBytes());
+    } catch (InvariantViolation | IndexOutOfBoundsException e) {
+      throw new IllegalArgumentException("invalid member list: " + e.getMessage(), e);
+    }
   }
 
   @Override

@@ -39,6 +39,11 @@ public final class ByteWriter {
     return this;
   }
 
+  /** Appends a boolean as a four-byte 0 or 1. */
+  public ByteWriter putFlag(boolean value) {
+    return putInt(value ? 1 : 0);
+  }
+
   /** Appends a 64-bit integer. */
   public ByteWriter putLong(long value) {
     int at = reserve(Long.BYTES);

@@ -41,9 +41,12 @@ public enum CommandKind {
    * A user's command that is applied only if it was logged in a specific epoch. The sequence number
    * field holds that epoch.
    */
-  UNDER_EPOCH(11);
+  UNDER_EPOCH(11),
 
-  private static final CommandKind[] BY_NUMBER = new CommandKind[12];
+  /** Ends this log and names the backend that continues it; see {@code core.group.Seal}. */
+  SEAL(12);
+
+  private static final CommandKind[] BY_NUMBER = new CommandKind[13];
 
   static {
     for (CommandKind kind : values()) {

@@ -85,7 +85,10 @@ public interface Gateway {
     /** The newest snapshot and its bytes; see {@code core.snapshot.SnapshotDownload}. */
     SNAPSHOTS(4),
     /** Activates a version of the state machine; see {@code core.version.UpgradeRequest}. */
-    UPGRADE(5);
+    UPGRADE(5),
+
+    /** Checks, starts or monitors a backend switch; see {@code core.switching.SwitchRequest}. */
+    SWITCH(6);
 
     private final int number;
 

@@ -25,6 +25,12 @@ public interface ReplicaObserver {
   /** Called for each diagnostic message from the protocol. */
   default void onTrace(Trace trace) {}
 
+  /**
+   * Called when the old backend has stopped during a backend switch. The replica no longer has its
+   * previous role and is no longer excluded. Later calls come from the new backend.
+   */
+  default void onSwitch(String backend) {}
+
   /** Called when the replica halts. */
   default void onHalt(String reason) {}
 

@@ -5,6 +5,7 @@ package io.quorate.core.group.peers;
 import io.quorate.api.NodeId;
 import io.quorate.core.greeting.Admission;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,12 @@ record MembershipState(
   /** Returns the state of a member whose disk was lost, given the members in its settings. */
   static MembershipState recovered(Configuration members) {
     return new MembershipState(0, members, JOIN_SLOT_UNKNOWN, NOT_YET, 0);
+  }
+
+  /** Returns the state of a replica that starts a new backend with the given members. */
+  static MembershipState afterSwitch(NodeId self, GroupView members) {
+    long since = members.configuration().has(self) ? members.slot() : NOT_YET;
+    return new MembershipState(members.slot(), members.configuration(), since, NOT_YET, 0);
   }
 
   boolean isMember() {

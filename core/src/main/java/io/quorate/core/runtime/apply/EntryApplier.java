@@ -73,6 +73,13 @@ public final class EntryApplier {
     if (skipIfCovered(entry.slot(), batch)) {
       return;
     }
+    if (applier.seal().isSealed()) {
+      // The old backend may commit entries after the seal, but no replica applies them.
+      if (batch != null) {
+        replies.refuseSealed(batch);
+      }
+      return;
+    }
     Applier.ExecutionListener listener = traces == null ? null : traces.of(entry, batch);
     if (batch == null) {
       applier.apply(entry, null, listener);
@@ -89,9 +96,9 @@ public final class EntryApplier {
     snapshots.applied(entry, now);
   }
 
-  /** Installs a snapshot, or returns false if the state already includes it. */
+  /** Installs a snapshot, or returns false if the state already includes it or is sealed. */
   boolean install(SnapshotRef snapshot) {
-    if (snapshot.slot() <= applier.appliedSlot()) {
+    if (snapshot.slot() <= applier.appliedSlot() || applier.seal().isSealed()) {
       return false;
     }
     snapshots.install(snapshot);

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.QueryFailedException;
+import io.quorate.core.apply.SealState;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.port.Clock;
@@ -95,6 +96,10 @@ public final class QueryExecutor {
   }
 
   private void serve(PendingReadRequest call, PendingReadRequest.Preconditions terms) {
+    if (applier.seal().isSealed()) { // The new backend may already have accepted writes.
+      refuse(call, SealState.SWITCHING);
+      return;
+    }
     if (terms.freshUntilNanos() != PendingReadRequest.NO_EXPIRY) {
       long nowNanos = clock.now().monotonicNanos();
       if (nowNanos - terms.freshUntilNanos() > 0) {

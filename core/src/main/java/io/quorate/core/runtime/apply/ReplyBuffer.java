@@ -4,6 +4,7 @@ package io.quorate.core.runtime.apply;
 
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.core.apply.Applier;
+import io.quorate.core.apply.SealState;
 import io.quorate.core.batch.Batch;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -89,6 +90,11 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   void refuseCovered(Batch covered) {
     String why = "the result is unknown because a snapshot replaced the command's log entry";
     batcher.refuse(covered, Refusal.of(RefusalCode.INDETERMINATE, why));
+  }
+
+  /** Rejects a batch that was logged after the seal. Its callers retry on the new backend. */
+  void refuseSealed(Batch late) {
+    batcher.refuse(late, SealState.SWITCHING);
   }
 
   void refuse(ReplySink sink, long tag, Refusal why) {

@@ -30,12 +30,16 @@ public final class SnapshotManager {
    */
   private static final long MIN_RECLAIM_BYTES = 256 << 10;
 
+  private static final long WRITER_POLL_NANOS = 5_000_000;
+
   private final Applier applier;
   private final SnapshotStore store;
   private final SnapshotWriter writer;
   private final DiskMonitor disk;
   private final long everyBytes;
   private final Backend.Needs needs;
+  private final Runnable onSealed;
+  private boolean sealCaptured;
   private long retryNanos = Long.MIN_VALUE;
   private long pauseNanos = PAUSE_MIN_NANOS;
 
@@ -49,7 +53,9 @@ public final class SnapshotManager {
       SnapshotWriter writer,
       DiskMonitor disk,
       long everyBytes,
-      Backend.Needs needs) {
+      Backend.Needs needs,
+      Runnable onSealed) {
+    this.onSealed = onSealed;
     this.applier = applier;
     this.store = store;
     this.writer = writer;
@@ -85,6 +91,15 @@ public final class SnapshotManager {
    * applied.
    */
   long turn(Now now) {
+    if (applier.seal().isSealed() && !sealCaptured) {
+      // The next backend starts from this snapshot.
+      onSealed.run();
+      if (writer.busy()) {
+        return now.monotonicNanos() + WRITER_POLL_NANOS;
+      }
+      sealCaptured = true;
+      take(now, ReplyUtils.IGNORED, 0);
+    }
     boolean lowSpace = !disk.hasSpace();
     boolean failed = disk.lacksSnapshot();
     boolean due =
@@ -92,7 +107,8 @@ public final class SnapshotManager {
     if (!writer.busy() && (due || isRetryDue(lowSpace, failed, now))) {
       take(now, ReplyUtils.IGNORED, 0);
     }
-    return isWorthwhile(lowSpace, failed)
+    // No entries wake a sealed replica, so it must poll to notice that its snapshot failed.
+    return isWorthwhile(lowSpace, failed) || sealCaptured
         ? Math.max(retryNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
         : Long.MAX_VALUE;
   }

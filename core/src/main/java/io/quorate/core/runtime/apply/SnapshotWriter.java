@@ -11,14 +11,12 @@ import io.quorate.core.port.Actor;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.SnapshotStore;
-import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.shared.ActorWaker;
 import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.HaltController;
-import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.runtime.storage.SnapshotLeases;
 import java.io.IOException;
@@ -26,6 +24,7 @@ import java.io.InputStream;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,12 +50,12 @@ public final class SnapshotWriter implements Actor {
   private final HaltController halt;
   private final ConsensusMetrics metrics;
   private final DiskMonitor disk;
-  private final LoopQueue loop;
+  private final Consumer<SnapshotRef> onSaved;
   private final ResultVerifier verifier;
   public final ActorWaker waker = new ActorWaker();
 
   public SnapshotWriter(
-      LoopQueue loop,
+      Consumer<SnapshotRef> onSaved,
       SnapshotStore store,
       SnapshotLeases leases,
       NodeId self,
@@ -66,7 +65,7 @@ public final class SnapshotWriter implements Actor {
       DiskMonitor disk,
       ResultVerifier verifier) {
     this.verifier = verifier;
-    this.loop = loop;
+    this.onSaved = onSaved;
     this.store = store;
     this.leases = leases;
     this.self = self;
@@ -116,7 +115,7 @@ public final class SnapshotWriter implements Actor {
     try {
       saved = save(work, now);
       disk.snapshotEnded(true, "");
-      loop.report(new Event.SnapshotSaved(saved));
+      onSaved.accept(saved);
       request.set(null);
     } catch (NoSpace | SnapshotFailedException e) {
       recordFailure(e);

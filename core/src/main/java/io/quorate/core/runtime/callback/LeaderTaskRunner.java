@@ -11,6 +11,7 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,12 +24,12 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
   private static final byte[] NOTHING = {};
 
   private final Lead.Duty duty;
-  private final Replica replica;
+  private final Supplier<@Nullable Replica> replica;
   private final ReplicatedLog log;
   private @Nullable LeadershipContext current;
   private boolean closed;
 
-  LeaderTaskRunner(Lead.Duty duty, Replica replica, ReplicatedLog log) {
+  LeaderTaskRunner(Lead.Duty duty, Supplier<@Nullable Replica> replica, ReplicatedLog log) {
     this.duty = duty;
     this.replica = replica;
     this.log = log;
@@ -49,9 +50,10 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
   }
 
   private void begin(LeadershipContext term) throws Exception {
-    while (leads(term)) {
+    Replica leader = replica.get();
+    while (leader != null && leads(leader, term)) {
       // The read confirms leadership only if the epoch is the same before and after it.
-      if (confirmLeadership() && leads(term)) {
+      if (confirmLeadership(leader) && leads(leader, term)) {
         duty.begin(term);
         return;
       }
@@ -59,12 +61,12 @@ final class LeaderTaskRunner implements Consumer<RoleChange> {
     }
   }
 
-  private boolean leads(LeadershipContext term) {
+  private static boolean leads(Replica replica, LeadershipContext term) {
     io.quorate.core.protocol.RoleChange role = replica.role();
     return role.role() == Role.LEADER && role.epoch() == term.epoch() && !term.isOver();
   }
 
-  private boolean confirmLeadership() throws Exception {
+  private static boolean confirmLeadership(Replica replica) throws Exception {
     CompletableFuture<Boolean> answered = new CompletableFuture<>();
     replica.ask((outbox, now) -> NOTHING, ReplyUtils.onReply(answered::complete));
     return answered.get();

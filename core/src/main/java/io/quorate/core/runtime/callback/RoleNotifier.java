@@ -17,6 +17,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Notifies role listeners and leader tasks of a replica's role. Forwards all calls to another
@@ -49,6 +51,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
   private final List<LeaderTaskRunner> runners = new ArrayList<>();
   private RoleChange last = new RoleChange(Role.FOLLOWER, 0, Optional.empty(), "starting");
   private boolean stopped;
+  private boolean closed;
 
   /** Creates a notifier that delivers nothing until {@link #begin} is called. */
   public RoleNotifier(Callbacks callbacks, ReplicaObserver next) {
@@ -59,10 +62,10 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
   /**
    * Delivers the current role and all later changes.
    *
-   * @param replica the observed replica
+   * @param replica supplies the observed replica. It must wait while the replica is being replaced
    * @param log the log that leader tasks use
    */
-  public synchronized void begin(Replica replica, ReplicatedLog log) {
+  public synchronized void begin(Supplier<@Nullable Replica> replica, ReplicatedLog log) {
     for (Lead.Duty duty : callbacks.duties()) {
       runners.add(new LeaderTaskRunner(duty, replica, log));
     }
@@ -76,6 +79,15 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     next.onRole(change);
     Optional<NodeId> leader = Optional.ofNullable(change.leader());
     notifyListeners(new RoleChange(change.role(), change.epoch(), leader, change.reason()), false);
+  }
+
+  @Override
+  public synchronized void onSwitch(String backend) {
+    next.onSwitch(backend);
+    stopped = closed;
+    notifyListeners(
+        new RoleChange(Role.FOLLOWER, last.epoch(), Optional.empty(), "switching to " + backend),
+        false);
   }
 
   @Override
@@ -129,6 +141,7 @@ public final class RoleNotifier implements ReplicaObserver, AutoCloseable {
     List<Thread> working = new ArrayList<>();
     synchronized (this) {
       stopped = true;
+      closed = true;
       feeds.forEach(feed -> {
         Thread worker = feed.close();
         if (worker != null) {

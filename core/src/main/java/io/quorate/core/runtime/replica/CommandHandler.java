@@ -6,6 +6,7 @@ import io.quorate.api.Role;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.Slab;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -130,8 +131,8 @@ final class CommandHandler {
             || VersionRecords.isProposal(payload, offset, bytes))) {
       refusal = Refusal.of(RefusalCode.UNSUPPORTED, "this nonce is reserved. Use a random nonce");
     }
-    if (kind == CommandKind.DIGEST) {
-      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit DIGEST commands");
+    if (kind == CommandKind.DIGEST || kind == CommandKind.SEAL) {
+      refusal = Refusal.of(RefusalCode.UNSUPPORTED, "clients cannot submit " + kind + " commands");
     }
     if (refusal == null && kind.isUserCommand()) {
       byte[] command = Arrays.copyOfRange(payload, offset, offset + bytes);
@@ -185,6 +186,15 @@ final class CommandHandler {
       return false;
     }
     return true;
+  }
+
+  /** Proposes a seal that the caller has validated. */
+  void seal(Seal seal, ReplySink sink, long tag) {
+    byte[] payload = seal.encode();
+    if (admit(refusalOf(CommandKind.SEAL, 0, 0), payload.length, sink, tag)) {
+      batcher.append(CommandKind.SEAL, 0, 0, 0, payload, 0, payload.length, sink, tag);
+      wakeLoop.run();
+    }
   }
 
   void upgrade(UpgradeRequest request, ReplySink sink, long tag) {

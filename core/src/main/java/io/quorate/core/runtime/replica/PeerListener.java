@@ -13,6 +13,8 @@ import io.quorate.core.runtime.apply.ResultVerifier;
 import io.quorate.core.runtime.loop.VersionManager;
 import io.quorate.core.runtime.shared.LoopQueue;
 import io.quorate.core.verify.VerifyMessage;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** Handles the handshakes and messages of peers, on the transport's threads. */
@@ -23,6 +25,8 @@ final class PeerListener implements Transport.Listener {
   private final ResultVerifier verifier;
   private final LoopQueue queue;
   private final Runnable onHandshake;
+  private final Runnable onDisconnect;
+  private final Map<NodeId, Boolean> connected = new ConcurrentHashMap<>();
 
   PeerListener(
       NodeId self,
@@ -30,13 +34,20 @@ final class PeerListener implements Transport.Listener {
       VersionManager versions,
       ResultVerifier verifier,
       LoopQueue queue,
-      Runnable onHandshake) {
+      Runnable onHandshake,
+      Runnable onDisconnect) {
     this.self = self;
     this.members = members;
     this.versions = versions;
     this.verifier = verifier;
     this.queue = queue;
     this.onHandshake = onHandshake;
+    this.onDisconnect = onDisconnect;
+  }
+
+  /** Returns true if the peer has completed a handshake and has not disconnected since. */
+  boolean isConnected(NodeId peer) {
+    return connected.containsKey(peer);
   }
 
   @Override
@@ -75,6 +86,7 @@ final class PeerListener implements Transport.Listener {
     onHandshake.run();
     // A restarted S3 replica connects to itself if the store still names it as the leader.
     if (refused == null && !from.equals(self)) {
+      connected.put(from, true);
       versions.peers().connected(from, theirs.stateMachine().version());
       verifier.connected(from, theirs.stateMachine().verifiesResults());
       if (versions.canUpgrade()) {
@@ -91,6 +103,8 @@ final class PeerListener implements Transport.Listener {
     }
     verifier.disconnected(from);
     queue.receive(new Event.Disconnected(from));
+    connected.remove(from);
+    onDisconnect.run();
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.quorate.core.apply.ApplyOptions;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.events.WatchRequestQueue;
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.SnapshotRef;
@@ -30,6 +31,7 @@ import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.RoleChange;
 import io.quorate.core.protocol.Seat;
@@ -113,7 +115,22 @@ public final class Replica implements AutoCloseable {
       @Nullable CommandTracer tracer,
       ApplyOptions applyOptions) {}
 
+  /**
+   * The parameters of a replica whose backend can be switched.
+   *
+   * @param number the number of backend switches that preceded the running backend
+   * @param state the state at the newest snapshot if it is still in memory, or null to restore it
+   * @param onChange called on any thread when the role changes, a peer disconnects, or the replica
+   *     is sealed or stopped
+   */
+  public record Generation(int number, @Nullable Applier state, Runnable onChange) {}
+
   private final Components parts;
+  private final Generation generation;
+  private final CommandHandler commands;
+  private final PeerListener peers;
+  private final DiskMonitor disk;
+  private final ApplyProgress progress;
   private final HaltController halt;
   private final LoopQueue queue;
   private final OutputDispatcher effects;
@@ -135,14 +152,19 @@ public final class Replica implements AutoCloseable {
 
   private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
 
-  private Replica(Components parts) {
+  private Replica(Components parts, Generation generation) {
     this.parts = parts;
+    this.generation = generation;
     RuntimeLimits limits = parts.limits();
     ConsensusMetrics metrics = parts.metrics();
     Clock clock = parts.clock();
     this.halt =
         new HaltController(
-            parts.observer(), (role, why) -> metrics.roles().ended(role, why, wallMillis(clock)));
+            parts.observer(),
+            (role, why) -> {
+              metrics.roles().ended(role, why, wallMillis(clock));
+              generation.onChange().run();
+            });
     Seat seat = parts.seat();
     NodeId self = seat.self();
     ReplicaStorage storage = parts.storage();
@@ -150,10 +172,15 @@ public final class Replica implements AutoCloseable {
     SnapshotStore store = storage.snapshots();
     boolean onObjectStore = parts.backend().needs().objects();
 
+    Applier inherited = generation.state();
     applier =
-        new Applier(
-            seat.group(), parts.stateMachine(), parts.sessionLimits(), parts.applyOptions());
-    SnapshotRef restored = storage.restoreNewest(applier);
+        inherited != null
+            ? inherited
+            : new Applier(
+                seat.group(), parts.stateMachine(), parts.sessionLimits(), parts.applyOptions());
+    applier.startGeneration(generation.number());
+    SnapshotRef restored =
+        inherited == null ? storage.restoreNewest(applier) : store.list().getLast();
     DurableState durable = storage.recoverLog(parts.backend(), restored, limits.tailBytesMax());
     MembershipTracker group =
         new MembershipTracker(storage.members(), parts.transport(), seat.members());
@@ -170,8 +197,8 @@ public final class Replica implements AutoCloseable {
             () -> clock.now().monotonicNanos());
     queue = new LoopQueue(limits, metrics);
     var identity = new IdentityTracker(storage.members(), batcher);
-    var disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
-    var progress = new ApplyProgress(applier);
+    disk = new DiskMonitor(log, parts.stateMachine(), !onObjectStore);
+    progress = new ApplyProgress(applier);
     var corruption = new CorruptionReporter(queue, parts.backend().repairs());
     var time = new ConsensusClock(clock.now());
 
@@ -229,7 +256,15 @@ public final class Replica implements AutoCloseable {
     // The apply loop.
     snapshotWriter =
         new SnapshotWriter(
-            queue, store, leases, self, limits.snapshotsKept(), halt, metrics, disk, verifier);
+            this::snapshotSaved,
+            store,
+            leases,
+            self,
+            limits.snapshotsKept(),
+            halt,
+            metrics,
+            disk,
+            verifier);
     var snapshots =
         new SnapshotManager(
             applier,
@@ -237,7 +272,8 @@ public final class Replica implements AutoCloseable {
             snapshotWriter,
             disk,
             limits.snapshotEveryLogBytes(),
-            parts.backend().needs());
+            parts.backend().needs(),
+            generation.onChange());
     var replies = new ReplyBuffer(batcher, metrics, clock);
     var entries =
         new EntryApplier(
@@ -284,13 +320,14 @@ public final class Replica implements AutoCloseable {
             loop,
             progress,
             halt,
+            applier.seal(),
             guard,
             disk,
             storage,
             parts.transport(),
             metrics,
             clock);
-    var commands =
+    commands =
         new CommandHandler(
             health,
             loop,
@@ -307,9 +344,15 @@ public final class Replica implements AutoCloseable {
     requests =
         new RequestHandler(
             commands, health, queue, tasks, snapshotServer, group, limits.readTimeout(), clock);
-    var peers =
+    peers =
         new PeerListener(
-            self, storage.members(), versions, verifier, queue, this::excludeIfRequired);
+            self,
+            storage.members(),
+            versions,
+            verifier,
+            queue,
+            this::excludeIfRequired,
+            generation.onChange());
     runner =
         parts.effects().types().isEmpty()
             ? null
@@ -362,6 +405,16 @@ public final class Replica implements AutoCloseable {
     parts.metrics().roles().changed(effects.role(), wallMillis(parts.clock()));
     verifier.wake();
     wakeRunner();
+    generation.onChange().run();
+  }
+
+  private void snapshotSaved(SnapshotRef snapshot) {
+    if (Seal.generationOf(Seal.of(snapshot)) > generation.number()) {
+      // The snapshot has the next backend's membership, so this backend must not use it.
+      generation.onChange().run();
+    } else {
+      queue.report(new Event.SnapshotSaved(snapshot));
+    }
   }
 
   private void onVerdict() {
@@ -427,9 +480,67 @@ public final class Replica implements AutoCloseable {
   private void excludeIfRequired() {
     String exclusionReason = parts.storage().members().exclusionReason();
     if (exclusionReason != null && !halt.halted()) {
-      halt.exclude(exclusionReason);
-      wakeAll();
+      exclude(exclusionReason);
     }
+  }
+
+  /** Excludes this replica from its group until it is restarted. */
+  public void exclude(String reason) {
+    halt.exclude(reason);
+    wakeAll();
+  }
+
+  /** Halts this replica because of a fault. */
+  public void halt(String reason) {
+    halt.halt(reason);
+    wakeAll();
+  }
+
+  /** Describes a full disk or a failed snapshot, or returns an empty string. */
+  public String diskProblem() {
+    return disk.health();
+  }
+
+  /** Returns true if the replica has halted because of a fault, rather than been excluded. */
+  public boolean hasFailed() {
+    return halt.halted() && !halt.excluded();
+  }
+
+  /** Returns true if the protocol is recovering lost data, or was doing so when it stopped. */
+  public boolean isRecovering() {
+    return loop.status().role() == Role.RECOVERING;
+  }
+
+  /** Returns true if this replica is the leader or is connected to the leader. */
+  public boolean reachesLeader() {
+    RoleChange current = role();
+    NodeId leader = current.leader();
+    return current.role() == Role.LEADER || (leader != null && peers.isConnected(leader));
+  }
+
+  /** Returns the last applied slot. */
+  public long appliedSlot() {
+    return progress.appliedSlot();
+  }
+
+  /** Returns the seal that ended this backend's log, or null if the log is not sealed. */
+  public @Nullable Seal seal() {
+    return applier.seal().pending();
+  }
+
+  /** Returns true if the results of all applied commands have been compared with the peers. */
+  public boolean isVerified() {
+    return verifier.allows(progress.appliedIndex());
+  }
+
+  /** Appends a seal to the log if this replica is the leader, and replies when it is applied. */
+  public void proposeSeal(Seal seal, ReplySink sink, long tag) {
+    commands.seal(seal, sink, tag);
+  }
+
+  /** Returns the components with which this replica was started. */
+  public Components components() {
+    return parts;
   }
 
   /** Wakes all actors so that they notice a halt or suspension and fail their pending requests. */
@@ -445,7 +556,12 @@ public final class Replica implements AutoCloseable {
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    */
   public static Replica start(Components parts) {
-    return new Replica(parts);
+    return start(parts, new Generation(0, null, () -> {}));
+  }
+
+  /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */
+  public static Replica start(Components parts, Generation generation) {
+    return new Replica(parts, generation);
   }
 
   /** Returns the gateway for local callers, which transports also serve to remote ones. */
@@ -472,6 +588,16 @@ public final class Replica implements AutoCloseable {
    */
   @Override
   public void close() {
+    Applier unused = stop();
+    parts.storage().close();
+  }
+
+  /**
+   * Stops the replica like {@link #close}, but leaves its storage open.
+   *
+   * @return the replicated state, or null if a call to the state machine is still running
+   */
+  public @Nullable Applier stop() {
     parts.transport().close();
     halt.close();
     for (int i = handles.size() - 1; i >= 0; i--) {
@@ -490,7 +616,7 @@ public final class Replica implements AutoCloseable {
     snapshotWriter.refuseEverything();
     snapshotServer.refuseEverything();
     snapshotScrubber.close();
-    parts.storage().close();
+    return applyStopped ? applier : null;
   }
 
   /** Waits for the apply loop, unless it is stuck in a command. Returns true if it has stopped. */

@@ -4,6 +4,7 @@ package io.quorate.core.runtime.replica;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.Role;
+import io.quorate.core.apply.SealState;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
@@ -31,6 +32,7 @@ final class ReplicaHealth {
   private final ReplicaLoop loop;
   private final ApplyProgress progress;
   private final HaltController halt;
+  private final SealState seal;
   private final ApplyGuard guard;
   private final DiskMonitor disk;
   private final ReplicaStorage storage;
@@ -45,6 +47,7 @@ final class ReplicaHealth {
       ReplicaLoop loop,
       ApplyProgress progress,
       HaltController halt,
+      SealState seal,
       ApplyGuard guard,
       DiskMonitor disk,
       ReplicaStorage storage,
@@ -56,6 +59,7 @@ final class ReplicaHealth {
     this.loop = loop;
     this.progress = progress;
     this.halt = halt;
+    this.seal = seal;
     this.guard = guard;
     this.disk = disk;
     this.storage = storage;
@@ -65,9 +69,15 @@ final class ReplicaHealth {
     this.startedNanos = clock.now().monotonicNanos();
   }
 
-  /** Returns the error to send to clients if the replica has halted, or null if it is running. */
+  /**
+   * Returns the error to send to clients if the replica has halted or its log is sealed, otherwise
+   * null.
+   */
   @Nullable Refusal halted() {
-    return halt.halted() ? halt.refusal() : null;
+    if (halt.halted()) {
+      return halt.refusal();
+    }
+    return seal.isSealed() ? SealState.SWITCHING : null;
   }
 
   /**
@@ -75,8 +85,9 @@ final class ReplicaHealth {
    * serve them.
    */
   @Nullable Refusal unavailable() {
-    if (halt.halted()) {
-      return halt.refusal();
+    Refusal stopped = halted();
+    if (stopped != null) {
+      return stopped;
     }
     String suspension = guard.suspension();
     return suspension == null

@@ -135,6 +135,7 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
         case EVENTS -> watch(EventPage.Query.decode(question), sink, tag);
         case SNAPSHOTS -> snapshots.ask(SnapshotDownload.Query.decode(question), sink, tag);
         case MEMBERS -> members.answer(sink, tag);
+        case SWITCH -> ReplicaDoor.super.ask(subject, question, sink, tag);
         case UPGRADE -> {
           if (!refused(health.unavailable(), sink, tag)) {
             commands.upgrade(UpgradeRequest.decode(question), sink, tag);

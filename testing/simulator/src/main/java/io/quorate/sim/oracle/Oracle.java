@@ -255,6 +255,7 @@ public final class Oracle {
           world.coverage().hit("outbox.settlement logged");
           settlements.accept(entry, Settlement.decode(cursor.payload()));
         }
+        case SEAL -> world.coverage().hit("switch.seal logged");
         case UNDER_EPOCH -> world.coverage().hit("epoch.command logged");
       }
     }

@@ -1,0 +1,138 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group;
+
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import io.quorate.core.log.SnapshotRef;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The command that ends the log of one backend and names the backend that continues it. Every later
+ * snapshot contains the most recent seal as a prefix of its encoded {@link Configuration}.
+ *
+ * @param generation the number of backend switches in the group's history, including this one
+ * @param id a random id for this switch. A new log in an object store uses it as its id
+ * @param members the initial members of the new backend
+ * @param predecessorLog the id of the old log if it is in an object store, otherwise null
+ * @param slot the last slot of the old log, or 0 if the seal has not been applied yet
+ * @param epochFloor the exclusive lower bound of the new backend's epochs, or 0 if the seal has not
+ *     been applied yet
+ */
+public record Seal(
+    int generation,
+    UUID id,
+    BackendSpec successor,
+    Configuration members,
+    BackendSpec predecessor,
+    @Nullable UUID predecessorLog,
+    long slot,
+    long epochFloor) {
+
+  /** The format number of an encoded configuration that starts with a seal. */
+  private static final byte CONFIGURATION_FORMAT = 3;
+
+  /** The size of an epoch range. VSR uses a separate range for each set of voters. */
+  private static final long EPOCH_RANGE = 1_000_000;
+
+  private static final int FORMAT = 1;
+  private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
+      ByteReader.Errors.of("the seal", IllegalArgumentException::new);
+
+  /** Creates a seal that can be proposed. */
+  public Seal(
+      int generation,
+      UUID id,
+      BackendSpec successor,
+      Configuration members,
+      BackendSpec predecessor,
+      @Nullable UUID predecessorLog) {
+    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0);
+  }
+
+  /**
+   * Returns this seal with its position in the log. The new backend skips one range of epochs,
+   * because the old backend may hold further elections before all replicas have stopped it.
+   */
+  public Seal appliedAt(long atSlot, long epoch) {
+    long floor = (epoch / EPOCH_RANGE + 2) * EPOCH_RANGE;
+    return new Seal(
+        generation, id, successor, members.from(floor), predecessor, predecessorLog, atSlot, floor);
+  }
+
+  /** Returns the generation that a seal starts, or 0 if the seal is null. */
+  public static int generationOf(@Nullable Seal seal) {
+    return seal == null ? 0 : seal.generation;
+  }
+
+  /** Returns the most recent seal in a snapshot, or null if the backend was never switched. */
+  public static @Nullable Seal of(SnapshotRef snapshot) {
+    byte[] bytes = snapshot.configuration();
+    if (bytes.length == 0 || bytes[0] != CONFIGURATION_FORMAT) {
+      return null;
+    }
+    var in = new ByteReader<>(bytes, MALFORMED);
+    in.skip(1);
+    return decode(in.getBytes());
+  }
+
+  /** Adds this seal as a prefix to an encoded configuration. */
+  public byte[] prependTo(byte[] configuration) {
+    return new ByteWriter()
+        .putByte(CONFIGURATION_FORMAT)
+        .putBytes(encode())
+        .putRaw(configuration)
+        .toBytes();
+  }
+
+  /** Removes the seal from an encoded configuration, if it has one. */
+  public static byte[] stripFrom(byte[] configuration) {
+    if (configuration.length == 0 || configuration[0] != CONFIGURATION_FORMAT) {
+      return configuration;
+    }
+    var in = new ByteReader<>(configuration, MALFORMED);
+    in.skip(1);
+    in.skip(in.getInt());
+    return in.getRaw(in.remaining());
+  }
+
+  /** Encodes this seal. */
+  public byte[] encode() {
+    ByteWriter out = new ByteWriter().putByte(FORMAT).putInt(generation).putUuid(id);
+    successor.writeTo(out);
+    members.writeTo(out);
+    predecessor.writeTo(out);
+    out.putFlag(predecessorLog != null);
+    if (predecessorLog != null) {
+      out.putUuid(predecessorLog);
+    }
+    return out.putLong(slot).putLong(epochFloor).toBytes();
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the input is malformed
+   */
+  public static Seal decode(byte[] bytes) {
+    var in = new ByteReader<>(bytes, MALFORMED);
+    int format = in.getByte();
+    if (format != FORMAT) {
+      throw new IllegalArgumentException(
+          "the seal has format " + format + ", but this release reads format " + FORMAT);
+    }
+    Seal seal =
+        new Seal(
+            in.getInt(),
+            in.getUuid(),
+            BackendSpec.readFrom(in),
+            Configuration.readFrom(in),
+            BackendSpec.readFrom(in),
+            in.getFlag() ? in.getUuid() : null,
+            in.getLong(),
+            in.getLong());
+    in.end();
+    return seal;
+  }
+}

@@ -1,0 +1,63 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.group.peers;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.greeting.Met;
+import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.GroupView;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Derives the members file for a new backend from the file that the old backend used. */
+public final class MembersFileConverter {
+  private final NodeId self;
+  private final MembersRecord old;
+
+  /**
+   * Creates a converter.
+   *
+   * @param oldFile the content of the members file, or null if there is none
+   */
+  public MembersFileConverter(NodeId self, byte @Nullable [] oldFile) {
+    this.self = self;
+    this.old =
+        oldFile == null
+            ? new MembersRecord(MembershipState.initial(Configuration.UNKNOWN), Starts.NONE)
+            : MembersRecord.decode(oldFile);
+  }
+
+  /** Returns true if the data directory was created by a restore or by a lost-disk recovery. */
+  public boolean isReplacementDirectory() {
+    return old.starts().generation() > 0;
+  }
+
+  /**
+   * Returns the content of the new file.
+   *
+   * @param members the membership at the position from which the replica starts, or {@link
+   *     Configuration#UNKNOWN} if the replica is joining
+   * @param lostDisk whether the replica is still recovering from a lost disk
+   * @param keepPeers whether to keep the recorded startups of the peers. Pass false if the group
+   *     has used an object store since they were recorded, because peers may then discard their
+   *     disks
+   */
+  public byte[] convert(GroupView members, boolean lostDisk, boolean keepPeers) {
+    SortedMap<NodeId, Met> peers = new TreeMap<>();
+    old.peers()
+        .forEach((peer, known) -> {
+          if (keepPeers && members.configuration().has(peer)) {
+            // The peer may have acknowledged slots after the seal, which the new log does not
+            // contain.
+            peers.put(peer, new Met(known.last(), 0));
+          }
+        });
+    MembershipState state =
+        lostDisk
+            ? MembershipState.recovered(members.configuration())
+            : MembershipState.afterSwitch(self, members);
+    return new MembersRecord(state, old.starts(), peers, null, old.identity()).encode();
+  }
+}

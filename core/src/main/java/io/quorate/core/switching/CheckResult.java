@@ -1,0 +1,34 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.switching;
+
+import io.quorate.core.log.ByteReader;
+import io.quorate.core.log.ByteWriter;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A replica's response to {@link SwitchRequest.Check}.
+ *
+ * @param problem the reason why the replica cannot switch, or an empty string if it can
+ * @param currentLog the id of the current log if it is in an object store, otherwise null
+ */
+public record CheckResult(String problem, @Nullable UUID currentLog) {
+  /** Encodes this result. */
+  public byte[] encode() {
+    ByteWriter out = new ByteWriter().putText(problem).putFlag(currentLog != null);
+    return (currentLog == null ? out : out.putUuid(currentLog)).toBytes();
+  }
+
+  /**
+   * Decodes the result of {@link #encode}.
+   *
+   * @throws IllegalArgumentException if the input is malformed
+   */
+  public static CheckResult decode(byte[] bytes) {
+    ByteReader<IllegalArgumentException> in =
+        new ByteReader<>(
+            bytes, ByteReader.Errors.of("the check result", IllegalArgumentException::new));
+    return new CheckResult(in.getText(), in.getFlag() ? in.getUuid() : null);
+  }
+}

@@ -1,0 +1,70 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.switching;
+
+import io.quorate.core.group.Seal;
+import io.quorate.core.port.RemoteLog;
+import java.io.IOException;
+import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Deletes the previous backend's log from its object store, in the background and with retries. */
+final class OldLogCleaner {
+  private static final Logger LOG = LoggerFactory.getLogger(OldLogCleaner.class);
+  private static final long RETRY_NANOS = 5_000_000_000L;
+
+  private final ReplicaEnvironment environment;
+  private final SwitchWorker worker;
+  private final Runnable wake;
+  private long retryNanos = Long.MIN_VALUE;
+  private volatile boolean busy;
+  private volatile int cleanedGeneration;
+  private volatile String problem = "";
+
+  OldLogCleaner(ReplicaEnvironment environment, SwitchWorker worker, Runnable wake) {
+    this.environment = environment;
+    this.worker = worker;
+    this.wake = wake;
+  }
+
+  /** Starts deleting the log that a seal ended, unless an attempt is running or failed recently. */
+  void start(Seal seal, long nowNanos) {
+    if (!busy && (problem.isEmpty() || nowNanos >= retryNanos)) {
+      retryNanos = nowNanos + RETRY_NANOS;
+      busy = true;
+      if (!worker.offer(() -> delete(seal))) {
+        busy = false;
+      }
+    }
+  }
+
+  boolean isDone(Seal seal) {
+    return cleanedGeneration == seal.generation();
+  }
+
+  /** Returns the error from the last attempt, or an empty string. */
+  String problem() {
+    return problem;
+  }
+
+  private void delete(Seal seal) {
+    try {
+      RemoteLog log = environment.remoteLog(seal.predecessor());
+      UUID id = seal.predecessorLog();
+      if (log != null && id != null) {
+        log.retire(id, seal.epochFloor(), seal.successor().name());
+      }
+      problem = "";
+      cleanedGeneration = seal.generation();
+    } catch (IOException | IllegalArgumentException e) {
+      if (problem.isEmpty()) {
+        LOG.warn("cannot delete the log of the previous backend, will retry: {}", e.getMessage());
+      }
+      problem = String.valueOf(e.getMessage());
+    } finally {
+      busy = false;
+      wake.run();
+    }
+  }
+}

@@ -1,0 +1,313 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.switching;
+
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.SnapshotRef;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.LogStore.NoSpace;
+import io.quorate.core.port.RemoteLog;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.switching.SwitchStatus.Phase;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes one replica through a backend switch. Each turn derives the next step from the replica's
+ * state and its data directory, so a switch resumes after any interruption.
+ */
+final class SwitchDriver implements Actor {
+  private static final Logger LOG = LoggerFactory.getLogger(SwitchDriver.class);
+
+  /** The interval between status requests while clients are waiting for the switch. */
+  private static final long FAST_POLL_NANOS = 10_000_000;
+
+  private static final long SLOW_POLL_NANOS = 500_000_000;
+
+  /** The maximum time that the old backend keeps running so that the peers can apply the seal. */
+  private static final long PEER_WAIT_NANOS = 300_000_000;
+
+  private static final long NOT_SET = Long.MAX_VALUE;
+
+  private final NodeId self;
+  private final SwitchingReplica owner;
+  private final ReplicaEnvironment environment;
+  private final BackendDirectory directory;
+  private final Runnable wake;
+  private final PeerPoller peers;
+  private final OldLogCleaner cleaner;
+
+  private long sealedAtNanos = NOT_SET;
+  private long leaderLostAtNanos = NOT_SET;
+  private long retryNanos = Long.MIN_VALUE;
+
+  /** The number of failed steps. It is used to pick another peer after a failed download. */
+  private int failures;
+
+  private volatile @Nullable SnapshotFetcher download;
+  private volatile String problem = "";
+
+  SwitchDriver(
+      NodeId self,
+      SwitchingReplica owner,
+      ReplicaEnvironment environment,
+      BackendDirectory directory,
+      SwitchWorker worker,
+      Runnable wake) {
+    this.self = self;
+    this.owner = owner;
+    this.environment = environment;
+    this.directory = directory;
+    this.wake = wake;
+    this.peers = new PeerPoller(environment, wake);
+    this.cleaner = new OldLogCleaner(environment, worker, wake);
+  }
+
+  boolean isDownloading() {
+    return download != null;
+  }
+
+  /** Returns the error that is delaying a phase, or an empty string. Thread-safe. */
+  String problem(Phase phase) {
+    return phase == Phase.CLEANING ? cleaner.problem() : problem;
+  }
+
+  @Override
+  public long turn(Now now) {
+    long nowNanos = now.monotonicNanos();
+    Replica replica = owner.replica();
+    if (owner.isStopped() || (replica != null && needsOperator(replica))) {
+      return Long.MAX_VALUE;
+    }
+    if (nowNanos < retryNanos) {
+      return retryNanos;
+    }
+    try {
+      return step(replica, nowNanos);
+    } catch (IOException | UncheckedIOException | NoSpace | IllegalArgumentException e) {
+      if (problem.isEmpty()) {
+        LOG.warn("the backend switch is delayed, will retry: {}", e.getMessage());
+      }
+      problem = String.valueOf(e.getMessage());
+      download = null;
+      failures++;
+      retryNanos = nowNanos + SLOW_POLL_NANOS;
+      return retryNanos;
+    }
+  }
+
+  private static boolean needsOperator(Replica replica) {
+    return replica.hasFailed()
+        || replica.components().storage().members().exclusionReason() != null;
+  }
+
+  private long step(@Nullable Replica replica, long nowNanos) throws IOException {
+    SnapshotRef snapshot = directory.successorSnapshot();
+    if (snapshot != null
+        || (replica != null && replica.seal() != null && replica.haltReason() == null)) {
+      return leaveOldBackend(replica, snapshot, nowNanos);
+    }
+    long due = replica == null ? Long.MAX_VALUE : deleteOldLog(replica, nowNanos);
+    if (download == null && replica != null && replica.reachesLeader()) {
+      leaderLostAtNanos = NOT_SET;
+      problem = "";
+      return due;
+    }
+    // Wait for a normal election to finish before asking the peers whether they have switched.
+    leaderLostAtNanos = Math.min(leaderLostAtNanos, nowNanos);
+    if (nowNanos - leaderLostAtNanos < SLOW_POLL_NANOS) {
+      return Math.min(due, leaderLostAtNanos + SLOW_POLL_NANOS);
+    }
+    followPeers(replica, nowNanos);
+    return Math.min(due, nowNanos + SLOW_POLL_NANOS);
+  }
+
+  /** Starts the new backend as soon as the snapshot and the new log are durable. */
+  private long leaveOldBackend(
+      @Nullable Replica replica, @Nullable SnapshotRef snapshot, long nowNanos) throws IOException {
+    download = null;
+    if (sealedAtNanos == NOT_SET) {
+      sealedAtNanos = nowNanos;
+      peers.reset();
+    }
+    peers.poll(owner.identity(), nowNanos, FAST_POLL_NANOS);
+    if (snapshot == null || (peersNeedOldBackend() && nowNanos - sealedAtNanos < PEER_WAIT_NANOS)) {
+      return nowNanos + FAST_POLL_NANOS;
+    }
+    Seal seal = Objects.requireNonNull(Seal.of(snapshot));
+    BackendSpec target = targetOf(seal);
+    if (createRemoteLog(seal, target, snapshot)) {
+      // After a restart the old backend is not running, and cannot tell whether it had recovered.
+      boolean recovering = replica == null ? !isOwn(snapshot) : replica.isRecovering();
+      switchTo(seal, target, snapshot, recovering && directory.mayReplaceLostDisk());
+    }
+    return nowNanos + FAST_POLL_NANOS;
+  }
+
+  /** Returns true if a peer may have to download the whole state if the old backend stops now. */
+  private boolean peersNeedOldBackend() {
+    return !peers.hasPolledAll()
+        || peers.statuses().values().stream()
+            .anyMatch(
+                peer -> peer.generation() == directory.generation() && !isReadyToSwitch(peer));
+  }
+
+  private static boolean isReadyToSwitch(SwitchStatus peer) {
+    return peer.phase() == Phase.SAVING || peer.phase() == Phase.CREATING;
+  }
+
+  /** Returns true if this replica wrote the snapshot. A snapshot id includes its writer's name. */
+  private boolean isOwn(SnapshotRef snapshot) {
+    return snapshot.id().contains("-" + self + "-");
+  }
+
+  /**
+   * Returns the backend to start. A replica with an empty disk finds the last seal in the snapshot
+   * in its bucket. It must stay with that bucket, which may be a copy of the one in the seal.
+   */
+  private BackendSpec targetOf(Seal seal) throws IOException {
+    BackendSpec current = directory.backend();
+    RemoteLog log = environment.remoteLog(current);
+    boolean sameLog =
+        log != null && current.name().equals(seal.successor().name()) && seal.id().equals(log.id());
+    return sameLog ? current : seal.successor();
+  }
+
+  /**
+   * Creates the new log if it belongs in an object store. Concurrent uploads are safe but slow, so
+   * the upload is left to the healthy replica with the lowest name.
+   *
+   * @return false if another replica is still creating the log
+   */
+  private boolean createRemoteLog(Seal seal, BackendSpec target, SnapshotRef snapshot)
+      throws IOException {
+    RemoteLog log = environment.remoteLog(target);
+    if (log == null
+        || snapshot.slot() > seal.slot()
+        || peers.statuses().values().stream()
+            .anyMatch(peer -> peer.generation() >= seal.generation())) {
+      return true;
+    }
+    if (peers.statuses().headMap(self).values().stream()
+        .anyMatch(peer ->
+            isReadyToSwitch(peer) && seal.equals(peer.seal()) && peer.problem().isEmpty())) {
+      return false;
+    }
+    log.create(
+        seal.id(),
+        seal.epochFloor(),
+        seal.members().voters(),
+        snapshot,
+        out -> {
+          try (InputStream in = environment.snapshots().open(snapshot)) {
+            long unused = in.transferTo(out);
+          }
+        });
+    return true;
+  }
+
+  /** Looks for a peer that has switched without this replica, and fetches its state. */
+  private void followPeers(@Nullable Replica replica, long nowNanos) throws IOException {
+    if (download == null) {
+      peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
+      List<Map.Entry<NodeId, SwitchStatus>> ahead =
+          peers.statuses().entrySet().stream().filter(peer -> isAhead(peer.getValue())).toList();
+      if (!ahead.isEmpty()) {
+        Map.Entry<NodeId, SwitchStatus> source = ahead.get(failures % ahead.size());
+        follow(replica, source.getKey(), source.getValue());
+      }
+    }
+    SnapshotFetcher fetcher = download;
+    if (fetcher != null && fetcher.advance(nowNanos)) {
+      download = null;
+      wake.run();
+    }
+  }
+
+  /** Returns true if the peer runs a later backend and has a snapshot for it. */
+  private boolean isAhead(SwitchStatus peer) {
+    SnapshotRef snapshot = peer.snapshot();
+    return peer.generation() > directory.generation()
+        && peer.identity().isKnown()
+        && snapshot != null
+        && Seal.generationOf(Seal.of(snapshot)) == peer.generation();
+  }
+
+  private void follow(@Nullable Replica replica, NodeId peer, SwitchStatus status)
+      throws IOException {
+    SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
+    Seal seal = Objects.requireNonNull(Seal.of(snapshot));
+    if (replica != null && !directory.usesObjectStore()) {
+      boolean lostDisk = replica.isRecovering() && directory.mayReplaceLostDisk();
+      boolean canVote = replica.components().storage().members().isMember() && !lostDisk;
+      boolean remote = environment.remoteLog(status.backend()) != null;
+      boolean empty = replica.appliedSlot() == 0 && directory.newestSnapshot() == null;
+      if (canVote && !status.members().has(self) && !(remote && seal.members().has(self))) {
+        replica.exclude(
+            "this replica was removed from the group, which now uses backend = "
+                + status.backend().name()
+                + ", according to "
+                + peer
+                + ". To add it again, start it with an empty data directory and --join");
+        return;
+      }
+      if (!canVote && !remote && empty) {
+        // The replica cannot be elected, so it can wait for the new leader to send the state.
+        switchTo(seal, status.backend(), null, lostDisk);
+        return;
+      }
+    }
+    if (problem.isEmpty()) {
+      LOG.info(
+          "the group has switched to {}; downloading {} from {}",
+          status.backend().name(),
+          snapshot,
+          peer);
+    }
+    download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
+  }
+
+  private void switchTo(
+      Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot, boolean lostDisk)
+      throws IOException {
+    owner.switchTo(directory.plan(seal, target, snapshot, lostDisk), snapshot);
+    sealedAtNanos = NOT_SET;
+    leaderLostAtNanos = NOT_SET;
+    problem = "";
+    peers.reset();
+    wake.run();
+  }
+
+  /** Deletes the old log from its object store on the leader. Followers record the outcome. */
+  private long deleteOldLog(Replica replica, long nowNanos) {
+    BackendRecord record = directory.record();
+    if (record == null || record.oldLogDeleted()) {
+      return Long.MAX_VALUE;
+    }
+    Seal seal = record.seal();
+    peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
+    if (cleaner.isDone(seal)
+        || peers.statuses().values().stream()
+            .anyMatch(
+                peer -> peer.generation() == seal.generation() && peer.phase() == Phase.ACTIVE)) {
+      owner.markOldLogDeleted(record);
+      return Long.MAX_VALUE;
+    }
+    // A committed entry after the seal proves that the new backend has stored the whole state.
+    if (replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()) {
+      cleaner.start(seal, nowNanos);
+    }
+    return nowNanos + SLOW_POLL_NANOS;
+  }
+}
