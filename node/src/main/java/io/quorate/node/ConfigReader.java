@@ -174,7 +174,9 @@ final class ConfigReader {
     Optional<BackupSchedule> backup =
         root.has("backup") ? Optional.ofNullable(checked(this::backup)) : Optional.empty();
     ServeSettings serve = serve();
-    ApplyOptions stateMachine = StateMachineSection.read(root.section("state-machine"));
+    ApplyOptions stateMachine =
+        StateMachineSection.read(root.section("state-machine"))
+            .withEvents(EventsSection.read(root.section("events")));
 
     String backend = root.clusterWide().name("backend", "", backendNames());
     Module protocol = backend(backend);

@@ -75,9 +75,9 @@ public interface ApplyContext {
   }
 
   /**
-   * Publishes an event to all {@linkplain io.quorate.api.ReplicatedLog#watch watches}. Unlike
-   * timers and effects, events are not part of the replicated state. Each replica keeps the most
-   * recent events in memory, and snapshots do not include them.
+   * Publishes an event to all {@linkplain io.quorate.api.ReplicatedLog#watch watches}. Each replica
+   * retains the most recent events, within the limits configured in {@code quorate.events}. By
+   * default, they survive restarts.
    *
    * @param event the payload, at most 32 MiB
    * @throws IllegalArgumentException if the payload is too large

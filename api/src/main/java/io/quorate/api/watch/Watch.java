@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>Consumers pull events, so a slow consumer does not delay the group. Each replica keeps the
- * most recent events in memory. A consumer that falls too far behind gets {@link
- * io.quorate.api.error.EventsGone}; events are never skipped silently.
+ * <p>Consumers pull events, so a slow consumer does not delay the group. Each replica retains the
+ * most recent events, by default also across restarts. A consumer that falls too far behind gets
+ * {@link io.quorate.api.error.EventsGone}; events are never skipped silently.
  *
  * <p>If several threads share a watch, each event goes to one of them.
  */

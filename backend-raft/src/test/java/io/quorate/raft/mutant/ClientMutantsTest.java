@@ -26,7 +26,8 @@ final class ClientMutantsTest implements MutantSuite {
         swarm(ClientMutants.ticketIgnored(), 3, APPLIED),
         swarm(ClientMutants.skippedIsApplied(), 172, "was reported as applied"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
-        swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"));
+        swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
+        swarm(ClientMutants.eventsNotSaved(), 51, "within the retention limit"));
   }
 
   private static MutantCase swarm(SourceMutant mutant, long firstSeed, String found) {

@@ -72,7 +72,7 @@ public final class Applier {
   /** Hashes command results, or null if result verification is disabled. */
   private final @Nullable ResultHasher hasher;
 
-  private final EventRingBuffer events = new EventRingBuffer();
+  private final EventRingBuffer events;
   private long appliedSlot;
   private long appliedEpoch;
   private ChainHash appliedHash = ChainHash.ROOT;
@@ -101,6 +101,7 @@ public final class Applier {
     this.group = group;
     this.stateMachine = stateMachine;
     this.limits = limits;
+    this.events = new EventRingBuffer(options.events());
     this.commands = new CommandExecutor(group, calls, limits, events, hasher);
   }
 
@@ -182,7 +183,7 @@ public final class Applier {
     return commands.outbox;
   }
 
-  /** Returns the latest published events, which are not part of the replicated state. */
+  /** Returns the retained events, which may differ between replicas. */
   public EventRingBuffer events() {
     return events;
   }
@@ -282,6 +283,7 @@ public final class Applier {
       // commands that no longer exist.
       events.restart(entry.firstIndex() - 1);
     }
+    events.expire(entry.timeNanos());
     commands.apply(entry, replies, listener);
     switch (entry.kind()) {
       case COMMANDS -> {}
@@ -347,7 +349,8 @@ public final class Applier {
             timeFloorNanos,
             seal().encode());
     history.pin();
-    return new CapturedSnapshot(header, sessions().freeze(), source, outbox().freeze());
+    return new CapturedSnapshot(
+        header, sessions().freeze(), source, outbox().freeze(), events.freeze());
   }
 
   /**
@@ -371,7 +374,8 @@ public final class Applier {
     SnapshotHeader header = snapshot.header();
     SnapshotLoader.verifyOwner(header, group, stateMachine);
     header.verify(ref);
-    SessionTable restored = SnapshotLoader.sessions(snapshot, limits);
+    EventRingBuffer restoredEvents = new EventRingBuffer(events.retention());
+    SessionTable restored = SnapshotLoader.sessions(snapshot, limits, restoredEvents);
     SnapshotLoader.verifyVersion(restored, stateMachine);
     inconsistent = true;
     try (InputStream section = snapshot.section(SnapshotSection.STATE)) {
@@ -383,7 +387,7 @@ public final class Applier {
     Outbox restoredOutbox = SnapshotLoader.outbox(snapshot);
     snapshot.finish();
     commands.restore(restored, restoredOutbox);
-    events.restart(header.lastIndex());
+    events.replaceWith(restoredEvents);
     history.restart(
         new AppliedPosition(
             header.slot(), header.epoch(), header.hash(), header.lastIndex(), Digest.NONE));

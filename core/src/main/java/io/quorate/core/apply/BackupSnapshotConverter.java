@@ -19,7 +19,8 @@ public final class BackupSnapshotConverter {
 
   /**
    * Copies a snapshot with a new header. The snapshot's group id is kept as a former id, so that
-   * the new group gets its own id and still accepts the sessions in the snapshot.
+   * the new group gets its own id and still accepts the sessions in the snapshot. The retained
+   * events are dropped, so that watchers notice the gap in the history.
    *
    * @throws CorruptSnapshot if the snapshot is damaged
    */
@@ -40,10 +41,10 @@ public final class BackupSnapshotConverter {
         OutputStream out = to.section(SnapshotSection.SESSIONS)) {
       byte[] table = SnapshotLoader.readRecord(in);
       SessionTable unused = SessionTable.ofHeader(table);
-      CapturedSnapshot.writeRecord(out, table);
+      CapturedSnapshot.writeRecord(out, SessionSectionCodec.header(table, false));
       for (int left = SessionTable.countOf(table); left > 0; left--) {
         CapturedSnapshot.writeRecord(
-            out, GroupIdRecords.afterRestore(SnapshotLoader.readRecord(in)));
+            out, GroupIdRecords.afterRestore(SessionSectionCodec.readRow(in, null)));
       }
     } catch (IllegalArgumentException e) {
       throw new CorruptSnapshot(String.valueOf(e.getMessage()));

@@ -3,6 +3,7 @@
 package io.quorate.core.apply;
 
 import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.core.events.EventSnapshot;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.outbox.FrozenOutbox;
@@ -24,17 +25,20 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   private final SessionTableSnapshot sessions;
   private final SnapshotSource state;
   private final @Nullable FrozenOutbox outbox;
+  private final @Nullable EventSnapshot events;
   private boolean closed;
 
   CapturedSnapshot(
       SnapshotHeader header,
       SessionTableSnapshot sessions,
       SnapshotSource state,
-      @Nullable FrozenOutbox outbox) {
+      @Nullable FrozenOutbox outbox,
+      @Nullable EventSnapshot events) {
     this.header = header;
     this.sessions = sessions;
     this.state = state;
     this.outbox = outbox;
+    this.events = events;
   }
 
   /** Returns the last slot that the state includes. */
@@ -65,10 +69,7 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
   public void writeTo(OutputStream out) throws IOException {
     SnapshotOutput snapshot = new SnapshotOutput(out, header, outbox != null);
     try (OutputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
-      writeRecord(section, sessions.header());
-      for (int i = 0; i < sessions.count(); i++) {
-        writeRecord(section, sessions.session(i));
-      }
+      SessionSectionCodec.write(section, sessions, events);
     }
     writeState(snapshot);
     if (outbox != null) {

@@ -101,7 +101,7 @@ final class CommandContext implements ApplyContext {
 
   @Override
   public void publish(byte[] event) {
-    events.publish(index, event);
+    events.publish(index, timeNanos, event);
   }
 
   @Override

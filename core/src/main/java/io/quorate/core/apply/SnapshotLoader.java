@@ -5,6 +5,7 @@ package io.quorate.core.apply;
 import io.quorate.api.GroupId;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.api.statemachine.StateMachineNames;
+import io.quorate.core.events.EventRingBuffer;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.outbox.FrozenOutbox;
 import io.quorate.core.outbox.Outbox;
@@ -19,7 +20,7 @@ import io.quorate.core.snapshot.SnapshotSection;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** Checks the compatibility of snapshots, and reads their sessions, timers and effects. */
+/** Checks the compatibility of snapshots, and reads their sessions, events, timers and effects. */
 final class SnapshotLoader {
   private SnapshotLoader() {}
 
@@ -111,7 +112,9 @@ final class SnapshotLoader {
     }
   }
 
-  static SessionTable sessions(SnapshotInput snapshot, SessionLimits limits) throws IOException {
+  /** Reads the session table, and loads the retained events into an empty buffer. */
+  static SessionTable sessions(SnapshotInput snapshot, SessionLimits limits, EventRingBuffer events)
+      throws IOException {
     try (InputStream section = snapshot.section(SnapshotSection.SESSIONS)) {
       byte[] header = readRecord(section);
       SessionTable restored = SessionTable.ofHeader(header);
@@ -122,8 +125,12 @@ final class SnapshotLoader {
                 + ", but this replica has "
                 + limits);
       }
+      boolean hasEvents = SessionSectionCodec.includesEvents(header);
+      if (!hasEvents) {
+        events.restart(snapshot.header().lastIndex());
+      }
       for (int left = SessionTable.countOf(header); left > 0; left--) {
-        restored.load(readRecord(section));
+        restored.load(SessionSectionCodec.readRow(section, hasEvents ? events : null));
       }
       if (section.read() != -1) {
         throw new CorruptSnapshot("trailing bytes after the sessions");
@@ -135,11 +142,18 @@ final class SnapshotLoader {
   }
 
   static byte[] readRecord(InputStream section) throws IOException {
-    byte[] lengthBytes = section.readNBytes(4);
-    int length = lengthBytes.length < 4 ? -1 : Bytes.getInt(lengthBytes, 0);
+    return readFully(section, readLength(section));
+  }
+
+  static int readLength(InputStream section) throws IOException {
+    int length = Bytes.getInt(readFully(section, 4), 0);
     if (length < 0) {
       throw new CorruptSnapshot("a snapshot section is truncated");
     }
+    return length;
+  }
+
+  static byte[] readFully(InputStream section, int length) throws IOException {
     byte[] record = section.readNBytes(length);
     if (record.length < length) {
       throw new CorruptSnapshot("a snapshot section is truncated");

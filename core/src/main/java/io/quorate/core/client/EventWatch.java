@@ -233,9 +233,9 @@ final class EventWatch implements Watch {
   }
 
   /**
-   * Switches to the next replica after a backoff. Replicas retain different events, depending on
-   * their last restart, so the watch fails only if none has the requested ones. Unreachable
-   * replicas get two attempt timeouts to respond.
+   * Switches to the next replica after a backoff. Replicas may retain different events, so the
+   * watch fails only if none has the requested ones. Unreachable replicas get two attempt timeouts
+   * to respond.
    */
   private void failOver(long now) {
     List<NodeId> nodes = directory.nodes();

@@ -11,8 +11,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A ring buffer of a replica's most recent events. After a restart, replaying the log recreates the
- * events since the snapshot. Confined to the apply loop.
+ * A ring buffer of a replica's most recent events. After a restart, the snapshot provides the older
+ * events, and replaying the log recreates the rest. Confined to the apply loop.
  *
  * <p>Invariant: it holds every event after the last {@linkplain #isGone dropped} one, up to the
  * last applied command. Nothing is allocated before the first event.
@@ -25,15 +25,16 @@ public final class EventRingBuffer {
    */
   static final int EVENT_BYTES_MAX = 32 << 20;
 
-  static final int EVENTS_MAX = 1 << 16;
-  static final long BYTES_MAX = 16L << 20;
+  /** The position that precedes all events. */
+  static final Origin NONE = new Origin(0, Integer.MAX_VALUE);
 
-  private static final Origin NONE = new Origin(0, Integer.MAX_VALUE);
+  private final EventRetention retention;
+  private final long ageMaxNanos;
 
   /**
    * The retained events, indexed by event number modulo the array length, which is a power of two.
    */
-  private @Nullable Event[] events = {};
+  private @Nullable RetainedEvent[] events = {};
 
   private long first;
   private long next;
@@ -41,33 +42,54 @@ public final class EventRingBuffer {
   private long changes;
   private Origin gone = NONE;
 
+  /** Creates an empty buffer. */
+  public EventRingBuffer(EventRetention retention) {
+    this.retention = retention;
+    this.ageMaxNanos = retention.ageMax().toNanos();
+  }
+
+  /** Returns the limits of this buffer. */
+  public EventRetention retention() {
+    return retention;
+  }
+
   /**
    * Adds an event published by the command at the given index, evicting the oldest events if the
    * buffer is full.
    */
-  public void publish(long index, byte[] payload) {
+  public void publish(long index, long timeNanos, byte[] payload) {
     if (payload.length > EVENT_BYTES_MAX) {
       throw new IllegalArgumentException(
           "event size must be at most " + EVENT_BYTES_MAX + " bytes, was " + payload.length);
     }
     int ordinal = first < next && at(next - 1).index() == index ? at(next - 1).ordinal() + 1 : 0;
-    if (next - first == events.length) {
-      ensureCapacity();
+    add(new RetainedEvent(index, ordinal, timeNanos, payload.clone()));
+  }
+
+  void add(RetainedEvent event) {
+    if (next - first == retention.countMax()) {
+      dropOldest();
+    } else if (next - first == events.length) {
+      grow();
     }
-    events[slot(next++)] = new Event(index, ordinal, payload.clone());
-    bytes += payload.length;
+    events[slot(next++)] = event;
+    bytes += event.payload().length;
     changes++;
-    while (bytes > BYTES_MAX && next - first > 1) {
+    while (bytes > retention.bytesMax() && next - first > 1) {
       dropOldest();
     }
   }
 
-  private void ensureCapacity() {
-    if (events.length == EVENTS_MAX) {
+  /** Drops the events that exceed the maximum age at the given consensus time. */
+  public void expire(long timeNanos) {
+    while (ageMaxNanos > 0 && first < next && timeNanos - at(first).timeNanos() > ageMaxNanos) {
       dropOldest();
-      return;
+      changes++;
     }
-    @Nullable Event[] larger = new Event[Math.max(16, events.length * 2)];
+  }
+
+  private void grow() {
+    @Nullable RetainedEvent[] larger = new RetainedEvent[Math.max(16, events.length * 2)];
     for (long number = first; number < next; number++) {
       larger[(int) (number & (larger.length - 1))] = at(number);
     }
@@ -75,13 +97,13 @@ public final class EventRingBuffer {
   }
 
   private void dropOldest() {
-    Event oldest = at(first);
+    RetainedEvent oldest = at(first);
     events[slot(first++)] = null;
     bytes -= oldest.payload().length;
-    gone = new Origin(oldest.index(), oldest.ordinal());
+    gone = oldest.position();
   }
 
-  private Event at(long number) {
+  private RetainedEvent at(long number) {
     return Objects.requireNonNull(events[slot(number)]);
   }
 
@@ -89,12 +111,42 @@ public final class EventRingBuffer {
     return (int) (number & (events.length - 1));
   }
 
-  /** Drops all events after a snapshot is installed or a forced recovery discards history. */
+  /**
+   * Captures the retained events without copying their payloads. Returns null if events are not
+   * durable.
+   */
+  public @Nullable EventSnapshot freeze() {
+    if (!retention.durable()) {
+      return null;
+    }
+    RetainedEvent[] retained = new RetainedEvent[(int) (next - first)];
+    int beforeWrap = Math.min(retained.length, events.length - slot(first));
+    System.arraycopy(events, slot(first), retained, 0, beforeWrap);
+    System.arraycopy(events, 0, retained, beforeWrap, retained.length - beforeWrap);
+    return new EventSnapshot(gone, retained, bytes);
+  }
+
+  /** Replaces the events in this buffer with those in another one. */
+  public void replaceWith(EventRingBuffer other) {
+    clear(other.gone);
+    for (long number = other.first; number < other.next; number++) {
+      add(other.at(number));
+    }
+  }
+
+  /**
+   * Marks all events up to the given index as dropped. Called when a snapshot does not include the
+   * events, and when a forced recovery discards history.
+   */
   public void restart(long appliedIndex) {
+    clear(new Origin(appliedIndex, Integer.MAX_VALUE));
+  }
+
+  void clear(Origin lastDropped) {
     Arrays.fill(events, null);
     first = next;
     bytes = 0;
-    gone = new Origin(appliedIndex, Integer.MAX_VALUE);
+    gone = lastDropped;
     changes++;
   }
 
@@ -118,7 +170,8 @@ public final class EventRingBuffer {
     List<Event> found = new ArrayList<>();
     int size = 0;
     for (long number = find(from); number < next && size < EventPage.BYTES_MAX; number++) {
-      Event event = at(number);
+      RetainedEvent retained = at(number);
+      Event event = new Event(retained.index(), retained.ordinal(), retained.payload());
       found.add(event);
       size += EventPage.sizeOf(event);
     }
@@ -131,8 +184,7 @@ public final class EventRingBuffer {
     long high = next;
     while (low < high) {
       long middle = (low + high) >>> 1;
-      Event event = at(middle);
-      if (new Origin(event.index(), event.ordinal()).compareTo(from) < 0) {
+      if (at(middle).position().compareTo(from) < 0) {
         low = middle + 1;
       } else {
         high = middle;

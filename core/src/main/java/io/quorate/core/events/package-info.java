@@ -2,7 +2,7 @@
 
 /**
  * Internal: Retains the events that the state machine publishes, and serves them to watchers.
- * Events are not part of the replicated state.
+ * Snapshots include the retained events, but replicas need not retain the same ones.
  *
  * <p>Starting point: {@link io.quorate.core.events.EventRingBuffer}.
  */

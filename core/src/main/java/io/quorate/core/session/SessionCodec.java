@@ -31,8 +31,8 @@ import java.util.Arrays;
  * </pre>
  */
 final class SessionCodec {
-  private static final int HEADER_BYTES = 72;
-  private static final int ENTRY_BYTES = 32;
+  static final int HEADER_BYTES = 72;
+  static final int ENTRY_BYTES = 32;
 
   private SessionCodec() {}
 

@@ -30,7 +30,7 @@ public final class SessionTableSnapshot {
    *      0      8  consensus time of the last leader's takeover
    *      8      4  number of sessions
    *     12     16  the limits of {@link SessionLimits}, 4 bytes each
-   *     28      4  zero
+   *     28      4  zero; a snapshot stores the format of its events here
    * </pre>
    */
   public byte[] header() {
@@ -45,6 +45,16 @@ public final class SessionTableSnapshot {
   /** Encodes the session at the given position in id order. */
   public byte[] session(int ordinal) {
     return SessionCodec.encode(row(ordinal), true);
+  }
+
+  /** Returns the position of the first row that can hold a {@link RowAttachment}, or -1. */
+  public int attachmentRow() {
+    for (int i = 0; i < rows.length; i++) {
+      if (RowAttachment.canAttachTo(row(i))) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /** See {@link SessionTable#digest}. */

@@ -67,7 +67,7 @@ class PublishedEventsTest {
   }
 
   @Test
-  void replayRecreatesEventsAfterSnapshot() throws IOException {
+  void withoutGroupIdOnlyReplayRecreatesEvents() throws IOException {
     apply("publish a", "publish b");
     Applier restored = new Applier(GROUP, new RecordingStateMachine(), SessionLimits.DEFAULT);
     ByteArrayOutputStream out = new ByteArrayOutputStream();

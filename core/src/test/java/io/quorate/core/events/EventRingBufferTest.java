@@ -4,17 +4,22 @@ package io.quorate.core.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.InstanceOfAssertFactories.ARRAY;
 
 import io.quorate.api.watch.Event;
 import io.quorate.core.outbox.Origin;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class EventRingBufferTest {
-  private final EventRingBuffer ring = new EventRingBuffer();
+  private final EventRingBuffer ring = new EventRingBuffer(EventRetention.DEFAULT);
 
   private static Origin at(long index, int ordinal) {
     return new Origin(index, ordinal);
@@ -28,9 +33,9 @@ class EventRingBufferTest {
 
   @Test
   void droppedEventsAreNoLongerReferenced() {
-    EventRingBuffer small = new EventRingBuffer();
+    EventRingBuffer small = new EventRingBuffer(EventRetention.DEFAULT);
     for (int index = 1; index <= 4; index++) {
-      small.publish(index, new byte[(int) EventRingBuffer.BYTES_MAX / 2]);
+      small.publish(index, 0, new byte[(int) EventRetention.DEFAULT.bytesMax() / 2]);
     }
 
     assertThat(small).extracting("events", ARRAY).filteredOn(event -> event != null).hasSize(2);
@@ -38,9 +43,9 @@ class EventRingBufferTest {
 
   @Test
   void readsFromAnyPosition() {
-    ring.publish(3, new byte[1]);
-    ring.publish(3, new byte[1]);
-    ring.publish(7, new byte[1]);
+    ring.publish(3, 0, new byte[1]);
+    ring.publish(3, 0, new byte[1]);
+    ring.publish(7, 0, new byte[1]);
     assertThat(from(1, 0)).containsExactly("3.0", "3.1", "7.0");
     assertThat(from(3, 1)).containsExactly("3.1", "7.0");
     assertThat(from(3, 2)).containsExactly("7.0");
@@ -49,25 +54,25 @@ class EventRingBufferTest {
 
   @Test
   void snapshotDropsCoveredEvents() {
-    ring.publish(3, new byte[1]);
+    ring.publish(3, 0, new byte[1]);
     ring.restart(9);
     assertThat(ring.isGone(at(9, 5))).isTrue();
     assertThat(ring.isGone(at(10, 0))).isFalse();
     assertThat(ring.firstIndex()).isEqualTo(10);
     assertThat(from(1, 0)).isEmpty();
-    ring.publish(10, new byte[1]);
+    ring.publish(10, 0, new byte[1]);
     assertThat(from(10, 0)).containsExactly("10.0");
   }
 
   @Test
   void canResumeWithinPartlyEvictedCommand() {
-    ring.publish(1, new byte[1]);
-    for (int i = 0; i < EventRingBuffer.EVENTS_MAX; i++) {
-      ring.publish(2, new byte[1]);
+    ring.publish(1, 0, new byte[1]);
+    for (int i = 0; i < EventRetention.DEFAULT.countMax(); i++) {
+      ring.publish(2, 0, new byte[1]);
     }
     assertThat(ring.isGone(at(1, 0))).isTrue();
     assertThat(ring.isGone(at(1, 1))).isFalse();
-    ring.publish(3, new byte[1]);
+    ring.publish(3, 0, new byte[1]);
     assertThat(ring.isGone(at(2, 0))).isTrue();
     assertThat(ring.isGone(at(2, 1))).isFalse();
     assertThat(ring.firstIndex()).isEqualTo(3);
@@ -76,23 +81,39 @@ class EventRingBufferTest {
   @Test
   void itsSizeIsBounded() {
     for (int index = 1; index <= 100; index++) {
-      ring.publish(index, new byte[1 << 20]);
+      ring.publish(index, 0, new byte[1 << 20]);
     }
     assertThat(ring.firstIndex()).isEqualTo(100 - 16 + 1);
     assertThat(from(85, 0)).as("a page has at least one event").containsExactly("85.0");
-    ring.publish(101, new byte[EventRingBuffer.EVENT_BYTES_MAX]);
+    ring.publish(101, 0, new byte[EventRingBuffer.EVENT_BYTES_MAX]);
     assertThat(from(1, 0))
         .as("the newest event is retained regardless of size")
         .containsExactly("101.0");
     assertThatIllegalArgumentException()
-        .isThrownBy(() -> ring.publish(102, new byte[EventRingBuffer.EVENT_BYTES_MAX + 1]))
+        .isThrownBy(() -> ring.publish(102, 0, new byte[EventRingBuffer.EVENT_BYTES_MAX + 1]))
         .withMessage("event size must be at most 33554432 bytes, was 33554433");
+  }
+
+  @Test
+  void malformedSnapshotIsRejected() throws IOException {
+    ring.publish(3, 0, new byte[5]);
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Objects.requireNonNull(ring.freeze()).writeTo(out);
+    byte[] bytes = out.toByteArray();
+
+    assertThatThrownBy(
+            () -> EventSnapshot.read(new ByteArrayInputStream(bytes), bytes.length - 1, ring))
+        .hasMessage("the events in the snapshot are truncated");
+    bytes[0] = 4; // The index of the last dropped event.
+    assertThatThrownBy(
+            () -> EventSnapshot.read(new ByteArrayInputStream(bytes), bytes.length, ring))
+        .hasMessageStartingWith("event 3.0 is out of order");
   }
 
   @Test
   void publishCopiesPayload() {
     byte[] reused = {1};
-    ring.publish(1, reused);
+    ring.publish(1, 0, reused);
     reused[0] = 2;
     assertThat(ring.from(at(1, 0)).get(0).payload()).containsExactly(1);
   }
@@ -106,7 +127,7 @@ class EventRingBufferTest {
     Origin next = at(1, 0);
     for (int index = 1; index <= 20_000; index++) {
       for (int ordinal = 0; ordinal < random.nextInt(4); ordinal++) {
-        ring.publish(index, new byte[random.nextInt(2_000)]);
+        ring.publish(index, 0, new byte[random.nextInt(2_000)]);
         published.add(index + "." + ordinal);
       }
       if (random.nextInt(50) == 0) {

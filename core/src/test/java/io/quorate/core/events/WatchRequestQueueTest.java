@@ -16,7 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class WatchRequestQueueTest {
-  private final EventRingBuffer ring = new EventRingBuffer();
+  private final EventRingBuffer ring = new EventRingBuffer(EventRetention.DEFAULT);
   private final List<String> answers = new ArrayList<>();
   private long applied = 10;
   private boolean hasLeader = true;
@@ -49,7 +49,7 @@ class WatchRequestQueueTest {
 
   private void publish(int index) {
     applied = index;
-    ring.publish(index, new byte[] {(byte) index});
+    ring.publish(index, 0, new byte[] {(byte) index});
   }
 
   private long turn(long nanos) {

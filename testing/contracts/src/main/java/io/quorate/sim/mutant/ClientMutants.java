@@ -79,9 +79,12 @@ public final class ClientMutants {
    */
   public static SourceMutant eventsSilentlyLost() {
     return SourceMutant.named("hide the events that a snapshot replaced")
-        .replace(
-            "io.quorate.core.events.EventRingBuffer",
-            "gone = new Origin(appliedIndex, Integer.MAX_VALUE);",
-            "");
+        .replace("io.quorate.core.events.EventRingBuffer", "gone = lastDropped;", "");
+  }
+
+  /** Returns a mutant whose snapshots omit the retained events. */
+  public static SourceMutant eventsNotSaved() {
+    return SourceMutant.named("omit the events from snapshots")
+        .replace("io.quorate.core.apply.Applier", "events.freeze()", "null");
   }
 }

@@ -4,9 +4,12 @@ package io.quorate.it.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.api.NodeId;
+import io.quorate.api.watch.Watch;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateClient;
+import io.quorate.samples.kv.KvClient;
 import io.quorate.sim.contract.Await;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,6 +133,47 @@ class RollingUpgradeTest {
       client.findMembers(Await.TIMEOUT);
       group.awaitCaughtUp(client);
       KvTestUtils.assertLoadedOnce(client, "up-", KEYS);
+    }
+  }
+
+  /** The snapshot includes the retained events, which earlier releases must tolerate. */
+  @ParameterizedTest
+  @MethodSource("io.quorate.it.process.ReleasedJars#selected")
+  void oldReplicaInstallsSnapshotWithEvents(String release)
+      throws IOException, InterruptedException {
+    String released = ReleasedJars.of(release);
+    String settings =
+        RAFT
+            + ", raft { retain-bytes = 1 MiB, retain-slots = 1 }, snapshot.every-log-bytes = 1 MiB";
+    try (ReplicaGroup group = ReplicaGroup.start(tempDir, List.of("n1", "n2", "n3"), settings);
+        QuorateClient client = group.connect();
+        KvClient store = KvClient.open(client.log()).join()) {
+      group.awaitCaughtUp(client);
+      group.process("n3").terminate();
+      assertThat(group.process("n3").awaitExit()).isZero();
+      long first = store.put("first", "value").join().revision();
+      for (int i = 0; i < 200; i++) {
+        store.put("large", "x".repeat(50_000)).join();
+      }
+      // After a restart, the replicas no longer keep any log entries for n3.
+      replace(group, client, "n1", ChildClassPath.classPath());
+      replace(group, client, "n2", ChildClassPath.classPath());
+
+      String ready = group.startOnly("n3", released).awaitReady();
+      group.awaitCaughtUp(client);
+      assertThat(
+              client
+                  .report(NodeId.of("n3"), Await.TIMEOUT)
+                  .join()
+                  .counters()
+                  .get("snapshots_installed"))
+          .as(ready)
+          .isPositive();
+
+      replace(group, client, "n3", ChildClassPath.classPath());
+      try (Watch watch = client.log().watch(first)) {
+        assertThat(watch.next().index()).isEqualTo(first);
+      }
     }
   }
 

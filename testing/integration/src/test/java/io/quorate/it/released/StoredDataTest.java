@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.ReplicatedLog;
+import io.quorate.api.watch.Watch;
 import io.quorate.cli.Main;
 import io.quorate.node.QuorateConfig;
 import io.quorate.node.QuorateNode;
@@ -52,7 +53,7 @@ class StoredDataTest {
 
   @ParameterizedTest
   @MethodSource("archives")
-  void oldDataIsReadableAndWritable(Path archive) throws IOException {
+  void oldDataIsReadableAndWritable(Path archive) throws IOException, InterruptedException {
     ReleaseArtifacts.unpack(archive, tempDir);
     List<Item> expected = expected();
     String config = config(archive.getFileName().toString().split("[-.]", 2)[0]);
@@ -77,10 +78,15 @@ class StoredDataTest {
     Item counter =
         KvClient.reading(log()).get("counter", ReadConsistency.LINEARIZABLE).join().orElseThrow();
     expected.set(0, counter);
+    assertEachHas(expected);
+    nodes.getFirst().takeSnapshot().join();
     stop();
 
     start(config);
     assertEachHas(expected);
+    try (Watch watch = log().watch(counter.revision())) {
+      assertThat(watch.next().index()).isEqualTo(counter.revision());
+    }
   }
 
   @ParameterizedTest

@@ -3,6 +3,7 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.events.EventRetention;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
 import io.quorate.core.runtime.RuntimeLimits;
@@ -18,8 +19,18 @@ import org.jspecify.annotations.Nullable;
 public final class PerNodeSettings {
   private final Map<NodeId, Integer> commandBytesMax = new TreeMap<>();
   private final Map<String, NodeId> readOnlyAt = new TreeMap<>();
+  private EventRetention eventRetention = EventRetention.DEFAULT;
 
   PerNodeSettings() {}
+
+  /** Sets the event retention of all replicas. It takes effect at each replica's next start. */
+  public void retainEvents(EventRetention retention) {
+    eventRetention = retention;
+  }
+
+  EventRetention eventRetention() {
+    return eventRetention;
+  }
 
   /** Sets the command size limit of one replica. It takes effect at the replica's next start. */
   public void limitCommands(NodeId node, int bytes) {

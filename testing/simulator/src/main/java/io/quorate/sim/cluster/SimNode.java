@@ -243,7 +243,7 @@ public final class SimNode implements SimActorHost.HostMachine {
             new HaltChecker(this, world, cluster.oracle()),
             effects(ownPower),
             null,
-            applyOptions);
+            applyOptions.withEvents(cluster.settings().eventRetention()));
     try {
       replica = Replica.start(parts);
       connect(incarnation);

@@ -7,11 +7,13 @@ import io.quorate.api.SessionOptions;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.LogClient;
+import io.quorate.core.events.EventRetention;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -75,16 +77,32 @@ public final class KvWorkload implements SimWorkload {
     }
     TimerAndEffectChecker checker = options.errands() ? new TimerAndEffectChecker(world, to) : null;
     effectChecker = checker;
+    EventRetention retention = chooseEventRetention();
+    to.settings().retainEvents(retention);
     if (options.advanced()) {
       standby = new StandbyClient(world, to, own);
       watcher =
-          new WatchClient(world, to.clientOfMembers("watcher", options.client()), own.events());
+          new WatchClient(
+              world, to.clientOfMembers("watcher", options.client()), own.events(), retention);
       reconfigurations = new SettingsRandomizer(world, to, options);
     }
     for (int i = 1; i <= options.clients(); i++) {
       LogClient client = to.client("c" + i, options.client());
       clients.add(new SimClient(world, i, client, own, options, checker, standby));
     }
+  }
+
+  /**
+   * Makes events durable in half of the runs that have a watcher. The limit is low, so that the
+   * watcher reaches it and snapshots stay small.
+   */
+  private EventRetention chooseEventRetention() {
+    SimRandom choice = world.random("events");
+    if (!options.advanced() || !choice.chance(0.5)) {
+      return EventRetention.DEFAULT.inMemoryOnly();
+    }
+    int count = (int) choice.between(16, 256);
+    return new EventRetention(count, EventRetention.BYTES_LIMIT, Duration.ZERO, true);
   }
 
   @Override

@@ -41,6 +41,16 @@ final class PublishedEvents {
     return publishers.isEmpty() ? 0 : publishers.lastKey();
   }
 
+  /** Returns the number of events at or after a position. */
+  int countFrom(long index, int ordinal) {
+    int count = 0;
+    Event event = firstFrom(index, ordinal);
+    for (; event != null; event = firstFrom(event.index(), event.ordinal() + 1)) {
+      count++;
+    }
+    return count;
+  }
+
   /** Returns the first event at or after a position, or null if there is none yet. */
   @Nullable Event firstFrom(long index, int ordinal) {
     KvCommand at = publishers.get(index);

@@ -6,6 +6,7 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.error.EventsGone;
 import io.quorate.api.watch.Event;
 import io.quorate.api.watch.Watch;
+import io.quorate.core.events.EventRetention;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
 import java.time.Duration;
@@ -13,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A client that watches the state machine and checks that the watch delivers exactly the events of
- * the log, in order. It polls, because nothing may block in the simulator.
+ * the log, in order. If events are durable, it also checks that no event within the retention limit
+ * is reported as gone. It polls, because nothing may block in the simulator.
  */
 final class WatchClient {
   private static final long POLL_MEAN_NANOS = 50_000_000;
@@ -24,9 +26,13 @@ final class WatchClient {
    */
   private static final double REOPEN_RATE = 0.01;
 
+  /** The maximum number of indexes that a reopened watch goes back to reread durable events. */
+  private static final int REWIND_MAX = 50;
+
   private final World world;
   private final ReplicatedLog log;
   private final PublishedEvents events;
+  private final EventRetention retention;
   private final SimRandom random;
   private Watch watch;
 
@@ -37,10 +43,11 @@ final class WatchClient {
   /** The last index whose events this client must receive before the run ends. */
   private long targetIndex = Long.MAX_VALUE;
 
-  WatchClient(World world, ReplicatedLog log, PublishedEvents events) {
+  WatchClient(World world, ReplicatedLog log, PublishedEvents events, EventRetention retention) {
     this.world = world;
     this.log = log;
     this.events = events;
+    this.retention = retention;
     this.random = world.random("watch");
     this.watch = log.watch(index);
   }
@@ -74,6 +81,7 @@ final class WatchClient {
       if (gone.firstIndex() <= index) {
         world.fail("the watch lost the events from " + index + ", but " + gone.getMessage());
       }
+      checkBeyondRetention(gone);
       index = gone.firstIndex();
       ordinal = 0;
       reopen();
@@ -83,6 +91,19 @@ final class WatchClient {
       return;
     }
     start();
+  }
+
+  private void checkBeyondRetention(EventsGone gone) {
+    int behind = events.countFrom(index, ordinal);
+    if (retention.durable() && behind <= retention.countMax()) {
+      world.fail(
+          "the watch is "
+              + behind
+              + " events behind, within the retention limit of "
+              + retention.countMax()
+              + ", but "
+              + gone.getMessage());
+    }
   }
 
   private @Nullable Event take() {
@@ -103,6 +124,10 @@ final class WatchClient {
     index = event.index();
     ordinal = event.ordinal() + 1;
     if (random.chance(REOPEN_RATE)) {
+      if (retention.durable() && targetIndex == Long.MAX_VALUE) {
+        index = Math.max(1, index - random.below(REWIND_MAX));
+        ordinal = 0;
+      }
       reopen();
     }
   }

@@ -1,0 +1,197 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.apply;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.api.GroupId;
+import io.quorate.core.events.EventRetention;
+import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.log.CommandKind;
+import io.quorate.core.outbox.Origin;
+import io.quorate.core.recovery.RestoreBootstrap;
+import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.SessionLimits;
+import io.quorate.core.session.SessionTable;
+import io.quorate.core.snapshot.SnapshotInput;
+import io.quorate.core.snapshot.SnapshotSection;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class DurableEventsTest {
+  private static final GroupId GROUP = GroupId.of("orders");
+  private static final Origin START = new Origin(1, 0);
+
+  private final TestLog log = new TestLog();
+
+  @Test
+  void snapshotRestoresEventsAndLeavesSessionsUnchanged() throws IOException {
+    Applier source = start(EventRetention.DEFAULT);
+    apply(source, "publish a b", "hello", "publish c");
+
+    Applier restored = restore(snapshot(source), EventRetention.DEFAULT);
+
+    assertThat(events(restored)).containsExactly("2.0 a", "2.1 b", "4.0 c");
+    assertThat(restored.events().isGone(START)).isFalse();
+    assertThat(restored.sessions().digest()).isEqualTo(source.sessions().digest());
+    assertThat(snapshot(restored)).isEqualTo(snapshot(source));
+  }
+
+  @Test
+  void nothingIsGoneIfNothingWasPublished() throws IOException {
+    Applier source = start(EventRetention.DEFAULT);
+    apply(source, "hello");
+
+    assertThat(restore(snapshot(source), EventRetention.DEFAULT).events().isGone(START)).isFalse();
+  }
+
+  @Test
+  void captureIsUnaffectedByLaterEvents() throws IOException {
+    Applier source = start(count(3));
+    for (int index = 2; index <= 18; index++) { // The last three events wrap around the buffer.
+      apply(source, "publish a");
+    }
+    CapturedSnapshot capture = source.capture();
+    apply(source, "publish" + " b".repeat(20));
+
+    Applier restored = restore(write(capture), EventRetention.DEFAULT);
+
+    assertThat(events(restored)).containsExactly("16.0 a", "17.0 a", "18.0 a");
+    assertThat(restored.events().isGone(new Origin(15, 0))).isTrue();
+    assertThat(restored.events().isGone(new Origin(15, 1))).isFalse();
+  }
+
+  @Test
+  void restoringReplicaAppliesItsOwnLimits() throws IOException {
+    Applier source = start(EventRetention.DEFAULT);
+    apply(source, "publish aa bb cc");
+
+    assertThat(events(restore(snapshot(source), count(1)))).containsExactly("2.2 cc");
+    assertThat(events(restore(snapshot(source), new EventRetention(9, 5, Duration.ZERO, true))))
+        .containsExactly("2.1 bb", "2.2 cc");
+  }
+
+  @Test
+  void eventsKeepTheirAgeAcrossSnapshots() throws IOException {
+    EventRetention oneHour = new EventRetention(9, 99, Duration.ofHours(1), true);
+    Applier source = start(oneHour);
+    log.timeNanos += Duration.ofDays(1).toNanos();
+    apply(source, "publish a");
+    log.timeNanos += Duration.ofMinutes(40).toNanos();
+    apply(source, "publish b");
+    Applier restored = restore(snapshot(source), oneHour);
+
+    log.timeNanos += Duration.ofMinutes(40).toNanos();
+    apply(restored, "hello");
+    assertThat(events(restored)).containsExactly("3.0 b");
+
+    log.timeNanos += Duration.ofMinutes(40).toNanos();
+    apply(restored, "hello");
+    assertAllGone(restore(snapshot(restored), oneHour));
+  }
+
+  @Test
+  void inMemoryEventsAreGoneAfterRestart() throws IOException {
+    Applier source = start(EventRetention.DEFAULT.inMemoryOnly());
+    apply(source, "publish a");
+
+    assertAllGone(restore(snapshot(source), EventRetention.DEFAULT));
+  }
+
+  @Test
+  void restoringBackupDropsEvents() throws IOException {
+    Applier source = start(EventRetention.DEFAULT);
+    apply(source, "publish a");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+
+    new RestoreBootstrap(GROUP, 1, 5_000_000).copy(new ByteArrayInputStream(snapshot(source)), out);
+
+    assertAllGone(restore(out.toByteArray(), EventRetention.DEFAULT));
+  }
+
+  /** Earlier releases load every row as a session, and write it back unchanged. */
+  @Test
+  void eventsCopiedByEarlierReleaseAreIgnored() throws IOException {
+    Applier source = start(EventRetention.DEFAULT);
+    apply(source, "publish " + "a".repeat(20_000));
+    SnapshotInput input = new SnapshotInput(new ByteArrayInputStream(snapshot(source)));
+    InputStream rows = input.section(SnapshotSection.SESSIONS);
+    SessionTable table = SessionTable.ofHeader(SnapshotLoader.readRecord(rows));
+    table.load(SnapshotLoader.readRecord(rows));
+    assertThat(rows.read()).isEqualTo(-1);
+    byte[] copied =
+        write(
+            new CapturedSnapshot(
+                input.header(), table.freeze(), new RecordingStateMachine().capture(), null, null));
+    assertThat(copied).hasSizeGreaterThan(20_000);
+
+    Applier restored = restore(copied, EventRetention.DEFAULT);
+
+    assertAllGone(restored);
+    assertThat(restored.sessions().digest()).isEqualTo(source.sessions().digest());
+  }
+
+  private static EventRetention count(int events) {
+    return new EventRetention(events, 99, Duration.ZERO, true);
+  }
+
+  private static Applier create(EventRetention retention) {
+    return new Applier(
+        GROUP,
+        new RecordingStateMachine(),
+        SessionLimits.DEFAULT,
+        ApplyOptions.DEFAULT.withEvents(retention));
+  }
+
+  /** Creates an applier, and assigns the group id at index 1. */
+  private Applier start(EventRetention retention) {
+    Applier applier = create(retention);
+    byte[] proposal = GroupIdRecords.proposal(new GroupIdentity(Long.MAX_VALUE));
+    applier.apply(log.add(CommandKind.OPEN_SESSION, 0, 0, 0, proposal).seal(), null);
+    return applier;
+  }
+
+  private void apply(Applier applier, String... commands) {
+    for (String command : commands) {
+      applier.apply(log.plain(command).seal(), null);
+    }
+  }
+
+  private static byte[] snapshot(Applier applier) throws IOException {
+    return write(applier.capture());
+  }
+
+  private static byte[] write(CapturedSnapshot capture) throws IOException {
+    try (capture) {
+      ByteArrayOutputStream out = new ByteArrayOutputStream();
+      capture.writeTo(out);
+      return out.toByteArray();
+    }
+  }
+
+  private static Applier restore(byte[] snapshot, EventRetention retention) throws IOException {
+    SnapshotInput input = new SnapshotInput(new ByteArrayInputStream(snapshot));
+    Applier applier = create(retention);
+    applier.restore(input.header().draft("s"), input);
+    return applier;
+  }
+
+  private static List<String> events(Applier applier) {
+    return applier.events().from(START).stream()
+        .map(event ->
+            event.index() + "." + event.ordinal() + " " + new String(event.payload(), UTF_8))
+        .toList();
+  }
+
+  private static void assertAllGone(Applier applier) {
+    assertThat(events(applier)).isEmpty();
+    assertThat(applier.events().isGone(new Origin(2, 0))).isTrue();
+    assertThat(applier.events().isGone(new Origin(applier.appliedIndex() + 1, 0))).isFalse();
+  }
+}

@@ -1,0 +1,11 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+/**
+ * Internal: A durable event log with a consumer that resumes after a restart.
+ *
+ * <p>Starting point: {@link io.quorate.samples.eventlog.EventLogMain}.
+ */
+@NullMarked
+package io.quorate.samples.eventlog;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,57 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.api.Session;
+import io.quorate.api.error.EventsGone;
+import io.quorate.node.QuorateNode;
+import io.quorate.samples.eventlog.EventConsumer;
+import io.quorate.samples.eventlog.EventLog;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Timeout(120)
+class EventLogRestartTest {
+  @TempDir private Path tempDir;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"raft", "vsr", "paxos", "s3"})
+  void eventsSurviveRestartButNotRestore(String backend) throws Exception {
+    TestGroup group = TestGroup.of(tempDir.resolve("original"), backend, 1, "");
+    String backup = tempDir.resolve("backup").toString();
+    Path offset = tempDir.resolve("offset");
+    List<String> consumed = new ArrayList<>();
+    try (QuorateNode node = QuorateNode.start(group.node("n1"), new EventLog());
+        Session producer = node.log().openSession().join();
+        EventConsumer consumer = new EventConsumer(node.log(), offset)) {
+      producer.submit("a".getBytes(UTF_8)).join();
+      producer.submit("b".getBytes(UTF_8)).join();
+      group.backUp(backup); // Takes a snapshot.
+      producer.submit("c".getBytes(UTF_8)).join();
+      consumer.consumeNext(consumed::add);
+    }
+
+    try (QuorateNode node = QuorateNode.start(group.node("n1"), new EventLog());
+        EventConsumer consumer = new EventConsumer(node.log(), offset)) {
+      consumer.consumeNext(consumed::add);
+      consumer.consumeNext(consumed::add);
+    }
+    assertThat(consumed).containsExactly("a", "b", "c");
+
+    TestGroup restored = TestGroup.of(tempDir.resolve("restored"), backend, 1, "");
+    restored.restore(backup);
+    try (QuorateNode node = QuorateNode.start(restored.node("n1"), new EventLog());
+        EventConsumer consumer = new EventConsumer(node.log(), offset)) {
+      assertThatThrownBy(() -> consumer.consumeNext(consumed::add)).isInstanceOf(EventsGone.class);
+    }
+  }
+}
