@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Tag;
 
 /** Runs the file corruption tests on the segment log store. */
 @Tag("full")
-final class AbstractCorruptionTestTest extends AbstractCorruptionTest {
-  AbstractCorruptionTestTest() {
+final class DamagedSegmentReplicaTest extends AbstractCorruptionTest {
+  DamagedSegmentReplicaTest() {
     super(LogKind.SEGMENTS);
   }
 }
