@@ -52,6 +52,31 @@ public interface StorageEngine {
       }
     }
 
+    /**
+     * Returns the durable file that records the last backend switch, or null if this engine does
+     * not support switching. An engine that returns a file must also implement {@link #replaceLog},
+     * {@link StorageEngine#storedBackend} and {@link StorageEngine#readBackendFile}.
+     */
+    default @Nullable SmallFile backendFile() {
+      return null;
+    }
+
+    /**
+     * Deletes the log and the hard state, and assigns the directory to another backend. Afterwards,
+     * {@link #log} returns the new log, which has not been recovered yet. After a crash during this
+     * call, it must be possible to open the directory and repeat the call.
+     *
+     * @param initializer recovers the empty log and writes its initial state
+     */
+    default void replaceLog(String backend, Consumer<LogStore> initializer) {
+      throw new UnsupportedOperationException("this storage engine cannot replace its log");
+    }
+
+    /** Returns the free disk space, or {@link Long#MAX_VALUE} if it is unknown. Thread-safe. */
+    default long freeBytes() {
+      return Long.MAX_VALUE;
+    }
+
     /** Closes the files and releases their lock. This method is idempotent. */
     @Override
     void close();
@@ -66,6 +91,26 @@ public interface StorageEngine {
    *     to another group, node or backend, or is corrupt
    */
   Opened open(Path directory, GroupId group, NodeId node, String backend);
+
+  /**
+   * Returns the backend that {@link #open} accepts for a directory, or null if none is recorded.
+   * The directory may be in use.
+   *
+   * @throws StartException if the directory cannot be read
+   */
+  default @Nullable String storedBackend(Path directory) {
+    return null;
+  }
+
+  /**
+   * Returns the content of {@link Opened#backendFile}, or null if there is none. The directory may
+   * be in use.
+   *
+   * @throws StartException if the file cannot be read
+   */
+  default byte @Nullable [] readBackendFile(Path directory) {
+    return null;
+  }
 
   /**
    * Lists the replica files in a directory. If there are none, a replica can be created there. This

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * identity     format, group, node, incarnation, backend
+ * backend      the last backend switch, if there was one
  * lock         held by the process that uses the directory
  * marker       the sync marker, see docs/adr/0002-rocksdb-log.md
  * members      the group's membership, and the recorded starts of this and other members
@@ -51,10 +52,10 @@ public final class DataDirectory implements AutoCloseable {
 
   /** Names of the files whose presence shows that a replica has used the directory. */
   private static final List<String> REPLICA_FILES =
-      List.of("identity", "log", "marker", "members", "snapshots");
+      List.of("identity", "log", "marker", "members", "snapshots", "backend");
 
   private final Path path;
-  private final DirectoryIdentity identity;
+  private volatile DirectoryIdentity identity;
   private final Path realPath;
   private final RandomAccessFile lockFile;
 
@@ -99,6 +100,13 @@ public final class DataDirectory implements AutoCloseable {
                 ("%s belongs to node %s of group %s, not to node %s of group %s; give this "
                         + "node its own directory, or correct its configuration")
                     .formatted(path, identity.node(), identity.group(), node, group));
+          }
+          if (identity.switched() && !Files.exists(backendFile(path))) {
+            // Without the file, the replica would repeat the switch and lose its log and its votes.
+            throw new StorageFault(
+                backendFile(path)
+                    + " is missing; move the data directory away and run quorate recover"
+                    + " --lost-disk");
           }
           @Nullable String made = identity.backend();
           if (made != null && backend != null && !made.equals(backend)) {
@@ -210,6 +218,37 @@ public final class DataDirectory implements AutoCloseable {
   /** Returns the identity of the replica that owns this directory. */
   public DirectoryIdentity identity() {
     return identity;
+  }
+
+  /** Returns the backend in the identity file, or null if there is none. Takes no lock. */
+  static @Nullable String storedBackend(Path path) {
+    try {
+      return Files.exists(path.resolve("identity")) ? readIdentity(path).backend() : null;
+    } catch (IOException e) {
+      throw cannotUse(path, "read it", e);
+    }
+  }
+
+  /** Durably records that the directory has been switched to a backend. */
+  void assignTo(String backend) {
+    var changed =
+        new DirectoryIdentity(
+            identity.group(),
+            identity.node(),
+            identity.incarnation(),
+            backend,
+            /* switched= */ true);
+    Path file = path.resolve("identity");
+    try {
+      DurableFiles.replace(file, changed.toText().getBytes(StandardCharsets.UTF_8));
+    } catch (IOException e) {
+      throw cannotUse(file, "write it", e);
+    }
+    identity = changed;
+  }
+
+  static Path backendFile(Path directory) {
+    return directory.resolve("backend");
   }
 
   public Path path() {
@@ -344,7 +383,8 @@ public final class DataDirectory implements AutoCloseable {
     byte[] random = new byte[16];
     new SecureRandom().nextBytes(random);
     DirectoryIdentity identity =
-        new DirectoryIdentity(group, node, HexFormat.of().formatHex(random), backend);
+        new DirectoryIdentity(
+            group, node, HexFormat.of().formatHex(random), backend, /* switched= */ false);
     DurableFiles.replace(
         path.resolve("identity"), identity.toText().getBytes(StandardCharsets.UTF_8));
     return identity;

@@ -14,17 +14,24 @@ import org.jspecify.annotations.Nullable;
  *
  * @param incarnation 32 random hex digits generated when the directory was created. A replica that
  *     has lost its directory is a different replica, even if it has the same name.
- * @param backend the backend that created the directory, or null if unknown
+ * @param backend the backend that owns the log, or null if unknown
+ * @param switched whether the directory has been through a backend switch
  */
 public record DirectoryIdentity(
-    GroupId group, NodeId node, String incarnation, @Nullable String backend) {
+    GroupId group, NodeId node, String incarnation, @Nullable String backend, boolean switched) {
   /** Version of the directory's layout. */
   static final int FORMAT = 1;
+
+  /**
+   * The version after a backend switch. Releases that cannot switch must reject such directories.
+   */
+  private static final int SWITCHED_FORMAT = 2;
 
   /** Returns the human-readable content of the identity file. The last line is a checksum. */
   String toText() {
     String lines =
-        "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n".formatted(FORMAT, group, node, incarnation)
+        "format=%s\ngroup=%s\nnode=%s\nincarnation=%s\n"
+                .formatted(switched ? SWITCHED_FORMAT : FORMAT, group, node, incarnation)
             + (backend == null ? "" : "backend=" + backend + "\n");
     return lines + "checksum=" + Checksums.crc32cHex(lines) + "\n";
   }
@@ -43,9 +50,14 @@ public record DirectoryIdentity(
       }
     }
     String format = fields.get("format");
-    if (format != null && !isFormat(format)) {
+    boolean switched = format != null && isFormat(format, SWITCHED_FORMAT);
+    if (format != null && !switched && !isFormat(format, FORMAT)) {
       throw new IllegalArgumentException(
-          "unsupported format version " + format + " (this release reads version " + FORMAT + ")");
+          "unsupported format version "
+              + format
+              + " (this release reads versions up to "
+              + SWITCHED_FORMAT
+              + ")");
     }
     int end = text.indexOf("checksum=");
     if (end < 0 || !Checksums.crc32cHex(text.substring(0, end)).equals(fields.get("checksum"))) {
@@ -55,17 +67,18 @@ public record DirectoryIdentity(
         GroupId.of(field(fields, "group")),
         NodeId.of(field(fields, "node")),
         field(fields, "incarnation"),
-        fields.get("backend"));
+        fields.get("backend"),
+        switched);
   }
 
   /**
    * Checks the format version. Earlier releases wrote it in locale-specific digits, which {@code
    * parseInt} accepts.
    */
-  private static boolean isFormat(String format) {
+  private static boolean isFormat(String format, int expected) {
     return format.chars().allMatch(Character::isDigit)
         && format.length() < 10
-        && Integer.parseInt(format) == FORMAT;
+        && Integer.parseInt(format) == expected;
   }
 
   private static String field(Map<String, String> fields, String name) {

@@ -4,6 +4,8 @@ package io.quorate.disk;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.port.LogStore;
+import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.SmallFile;
 import io.quorate.disk.files.DurableFiles;
 import java.io.IOException;
@@ -16,16 +18,27 @@ import org.jspecify.annotations.Nullable;
 /** The on-disk state of one replica: its locked data directory, log and snapshots. */
 public final class DiskStorage implements AutoCloseable {
   private final DataDirectory directory;
-  private final DurableLog log;
+  private final LogOptions options;
+  private final LogDiscarder discarder;
   private final DiskSnapshotStore snapshots;
   private final AtomicFile members;
   private final AtomicFile results;
+  private final AtomicFile backendFile;
+  private volatile DurableLog log;
   private boolean closed;
 
-  private DiskStorage(DataDirectory directory, DurableLog log, DiskSnapshotStore snapshots) {
+  private DiskStorage(DataDirectory directory, LogOptions options) {
     this.directory = directory;
-    this.log = log;
-    this.snapshots = snapshots;
+    this.options = options;
+    this.snapshots = DiskSnapshotStore.open(directory);
+    this.discarder = new LogDiscarder(directory);
+    if (LogDiscarder.wasInterrupted(directory)) {
+      discarder.discard();
+    }
+    discarder.deleteInBackground();
+    this.log = DurableLog.open(directory, options);
+    this.backendFile =
+        new AtomicFile(DataDirectory.backendFile(directory.path()), /* sync= */ true);
     this.members = new AtomicFile(directory.members(), /* sync= */ true);
     // Do not sync the file of result hashes, which is replaced every second and protected by a
     // checksum. Losing it only means that replayed results must be checked against other replicas
@@ -53,9 +66,7 @@ public final class DiskStorage implements AutoCloseable {
     DataDirectory directory = DataDirectory.open(path, group, node, backend);
     boolean opened = false;
     try {
-      DiskSnapshotStore snapshots = DiskSnapshotStore.open(directory);
-      DiskStorage storage =
-          new DiskStorage(directory, DurableLog.open(directory, options), snapshots);
+      DiskStorage storage = new DiskStorage(directory, options);
       opened = true;
       return storage;
     } finally {
@@ -128,6 +139,44 @@ public final class DiskStorage implements AutoCloseable {
     return log;
   }
 
+  /** Returns the backend that owns a directory, or null if it is unknown. Takes no lock. */
+  public static @Nullable String storedBackend(Path path) {
+    return DataDirectory.storedBackend(path);
+  }
+
+  /** Returns the content of {@link #backendFile}, or null if there is none. Takes no lock. */
+  public static byte @Nullable [] readBackendFile(Path path) {
+    return new AtomicFile(DataDirectory.backendFile(path), /* sync= */ true).read();
+  }
+
+  /** Returns the file that records the last backend switch. */
+  public SmallFile backendFile() {
+    return backendFile;
+  }
+
+  /**
+   * Replaces the log with a new one in the same format. The caller must first record the switch in
+   * {@link #backendFile}, and must repeat this call after a crash.
+   *
+   * @param initializer recovers the empty log and writes its initial state
+   */
+  public synchronized void replaceLog(String backend, Consumer<LogStore> initializer) {
+    if (closed) {
+      throw new StorageFault("cannot replace the log because " + directory.path() + " is closed");
+    }
+    LogKind kind = LogDirectory.kindOf(directory.log());
+    LogOptions sameFormat = kind == null ? options : options.withKind(kind);
+    log.close();
+    // Update the identity first, so that an earlier release never starts on the empty log.
+    directory.assignTo(backend);
+    discarder.discard();
+    try (DurableLog empty = DurableLog.open(directory, sameFormat)) {
+      initializer.accept(empty);
+    }
+    log = DurableLog.open(directory, sameFormat);
+    discarder.deleteInBackground();
+  }
+
   public DiskSnapshotStore snapshots() {
     return snapshots;
   }
@@ -145,6 +194,8 @@ public final class DiskStorage implements AutoCloseable {
       snapshots.close();
       members.close();
       results.close();
+      backendFile.close();
+      discarder.close();
       directory.close();
     }
   }

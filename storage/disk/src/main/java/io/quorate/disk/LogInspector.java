@@ -103,6 +103,10 @@ public final class LogInspector {
   }
 
   private InspectionResult inspectLog() throws IOException {
+    if (LogDiscarder.wasInterrupted(directory)) {
+      return new InspectionResult(
+          true, "sound: a backend switch was interrupted, and will resume at the next start");
+    }
     SyncMarker.@Nullable SyncedState markerState = SyncMarker.read(directory.marker());
     markerSlot = markerState == null ? -1 : markerState.slot();
     if (LogDirectory.kindOf(directory.log()) == null) {

@@ -36,7 +36,8 @@ final class DataDirectoryTest {
     try (DataDirectory second = open()) {
       assertThat(second.identity())
           .isEqualTo(
-              new DirectoryIdentity(DiskFixtures.GROUP, DiskFixtures.NODE, incarnation, null));
+              new DirectoryIdentity(
+                  DiskFixtures.GROUP, DiskFixtures.NODE, incarnation, null, false));
     }
     try (DataDirectory elsewhere =
         DataDirectory.open(tempDir.resolve("other"), DiskFixtures.GROUP, DiskFixtures.NODE)) {
@@ -157,10 +158,10 @@ final class DataDirectoryTest {
   void rejectsNewerFormat() throws IOException {
     open().close();
     Path identity = path().resolve("identity");
-    Files.writeString(identity, Files.readString(identity).replace("format=1", "format=2"));
+    Files.writeString(identity, Files.readString(identity).replace("format=1", "format=3"));
     assertThatThrownBy(this::open)
         .isInstanceOf(StorageFault.class)
-        .hasMessageContaining("format version 2 (this release reads version 1)");
+        .hasMessageContaining("format version 3 (this release reads versions up to 2)");
   }
 
   @Test

@@ -292,4 +292,21 @@ final class DiskSnapshotStoreTest {
         .isInstanceOf(StorageFault.class)
         .hasMessageContaining("is closed");
   }
+
+  @Test
+  void interleavedTransfersDoNotMixTheirContent() throws IOException {
+    byte[] content = content(200);
+    SnapshotRef download = ref("download", 9, content);
+    try (DiskStorage storage = open()) {
+      DiskSnapshotStore store = storage.snapshots();
+      assertThat(store.receive(download, 0, Arrays.copyOf(content, 100))).isEqualTo(100);
+      assertThat(store.receive(ref("other", 5, new byte[300]), 0, new byte[100])).isEqualTo(100);
+
+      assertThat(store.receive(download, 100, Arrays.copyOfRange(content, 100, 200))).isZero();
+      assertThat(store.receive(download, 0, content)).isEqualTo(200);
+      try (InputStream in = store.open(download)) {
+        assertThat(in).hasBinaryContent(content);
+      }
+    }
+  }
 }

@@ -14,12 +14,14 @@ import io.quorate.disk.InspectionPrinter;
 import io.quorate.disk.LogInspector;
 import io.quorate.disk.LogOptions;
 import io.quorate.disk.OfflineLogReader;
+import io.quorate.disk.files.DiskSpace;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Opens data directories for nodes. */
 public final class DiskStorageEngine implements StorageEngine {
@@ -33,6 +35,24 @@ public final class DiskStorageEngine implements StorageEngine {
   public Opened open(Path directory, GroupId group, NodeId node, String backend) {
     try {
       return new OpenedStorage(DiskStorage.open(directory, group, node, backend, options));
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public @Nullable String storedBackend(Path directory) {
+    try {
+      return DiskStorage.storedBackend(directory);
+    } catch (StorageFault e) {
+      throw new StartException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public byte @Nullable [] readBackendFile(Path directory) {
+    try {
+      return DiskStorage.readBackendFile(directory);
     } catch (StorageFault e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
@@ -102,6 +122,21 @@ public final class DiskStorageEngine implements StorageEngine {
     @Override
     public void deleteResults() {
       storage.deleteResults();
+    }
+
+    @Override
+    public SmallFile backendFile() {
+      return storage.backendFile();
+    }
+
+    @Override
+    public void replaceLog(String backend, Consumer<LogStore> initializer) {
+      storage.replaceLog(backend, initializer);
+    }
+
+    @Override
+    public long freeBytes() {
+      return new DiskSpace(storage.directory().path()).free();
     }
 
     @Override
