@@ -34,7 +34,7 @@ public record ConnectionProblem(Kind kind, String text) {
     OTHER_CONFIGURATION,
     /** One replica has lost state since the two were last connected, and must recover. */
     STATE_LOST,
-    /** The remote replica is starting or shutting down. */
+    /** The remote replica is starting, shutting down or switching its backend. */
     NOT_READY,
     /** The client is not authorized for the operation. */
     NOT_ALLOWED

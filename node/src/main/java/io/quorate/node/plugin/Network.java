@@ -60,6 +60,24 @@ public interface Network {
     /** Returns the transport to the peers. The runtime starts and closes it. */
     Transport transport();
 
+    /** Returns true if this endpoint implements {@link #replaceTransport}. */
+    default boolean canReplaceTransport() {
+      return false;
+    }
+
+    /**
+     * Closes the transport and creates one for the next backend, which {@link #transport} then
+     * returns. The port and the client connections stay open.
+     *
+     * @param generation the number of backend switches so far. The transport must reject peers of
+     *     other generations. The initial transport has generation 0
+     * @param membersRegister whether the backend lists only running replicas as members. If so, the
+     *     replicas in {@code place} may use {@link Network#connectAsReplica} even while unlisted
+     */
+    default void replaceTransport(Place place, int generation, boolean membersRegister) {
+      throw new UnsupportedOperationException("this network cannot replace its transport");
+    }
+
     /** Starts serving remote clients. Until then, they must retry later or at another replica. */
     void serve(ReplicaDoor door);
 
@@ -123,6 +141,15 @@ public interface Network {
    * @throws StartException if the TLS files are invalid
    */
   RemoteReplica connect(@Nullable GroupId group, Endpoint address);
+
+  /**
+   * Creates the connection with which a replica follows a backend switch. If the remote replica
+   * would accept the caller's credentials from a peer, it must serve its switch status and its
+   * snapshots on this connection, regardless of the access rules for clients.
+   */
+  default RemoteReplica connectAsReplica(GroupId group, Endpoint address) {
+    return connect(group, address);
+  }
 
   /**
    * Returns warnings for operators, one sentence each, such as a local or remote certificate that

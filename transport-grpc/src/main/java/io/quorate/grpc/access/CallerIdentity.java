@@ -65,6 +65,19 @@ public final class CallerIdentity {
     return wanted.compareTo(level) <= 0;
   }
 
+  /**
+   * Returns true if the caller's credentials would be accepted from one of the given replicas on a
+   * peer connection. Without TLS, peers are not authenticated.
+   */
+  public boolean hasPeerCredentials(SortedMap<NodeId, Endpoint> replicas) {
+    if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null) {
+      return true;
+    }
+    return access.rules().namedPeers()
+        ? certificate().matchesAnyMember(replicas)
+        : !certificate().all().isEmpty();
+  }
+
   private AccessLevel evaluate(AccessRules rules) {
     if (rules.defaultLevel() == AccessLevel.OPERATE) {
       return AccessLevel.OPERATE;

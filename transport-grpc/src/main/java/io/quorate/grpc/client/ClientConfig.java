@@ -14,9 +14,19 @@ import org.jspecify.annotations.Nullable;
  * @param group the expected group, or null to accept any
  * @param tls the TLS files, or null for plaintext
  * @param token the client's token, or null to use its certificate or stay anonymous
+ * @param replica whether the client is a replica that follows a backend switch
  */
 public record ClientConfig(
-    @Nullable GroupId group, @Nullable TlsFiles tls, @Nullable BearerToken token, Limits limits) {
+    @Nullable GroupId group,
+    @Nullable TlsFiles tls,
+    @Nullable BearerToken token,
+    Limits limits,
+    boolean replica) {
+  /** Creates a configuration for an ordinary client. */
+  public ClientConfig(
+      @Nullable GroupId group, @Nullable TlsFiles tls, @Nullable BearerToken token, Limits limits) {
+    this(group, tls, token, limits, false);
+  }
 
   /** Creates a configuration without a token. */
   public ClientConfig(@Nullable GroupId group, @Nullable TlsFiles tls, Limits limits) {

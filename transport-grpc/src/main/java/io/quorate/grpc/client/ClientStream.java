@@ -148,6 +148,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             ClientHello.newBuilder()
                 .setProtocolVersion(QuorateMethods.PROTOCOL_VERSION)
                 .setGroup(wanted == null ? "" : wanted.value())
+                .setReplica(config.replica())
                 .build()
                 .toByteArray()));
   }

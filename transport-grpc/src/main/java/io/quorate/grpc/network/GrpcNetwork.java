@@ -91,19 +91,7 @@ public final class GrpcNetwork implements Network {
         log.info("listening on {}, advertised as {}", server.endpoint(), place.address());
       }
       GrpcTransport transport =
-          new GrpcTransport(
-              new PeerConfig(
-                  place.group(),
-                  place.self(),
-                  UUID.randomUUID(),
-                  place.agreement(),
-                  place.settings(),
-                  members,
-                  settings.tls(),
-                  access,
-                  peerLimits()),
-              place.codec(),
-              server.channels());
+          new GrpcTransport(peerConfig(place, access, 0), place.codec(), server.channels());
       server.servePeers(transport);
       if (rules == null && (tls == null || !tls.clientCertificates())) {
         log.info(
@@ -112,7 +100,7 @@ public final class GrpcNetwork implements Network {
                 + " access",
             server.endpoint());
       }
-      return new LocalReplicaServer(server, transport);
+      return new LocalReplicaServer(server, access, transport);
     } catch (ServerBindException | IllegalArgumentException e) {
       if (server != null) {
         server.close();
@@ -152,6 +140,22 @@ public final class GrpcNetwork implements Network {
     }
   }
 
+  private PeerConfig peerConfig(Place place, AccessControl access, int generation) {
+    // Earlier releases ignore the generation, so make them reject the hashes instead.
+    String suffix = generation == 0 ? "" : "-" + generation;
+    return new PeerConfig(
+        place.group(),
+        place.self(),
+        UUID.randomUUID(),
+        place.agreement() + suffix,
+        place.settings().isEmpty() ? "" : place.settings() + suffix,
+        endpoints(place.members()),
+        settings.tls(),
+        access,
+        peerLimits(),
+        generation);
+  }
+
   private PeerConfig.Limits peerLimits() {
     PeerConfig.Limits defaults = PeerConfig.Limits.DEFAULT;
     return new PeerConfig.Limits(
@@ -178,21 +182,27 @@ public final class GrpcNetwork implements Network {
     } catch (IllegalArgumentException e) {
       throw new StartException(String.valueOf(e.getMessage()), e);
     }
-    ClientConfig.Limits defaults = ClientConfig.Limits.DEFAULT;
-    ClientConfig config =
-        new ClientConfig(
-            group,
-            settings.tls(),
-            token,
-            new ClientConfig.Limits(
-                defaults.callsMax(),
-                defaults.queueBytesMax(),
-                defaults.frameBytes(),
-                settings.messageBytesMax(),
-                settings.reconnectMin(),
-                settings.reconnectMax(),
-                defaults.handshakeTimeout()));
+    return new RemoteReplicaClient(
+        new ClientConfig(group, tls, token, clientLimits()), endpoint(address));
+  }
+
+  @Override
+  public RemoteReplica connectAsReplica(GroupId group, io.quorate.node.config.Endpoint address) {
+    // Like a peer connection, this one is authenticated only by the replica's certificate.
+    var config = new ClientConfig(group, settings.tls(), null, clientLimits(), /* replica= */ true);
     return new RemoteReplicaClient(config, endpoint(address));
+  }
+
+  private ClientConfig.Limits clientLimits() {
+    ClientConfig.Limits defaults = ClientConfig.Limits.DEFAULT;
+    return new ClientConfig.Limits(
+        defaults.callsMax(),
+        defaults.queueBytesMax(),
+        defaults.frameBytes(),
+        settings.messageBytesMax(),
+        settings.reconnectMin(),
+        settings.reconnectMax(),
+        defaults.handshakeTimeout());
   }
 
   @Override
@@ -213,7 +223,32 @@ public final class GrpcNetwork implements Network {
   }
 
   /** The server and peer transport of a local replica. */
-  private record LocalReplicaServer(GrpcServer server, GrpcTransport peers) implements ReplicaEnd {
+  private final class LocalReplicaServer implements ReplicaEnd {
+    private final GrpcServer server;
+    private final AccessControl access;
+    private volatile GrpcTransport peers;
+
+    LocalReplicaServer(GrpcServer server, AccessControl access, GrpcTransport peers) {
+      this.server = server;
+      this.access = access;
+      this.peers = peers;
+    }
+
+    @Override
+    public boolean canReplaceTransport() {
+      return true;
+    }
+
+    @Override
+    public void replaceTransport(Place place, int generation, boolean membersRegister) {
+      GrpcTransport previous = peers;
+      previous.close();
+      PeerConfig config = peerConfig(place, access, generation);
+      peers = new GrpcTransport(config, place.codec(), server.channels(), previous.stats());
+      server.servePeers(peers);
+      server.serveLaggingReplicas(membersRegister ? config.members() : new TreeMap<>());
+    }
+
     @Override
     public Transport transport() {
       return peers;

@@ -38,7 +38,7 @@ import java.util.TreeMap;
  */
 public final class GrpcTransport implements Transport {
   private final MessageCodec codec;
-  private final TransportStats stats = new TransportStats();
+  private final TransportStats stats;
   private final PeerInbox inbox;
   private final PeerRegistry peers;
   private final ServerServiceDefinition service;
@@ -59,10 +59,22 @@ public final class GrpcTransport implements Transport {
    * @throws IllegalArgumentException if the TLS files are invalid
    */
   public GrpcTransport(PeerConfig config, MessageCodec codec, ChannelPool channels) {
+    this(config, codec, channels, new TransportStats());
     TlsFiles tls = config.tls();
     if (tls != null) {
       tls.verify();
     }
+  }
+
+  /**
+   * Creates the transport that replaces another one after a backend switch. It does not verify the
+   * TLS files again, because a certificate renewal must not make the switch fail.
+   *
+   * @param stats the counters of the previous transport
+   */
+  public GrpcTransport(
+      PeerConfig config, MessageCodec codec, ChannelPool channels, TransportStats stats) {
+    this.stats = stats;
     this.codec = codec;
     inbox = new PeerInbox(codec, stats);
     peers = new PeerRegistry(config, channels, inbox, stats);

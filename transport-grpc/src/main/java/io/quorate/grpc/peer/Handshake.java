@@ -43,6 +43,7 @@ final class Handshake {
             .setIncarnationLow(config.incarnation().getLeastSignificantBits())
             .setConfigurationHash(config.configurationHash())
             .setSettingsHash(config.settingsHash())
+            .setBackendGeneration(config.generation())
             .setGroupId(replicaState.identity().value())
             .setStateMachineVersion(replicaState.stateMachine().version())
             .setVerifiesResults(replicaState.stateMachine().verifiesResults());
@@ -164,6 +165,11 @@ final class Handshake {
           Kind.OTHER_NODE,
           "found node %s at %s, where %s expects %s. Correct the addresses in quorate.members"
               .formatted(peer, members.get(expected), self, expected));
+    }
+    if (theirs.getBackendGeneration() != config.generation()) {
+      String behind = theirs.getBackendGeneration() < config.generation() ? peer : self;
+      return new ConnectionProblem(
+          Kind.NOT_READY, behind + " has not completed the backend switch yet");
     }
     NodeId sender = sender(config, theirs);
     if (sender == null || !(members.containsKey(sender) || hasMembership(theirs))) {

@@ -159,7 +159,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       String text = mismatch == null ? "not a member" : mismatch.text();
       if (mismatch != null && found != null) {
         found.failed(mismatch);
-      } else {
+      } else if (mismatch == null || mismatch.isPersistent()) {
         logRefusal(text);
       }
       if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {

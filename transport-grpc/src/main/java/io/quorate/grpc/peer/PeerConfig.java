@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param members the addresses of all members, including this replica
  * @param tls the TLS files, or null for plaintext
  * @param access the rules that determine whether a replica's certificate must name it
+ * @param generation the number of backend switches; only replicas of one generation can connect
  */
 public record PeerConfig(
     GroupId group,
@@ -35,7 +36,8 @@ public record PeerConfig(
     SortedMap<NodeId, Endpoint> members,
     @Nullable TlsFiles tls,
     AccessControl access,
-    Limits limits) {
+    Limits limits,
+    int generation) {
 
   /** Creates a configuration for a group with static membership. */
   public PeerConfig(
@@ -55,7 +57,8 @@ public record PeerConfig(
         members,
         tls,
         AccessControl.open(),
-        limits);
+        limits,
+        0);
   }
 
   /** Checks that this replica is one of the members. */

@@ -62,7 +62,8 @@ final class PeerRegistry {
 
   synchronized void start() {
     started = true;
-    dialers.values().forEach(PeerDialer::start);
+    // After a switch, a peer that switched earlier may be backing off, so do not wait for it.
+    dialers.values().forEach(config.generation() == 0 ? PeerDialer::start : PeerDialer::dialAtOnce);
     dialAnnouncedMembers();
   }
 

@@ -71,6 +71,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final SortedMap<NodeId, Endpoint> members;
   private final ReplicaDoor handler;
   private final CallerIdentity caller;
+  private final SwitchAccess switchAccess;
   private final Consumer<ClientConnection> onEnd;
   private final ServerCall<CallFrame, CallFrame> call;
   private final RecordSender sender;
@@ -81,6 +82,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private final ReplySink watching = new WatchReplySink();
   private volatile boolean draining;
   private boolean handshakeDone;
+  private boolean fromReplica;
   private GroupIdentity sessionsOpenedIn = GroupIdentity.UNKNOWN;
 
   ClientConnection(
@@ -88,12 +90,14 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       SortedMap<NodeId, Endpoint> members,
       ReplicaDoor handler,
       CallerIdentity caller,
+      SwitchAccess switchAccess,
       ServerCall<CallFrame, CallFrame> call,
       Consumer<ClientConnection> onEnd) {
     this.config = config;
     this.members = members;
     this.handler = handler;
     this.caller = caller;
+    this.switchAccess = switchAccess;
     this.call = call;
     this.onEnd = onEnd;
     ServerConfig.Limits limits = config.limits();
@@ -228,6 +232,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       return;
     }
     handshakeDone = true;
+    fromReplica = hello.getReplica();
     sender.open(EventLoops.shared().current());
     call.request(1);
   }
@@ -235,7 +240,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
   private void dispatch(RecordBatch record) {
     long tag = record.tag();
     AccessLevel needed = needed(record);
-    if (!caller.hasAccess(needed)) {
+    if (!caller.hasAccess(needed) && !(fromReplica && switchAccess.allows(caller, record))) {
       refused(tag, caller.refusal(needed));
       return;
     }
@@ -273,6 +278,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       case RecordBatch.RecordType.ASK ->
           record.detail() == Gateway.Subject.SNAPSHOTS.number()
                   || record.detail() == Gateway.Subject.UPGRADE.number()
+                  || record.detail() == Gateway.Subject.SWITCH.number()
               ? AccessLevel.OPERATE
               : AccessLevel.READ;
       default -> AccessLevel.READ;

@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
 /** Accepts client streams while the replica is available. */
 final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
   private final ServerConfig config;
+  private final SwitchAccess switchAccess;
   private final Set<ClientConnection> connections = ConcurrentHashMap.newKeySet();
   private volatile @Nullable ReplicaDoor handler;
   private volatile Supplier<SortedMap<NodeId, Endpoint>> members;
   private final CompletableFuture<Void> drained = new CompletableFuture<>();
   private volatile boolean closed;
 
-  ClientService(ServerConfig config) {
+  ClientService(ServerConfig config, SwitchAccess switchAccess) {
+    this.switchAccess = switchAccess;
     this.config = config;
     this.members = config::members;
   }
@@ -92,6 +94,7 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             members(),
             to,
             new CallerIdentity(config.access(), config.group(), this::members, call, headers),
+            switchAccess,
             call,
             ended -> {
               connections.remove(ended);

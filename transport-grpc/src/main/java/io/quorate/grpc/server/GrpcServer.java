@@ -4,6 +4,7 @@ package io.quorate.grpc.server;
 
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.quorate.api.NodeId;
 import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.grpc.ChannelPool;
@@ -37,6 +38,7 @@ public final class GrpcServer implements AutoCloseable {
 
   private final ServerConfig config;
   private final ClientService clients;
+  private final SwitchAccess switchAccess = new SwitchAccess();
   private final ServiceRegistry services;
   private final SharedServerPort port;
   private final Endpoint endpoint;
@@ -45,7 +47,7 @@ public final class GrpcServer implements AutoCloseable {
 
   private GrpcServer(ServerConfig config, Duration every) {
     this.config = config;
-    clients = new ClientService(config);
+    clients = new ClientService(config, switchAccess);
     services = new ServiceRegistry();
     services.add(
         ServerServiceDefinition.builder(QuorateMethods.CLIENT_SERVICE)
@@ -92,11 +94,21 @@ public final class GrpcServer implements AutoCloseable {
     return port.channels();
   }
 
-  /** Starts accepting peer connections. Call this only once. */
+  /** Passes new peer connections to a transport, which replaces any previous one. */
   public void servePeers(GrpcTransport to) {
     transport = to;
     services.add(to.service());
     clients.setMemberSource(to::addresses);
+  }
+
+  /**
+   * Allows replicas that missed a backend switch to download snapshots.
+   *
+   * @param unlisted the replicas whose certificates are accepted in addition to the current
+   *     members'
+   */
+  public void serveLaggingReplicas(SortedMap<NodeId, Endpoint> unlisted) {
+    switchAccess.onSwitch(unlisted);
   }
 
   /** Starts accepting client connections. Call this only once. */

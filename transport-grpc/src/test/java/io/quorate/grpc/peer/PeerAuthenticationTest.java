@@ -55,7 +55,8 @@ final class PeerAuthenticationTest {
         config.members(),
         tls,
         new AccessControl(() -> rules),
-        config.limits());
+        config.limits(),
+        config.generation());
   }
 
   /**

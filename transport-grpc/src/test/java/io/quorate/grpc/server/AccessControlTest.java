@@ -8,11 +8,14 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.error.ConsensusException.Outcome;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.switching.SwitchRequest;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;
@@ -30,11 +33,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -140,6 +145,7 @@ final class AccessControlTest {
       boolean operates = outcome(gateway, TRANSFER) == null;
       assertThat(outcome(gateway, EVENTS) == null).as("events").isEqualTo(reads);
       assertThat(outcome(gateway, BACKUP) == null).as("backups").isEqualTo(operates);
+      assertThat(outcome(gateway, SWITCH_STATUS) == null).as("switch").isEqualTo(operates);
       boolean status =
           new GrpcStatusClient(tls, ORDERS, token)
               .report(server.endpoint(), TIMEOUT)
@@ -270,6 +276,59 @@ final class AccessControlTest {
     }
     try (GrpcServer server = serve(AccessControl.open(), null)) {
       assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.OPERATE);
+    }
+  }
+
+  private static final Call SWITCH_STATUS = switchCall(new SwitchRequest.Status());
+  private static final Call SWITCH_CHECK =
+      switchCall(new SwitchRequest.Check(new BackendSpec("raft", ""), Configuration.UNKNOWN));
+
+  private static Call switchCall(SwitchRequest request) {
+    return (gateway, sink) -> gateway.ask(Gateway.Subject.SWITCH, request.encode(), sink, 1);
+  }
+
+  private static List<Call> allowedAsReplica(GrpcServer server, @Nullable TlsFiles tls) {
+    ClientConfig config = new ClientConfig(ORDERS, tls, null, ClientConfig.Limits.DEFAULT, true);
+    try (GrpcGateway gateway = GrpcGateway.connect(config, server.endpoint())) {
+      return Stream.of(SWITCH_STATUS, SWITCH_CHECK, BACKUP, READ, WRITE, TRANSFER)
+          .filter(call -> outcome(gateway, call) == null)
+          .toList();
+    }
+  }
+
+  @Test
+  void replicaWithoutATokenCanFollowASwitch() {
+    try (GrpcServer server = serve(new AccessControl(() -> rules(Map.of(), Map.of())), null)) {
+      assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS);
+
+      server.serveLaggingReplicas(new TreeMap<>());
+
+      assertThat(allowedAsReplica(server, null)).containsExactly(SWITCH_STATUS, BACKUP);
+      assertThat(allowed(server, null, null)).isEqualTo(AccessLevel.NONE);
+    }
+  }
+
+  @Test
+  void followingASwitchOverTlsRequiresACertificate() {
+    AccessRules anyPeer = new AccessRules(Map.of(), Map.of(), AccessLevel.NONE, false);
+    TlsFiles trusting = new TlsFiles(Path.of(""), Path.of(""), node.trusted(), false);
+    try (GrpcServer server = serve(new AccessControl(() -> anyPeer), node)) {
+      server.serveLaggingReplicas(new TreeMap<>());
+
+      assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
+      assertThat(allowedAsReplica(server, trusting)).isEmpty();
+    }
+  }
+
+  @Test
+  void namedPeersMustBeKnownToFollowASwitch() {
+    try (GrpcServer server = serve(new AccessControl(() -> rules(Map.of(), Map.of())), node)) {
+      server.serveLaggingReplicas(new TreeMap<>());
+      assertThat(allowedAsReplica(server, node)).contains(SWITCH_STATUS, BACKUP);
+      assertThat(allowedAsReplica(server, ann)).isEmpty();
+
+      server.serveLaggingReplicas(new TreeMap<>(Map.of(NodeId.of("ann"), server.endpoint())));
+      assertThat(allowedAsReplica(server, ann)).containsExactly(SWITCH_STATUS, BACKUP);
     }
   }
 }
