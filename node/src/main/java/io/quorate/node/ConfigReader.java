@@ -75,6 +75,25 @@ final class ConfigReader {
     this.client = client;
   }
 
+  private ConfigReader(ConfigDocument document) {
+    this.document = document;
+    this.root = document.section(ConfigSource.ROOT);
+    this.client = false;
+  }
+
+  /** Reads a document that has only a backend and its section, and returns the backend's module. */
+  static Module readBackend(ConfigDocument document) {
+    ConfigReader reader = new ConfigReader(document);
+    Module backend = reader.backend(reader.root.clusterWide().text("backend", ""));
+    if (document.problems().isEmpty()) {
+      document.refuseUnknownKeys(ConfigSource.ROOT);
+    }
+    if (!document.problems().isEmpty()) {
+      throw new ConfigurationException(document.problems());
+    }
+    return backend;
+  }
+
   /** Reads the configuration of one replica. */
   QuorateConfig node(NodeId node) {
     return read(node, false, null);
@@ -204,13 +223,12 @@ final class ConfigReader {
         node,
         new GroupConfig(group, backend, members, tls, document.agreement(), transport),
         joins,
-        document.agreementBut("members"),
+        document,
         dataDir.resolve(group.value()).resolve(node.value()),
         sessions,
         snapshot,
         disk,
         limits,
-        document.effective(ConfigSource.ROOT),
         warnings,
         List.of(protocol, transport, storage),
         backup,

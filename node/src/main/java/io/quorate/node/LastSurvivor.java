@@ -48,7 +48,8 @@ public final class LastSurvivor implements AutoCloseable {
    */
   public static LastSurvivor open(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    Backend backend = plugins.backend();
+    DirectoryBackend stored = DirectoryBackend.of(config, plugins);
+    Backend backend = ReplicaPlugins.of(DirectoryBackend.overlay(config, stored.spec())).backend();
     StorageEngine storage = plugins.storage();
     Path directory = config.dataDirectory();
     if (!backend.needs().objects() && storage.filesOfReplica(directory).isEmpty()) {
@@ -65,10 +66,15 @@ public final class LastSurvivor implements AutoCloseable {
               + running
               + " first");
     }
-    StorageEngine.Opened files =
-        storage.open(directory, config.group(), config.node(), backend.name());
+    StorageEngine.Opened files = stored.open(config, storage);
     boolean opened = false;
     try {
+      if (stored.isSwitchIncomplete(files)) {
+        throw new StartException(
+            config.node()
+                + " was stopped during a backend switch. Start it with quorate serve to complete"
+                + " the switch, then stop it and try again");
+      }
       LastSurvivor survivor = read(config, backend, files);
       opened = true;
       return survivor;

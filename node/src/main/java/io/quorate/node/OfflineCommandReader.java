@@ -77,7 +77,7 @@ public final class OfflineCommandReader {
 
   /**
    * Looks for a command in the group's bucket if it has one, or else in its data directories on
-   * this machine. This call blocks.
+   * this machine. After a backend switch, it looks in both. This call blocks.
    *
    * @param problems receives the reason for each log that cannot be read
    * @return the command at this index from each log that contains it
@@ -86,9 +86,11 @@ public final class OfflineCommandReader {
     QuorateConfig group = load(config);
     List<LoggedCommand> found = new ArrayList<>();
     List<Runnable> reads = new ArrayList<>();
-    if (QuorateStorage.sharedLog(group).isPresent()) {
+    boolean shared = QuorateStorage.hasSharedLog(group);
+    if (shared) {
       reads.add(() -> inBucket(config, index, index, found::add).damage().forEach(problems));
-    } else {
+    }
+    if (!shared || QuorateStorage.lastLocalSwitch(group).isPresent()) {
       for (Path directory : directories(group, problems)) {
         reads.add(
             () -> inDirectory(directory, index, index, found::add).damage().forEach(problems));
@@ -108,7 +110,7 @@ public final class OfflineCommandReader {
    * Lists the group's data directories on disk, because the configuration may omit members that
    * joined later.
    */
-  private static List<Path> directories(QuorateConfig group, Consumer<String> problems) {
+  static List<Path> directories(QuorateConfig group, Consumer<String> problems) {
     Path parent = group.dataDirectory().getParent();
     if (parent == null || !Files.isDirectory(parent)) {
       return List.of();

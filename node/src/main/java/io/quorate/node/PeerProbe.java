@@ -2,11 +2,16 @@
 
 package io.quorate.node;
 
+import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.peers.Membership;
+import io.quorate.core.port.Gateway;
+import io.quorate.core.switching.SwitchRequest;
+import io.quorate.core.switching.SwitchStatus;
 import io.quorate.node.backup.Waits;
+import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.Network.Introduction;
 import io.quorate.node.plugin.Network.RemoteReplica;
@@ -14,12 +19,14 @@ import io.quorate.node.plugin.StartException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +56,11 @@ final class PeerProbe {
     List<NodeId> configured = List.copyOf(config.members().keySet());
     List<NodeId> others = configured.stream().filter(node -> !node.equals(config.node())).toList();
     NavigableMap<NodeId, Introduction> responses =
-        ask(config, network, others, replica -> replica.introduction(BOOTSTRAP_TIMEOUT.toNanos()));
+        ask(
+            config,
+            network::connect,
+            others,
+            replica -> replica.introduction(BOOTSTRAP_TIMEOUT.toNanos()));
     responses.forEach((node, answer) -> {
       List<NodeId> group = List.copyOf(answer.members().keySet());
       if (!group.isEmpty() && !group.equals(configured)) {
@@ -73,7 +84,7 @@ final class PeerProbe {
     SortedMap<NodeId, GroupView> responses =
         ask(
             config,
-            network,
+            network::connect,
             unknownPeers,
             replica ->
                 replica
@@ -106,15 +117,35 @@ final class PeerProbe {
     NavigableMap<NodeId, Introduction> responses =
         ask(
             config,
-            network,
+            network::connect,
             List.copyOf(config.members().keySet()),
             replica -> replica.introduction(PROBE_TIMEOUT.toNanos()));
     return responses.isEmpty() ? null : responses.firstEntry().getValue().node();
   }
 
+  /** Returns the status of the peer with the latest backend, or null if none reports a switch. */
+  static @Nullable SwitchStatus findLatestSwitch(QuorateConfig config, Network network) {
+    List<NodeId> others =
+        config.members().keySet().stream().filter(node -> !node.equals(config.node())).toList();
+    byte[] request = new SwitchRequest.Status().encode();
+    NavigableMap<NodeId, SwitchStatus> responses =
+        ask(
+            config,
+            network::connectAsReplica,
+            others,
+            replica ->
+                new AdminRequestSender(replica.gateway())
+                    .ask(Gateway.Subject.SWITCH, request)
+                    .thenApply(SwitchStatus::decode));
+    return responses.values().stream()
+        .filter(status -> status.seal() != null)
+        .max(Comparator.comparingInt(SwitchStatus::generation))
+        .orElse(null);
+  }
+
   private static <T> NavigableMap<NodeId, T> ask(
       QuorateConfig config,
-      Network network,
+      BiFunction<GroupId, Endpoint, RemoteReplica> connector,
       List<NodeId> nodes,
       Function<RemoteReplica, CompletableFuture<T>> question) {
     List<RemoteReplica> asked = new ArrayList<>();
@@ -125,7 +156,7 @@ final class PeerProbe {
           .members()
           .forEach((node, address) -> {
             if (nodes.contains(node)) {
-              RemoteReplica other = network.connect(config.group(), address);
+              RemoteReplica other = connector.apply(config.group(), address);
               asked.add(other);
               responses.put(node, question.apply(other));
             }

@@ -6,10 +6,12 @@ import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.node.config.ConfigDocument;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.config.TlsSettings;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,13 +28,12 @@ public final class QuorateConfig {
   private final NodeId node;
   private final GroupConfig group;
   private final boolean joins;
-  private final String settings;
+  private final ConfigDocument document;
   private final Path dataDirectory;
   private final SessionSettings sessions;
   private final SnapshotSettings snapshot;
   private final DiskSettings disk;
   private final LimitSettings limits;
-  private final String effective;
   private final List<String> warnings;
   private final List<Module> plugins;
   private final Optional<BackupSchedule> backup;
@@ -43,13 +44,12 @@ public final class QuorateConfig {
       NodeId node,
       GroupConfig group,
       boolean joins,
-      String settings,
+      ConfigDocument document,
       Path dataDirectory,
       SessionSettings sessions,
       SnapshotSettings snapshot,
       DiskSettings disk,
       LimitSettings limits,
-      String effective,
       List<String> warnings,
       List<Module> plugins,
       Optional<BackupSchedule> backup,
@@ -59,13 +59,12 @@ public final class QuorateConfig {
     this.node = node;
     this.group = group;
     this.joins = joins;
-    this.settings = settings;
+    this.document = document;
     this.dataDirectory = dataDirectory;
     this.sessions = sessions;
     this.snapshot = snapshot;
     this.disk = disk;
     this.limits = limits;
-    this.effective = effective;
     this.warnings = List.copyOf(warnings);
     this.plugins = List.copyOf(plugins);
     this.backup = backup;
@@ -148,7 +147,10 @@ public final class QuorateConfig {
     return group.group();
   }
 
-  /** Returns the name of the consensus backend. */
+  /**
+   * Returns the name of the configured backend. After a backend switch, {@link
+   * QuorateNode#backend()} may differ.
+   */
   public String backend() {
     return group.backend();
   }
@@ -230,16 +232,42 @@ public final class QuorateConfig {
    * change.
    */
   public String settingsAgreement() {
-    return settings;
+    return document.agreementBut("members");
   }
 
   /** Returns all effective settings, including defaults, as HOCON that can be loaded again. */
   public String effective() {
-    return effective;
+    return document.effective(ConfigSource.ROOT);
   }
 
   /** Returns the modules of the selected backend, transport and storage engine. */
   List<Module> plugins() {
     return plugins;
+  }
+
+  /** Returns the settings that were read. The caller must not modify them. */
+  ConfigDocument document() {
+    return document;
+  }
+
+  /** Returns a copy with another backend. See {@link BackendSpecs#overlay}. */
+  QuorateConfig withBackend(String name, Module backend, ConfigDocument settings) {
+    List<Module> modules = new ArrayList<>(plugins);
+    modules.set(0, backend);
+    return new QuorateConfig(
+        node,
+        new GroupConfig(group(), name, members(), tls(), settings.agreement(), group.transport()),
+        joins,
+        settings,
+        dataDirectory,
+        sessions,
+        snapshot,
+        disk,
+        limits,
+        warnings,
+        modules,
+        backup,
+        serve,
+        stateMachine);
   }
 }

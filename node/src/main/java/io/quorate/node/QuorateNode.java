@@ -8,51 +8,39 @@ import io.quorate.api.ReplicatedLog;
 import io.quorate.api.Role;
 import io.quorate.api.error.Closed;
 import io.quorate.api.statemachine.StateMachine;
-import io.quorate.core.apply.DeterminismAudit;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.LogClient;
 import io.quorate.core.group.GroupIdentity;
-import io.quorate.core.group.Member;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.metrics.BackupHealth;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.port.ActorHost;
-import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
 import io.quorate.core.port.CommandTracer;
 import io.quorate.core.port.LogStore.StorageFault;
-import io.quorate.core.port.ObjectStore;
 import io.quorate.core.port.ReplicaReport;
-import io.quorate.core.port.SmallFile;
 import io.quorate.core.protocol.AdminCommand;
-import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.LoggingObserver;
 import io.quorate.core.runtime.ReplicaObserver;
-import io.quorate.core.runtime.RuntimeLimits;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.runtime.replica.ReplicaStorage;
-import io.quorate.core.session.SessionLimits;
-import io.quorate.core.verify.PeerCodec;
+import io.quorate.core.switching.SwitchingReplica;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
-import io.quorate.node.plugin.ObjectStorage;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.SplittableRandom;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -92,32 +80,33 @@ public final class QuorateNode implements AutoCloseable {
   private static final Duration LEAVE_MAX = Duration.ofSeconds(2);
 
   private final QuorateConfig config;
-  private final Backend backend;
-  private final StorageEngine storage;
-  private final ObjectStorage objects;
-  private final Network network;
+  private final ReplicaPlugins plugins;
   private final Clock clock;
   private final Supplier<ApplicationComponents> application;
   private final BackupHealth backups = new BackupHealth();
+  private final Set<Runnable> backendListeners = new CopyOnWriteArraySet<>();
   private volatile CountDownLatch starting = new CountDownLatch(0);
   private volatile @Nullable RunningReplica running;
-  private volatile @Nullable Endpoint address;
-  private volatile SortedMap<NodeId, Endpoint> members = Collections.emptySortedMap();
-  private volatile @Nullable Membership membership;
+  private volatile String backend;
+
+  /** The environment of the last successful start. It is kept after the replica has stopped. */
+  private volatile @Nullable NodeEnvironment environment;
 
   /** The resources of a running replica. */
   private record RunningReplica(
-      StorageEngine.Opened storage,
-      ObjectStore objects,
-      Network.ReplicaEnd network,
+      NodeEnvironment environment,
       ActorHost host,
       ConsensusMetrics metrics,
-      Replica replica,
+      SwitchingReplica replica,
       LogClient log,
       AdminRequestSender admin,
       ReadinessCheck readiness,
       @Nullable RoleNotifier roles,
-      Set<LogClient> clients) {}
+      Set<LogClient> clients) {
+    Network.ReplicaEnd network() {
+      return environment.network();
+    }
+  }
 
   QuorateNode(
       QuorateConfig config,
@@ -125,10 +114,8 @@ public final class QuorateNode implements AutoCloseable {
       Clock clock,
       Supplier<ApplicationComponents> application) {
     this.config = config;
-    this.backend = plugins.backend();
-    this.storage = plugins.storage();
-    this.objects = plugins.objects();
-    this.network = plugins.network();
+    this.plugins = plugins;
+    this.backend = config.backend();
     this.clock = clock;
     this.application = application;
   }
@@ -184,44 +171,27 @@ public final class QuorateNode implements AutoCloseable {
     config.warnings().forEach(LOG::warn);
     ApplicationComponents app = application.get();
     RoleNotifier.Callbacks roles = withBackups(app.roles());
-    @Nullable CommandTracer tracer = app.tracer();
-    StorageEngine.Opened opened =
-        storage.open(config.dataDirectory(), config.group(), config.node(), backend.name());
-    @Nullable ObjectStore store = null;
-    Network.@Nullable ReplicaEnd end = null;
+    ActorHost host = new ThreadHost(clock);
+    ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
+    @Nullable RoleNotifier watch = roles.isEmpty() ? null : new RoleNotifier(roles, observer);
+    ConsensusMetrics metrics = new ConsensusMetrics(backups);
+    var shared =
+        new NodeEnvironment.Shared(
+            app, clock, host, metrics, watch == null ? observer : watch, this::onBackend);
+    NodeEnvironment opened = new NodeEnvironment(config, plugins, shared);
+    @Nullable SwitchingReplica replica = null;
     starting = new CountDownLatch(1);
     try {
-      Membership members = membership(opened);
-      SortedMap<NodeId, Endpoint> addresses = addresses(members);
-      address = addresses.get(config.node());
-      this.members = addresses;
-      membership = members;
-      store = objects.open(config.group(), config.node());
-      end =
-          network.open(
-              new Network.Place(
-                  config.group(),
-                  config.node(),
-                  addresses,
-                  config.agreement(),
-                  config.settingsAgreement(),
-                  new PeerCodec(backend.codec())));
-      ActorHost host = new ThreadHost(clock);
-      ReplicaObserver observer = new LoggingObserver(config.group(), config.node());
-      @Nullable RoleNotifier watch = roles.isEmpty() ? null : new RoleNotifier(roles, observer);
-      ConsensusMetrics metrics = new ConsensusMetrics(backups);
-      ReplicaObserver replicaObserver = watch == null ? observer : watch;
-      Replica replica =
-          Replica.start(parts(app, opened, store, end, host, metrics, members, replicaObserver));
-      end.serve(replica.gateway());
+      replica = opened.start();
+      opened.serve(replica);
+      environment = opened;
+      @Nullable CommandTracer tracer = app.tracer();
       ClientOptions options =
           tracer == null ? ClientOptions.DEFAULT : ClientOptions.DEFAULT.withTracer(tracer);
       LogClient log = client(replica, host, options);
       running =
           new RunningReplica(
               opened,
-              store,
-              end,
               host,
               metrics,
               replica,
@@ -231,22 +201,32 @@ public final class QuorateNode implements AutoCloseable {
               watch,
               new HashSet<>());
       if (watch != null) {
-        watch.begin(() -> replica, NonClosingLog.of(log));
+        watch.begin(replica::awaitReplica, NonClosingLog.of(log));
       }
-      compareMembers(members);
     } catch (StorageFault e) {
       throw new StartException(
           "the data in " + config.dataDirectory() + " cannot be used: " + e.getMessage(), e);
     } finally {
       starting.countDown();
       if (running == null) {
-        if (end != null) {
-          end.close();
-        }
-        if (store != null) {
-          store.close();
+        if (replica != null) {
+          replica.close();
         }
         opened.close();
+      }
+    }
+  }
+
+  private void onBackend(String name) {
+    if (name.equals(backend)) {
+      return;
+    }
+    backend = name;
+    for (Runnable listener : backendListeners) {
+      try {
+        listener.run();
+      } catch (RuntimeException e) {
+        LOG.warn("a backend listener failed", e);
       }
     }
   }
@@ -268,152 +248,34 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   private GroupIdentity groupId() {
-    Membership known = membership;
-    return known == null ? GroupIdentity.UNKNOWN : known.identity();
+    return members().membership().identity();
   }
 
-  private LogClient client(Replica replica, ActorHost host, ClientOptions options) {
+  private LogClient client(SwitchingReplica replica, ActorHost host, ClientOptions options) {
     return LogClient.start(
-        new MemberDirectory(config.group(), members, network, config.node(), replica.gateway()),
+        new MemberDirectory(
+            config.group(),
+            members().addresses(),
+            plugins.network(),
+            config.node(),
+            replica.gateway()),
         clock,
         host,
         options,
         new SecureRandom());
   }
 
-  /** Loads the membership from the data directory. Object store backends do not store it there. */
-  private Membership membership(StorageEngine.Opened opened) {
-    long startId = new SecureRandom().nextLong();
-    if (backend.needs().objects()) {
-      return Membership.registered(config.node(), startId);
+  private StartupMembers members() {
+    NodeEnvironment known = environment;
+    if (known == null) {
+      throw new Closed("replica " + config.node() + " is not running");
     }
-    SmallFile record = opened.members();
-    if (record == null) {
-      return Membership.unknown(config.node(), startId);
-    }
-    Membership members =
-        Membership.read(
-            record,
-            config.node(),
-            config.joins() ? List.of() : List.copyOf(config.members().keySet()),
-            startId);
-    if (members.isNew() && !config.joins()) {
-      PeerProbe.checkBootstrap(config, network);
-    } else if (members.isMember() && members.configuredAt() == 0) {
-      PeerProbe.checkNoConflictingGroup(config, network, members.configuration());
-    }
-    return members;
-  }
-
-  /**
-   * Resolves the member addresses. The stored membership takes precedence over the configuration,
-   * except for this replica's own address.
-   */
-  private SortedMap<NodeId, Endpoint> addresses(Membership members) {
-    SortedMap<NodeId, Endpoint> known = new TreeMap<>(config.members());
-    if (!members.isNew() && members.isMember() && !members.configuration().members().isEmpty()) {
-      known.keySet().removeIf(node -> !members.configuration().has(node));
-    }
-    for (Member member : members.configuration().members()) {
-      boolean ownAddressConfigured =
-          member.node().equals(config.node()) && known.containsKey(member.node());
-      if (!member.address().isEmpty() && !ownAddressConfigured) {
-        known.put(member.node(), Endpoint.parse(member.address()));
-      }
-    }
-    Endpoint configured = config.members().get(config.node());
-    if (configured != null) {
-      known.put(config.node(), configured);
-    }
-    if (!known.containsKey(config.node())) {
-      throw new StartException(
-          "node "
-              + config.node()
-              + " has no address. Add it to quorate.members, or pass --join HOST:PORT");
-    }
-    return Collections.unmodifiableSortedMap(known);
-  }
-
-  /**
-   * Logs a warning if the configured members differ from the actual members. The difference is
-   * harmless, but may be unintended.
-   */
-  private void compareMembers(Membership members) {
-    List<NodeId> group = members.configuration().members().stream().map(Member::node).toList();
-    List<NodeId> configured = List.copyOf(config.members().keySet());
-    if (!backend.needs().objects()
-        && !config.joins()
-        && !group.isEmpty()
-        && !group.equals(configured)) {
-      LOG.warn(Membership.mismatchMessage("its own log", group, configured));
-    }
-  }
-
-  /** Returns the initial voters, which apply until the log changes them. */
-  private List<NodeId> initialMembers(Membership members) {
-    // Object store backends and some storage engines do not store the members.
-    boolean hasStoredMembers = !members.configuration().members().isEmpty();
-    return backend.needs().objects() || (!hasStoredMembers && !config.joins())
-        ? List.copyOf(config.members().keySet())
-        : members.configuration().voters();
-  }
-
-  private Replica.Components parts(
-      ApplicationComponents app,
-      StorageEngine.Opened opened,
-      ObjectStore store,
-      Network.ReplicaEnd end,
-      ActorHost host,
-      ConsensusMetrics metrics,
-      Membership members,
-      ReplicaObserver observer) {
-    Seat seat =
-        new Seat(
-            config.group(),
-            config.node(),
-            initialMembers(members),
-            address().toString(),
-            new SplittableRandom(new SecureRandom().nextLong()));
-    return new Replica.Components(
-        seat,
-        backend,
-        DeterminismAudit.ifAskedFor(app.stateMachine()),
-        new ReplicaStorage(opened.log(), opened.snapshots(), store, members, opened.results()),
-        end.transport(),
-        clock,
-        host,
-        limits(),
-        SessionLimits.DEFAULT,
-        metrics,
-        observer,
-        app.effects(),
-        app.tracer(),
-        config.stateMachine());
-  }
-
-  private RuntimeLimits limits() {
-    RuntimeLimits base = RuntimeLimits.DEFAULT;
-    Backend.Needs needs = backend.needs();
-    return new RuntimeLimits(
-        config.limits().command().toIntBytes(),
-        config.limits().inFlight().bytes(),
-        needs.batchBytesMax() > 0 ? needs.batchBytesMax() : base.batchBytesMax(),
-        needs.batchCommandsMax() > 0 ? needs.batchCommandsMax() : base.batchCommandsMax(),
-        base.readsWaitingMax(),
-        base.readTimeout(),
-        base.inboxMessagesMax(),
-        base.applyBacklogBytesMax(),
-        config.snapshot().everyLogBytes().bytes(),
-        config.snapshot().keep(),
-        base.tailBytesMax(),
-        config.sessions().max(),
-        config.sessions().expireAfter(),
-        config.disk().scrubEvery());
+    return known.members();
   }
 
   /** Returns this replica's membership state. */
   public Belonging belonging() {
-    Membership known = membership;
+    Membership known = environment == null ? null : members().membership();
     if (known == null || known.isMember()) {
       return Belonging.MEMBER;
     }
@@ -432,11 +294,25 @@ public final class QuorateNode implements AutoCloseable {
 
   /** Returns the address at which peers and clients reach this replica. */
   public Endpoint address() {
-    Endpoint known = address;
-    if (known == null) {
-      throw new Closed("replica " + config.node() + " is not running");
-    }
-    return known;
+    return Objects.requireNonNull(members().addresses().get(config.node()));
+  }
+
+  /**
+   * Returns the name of the backend that this replica runs, which may differ from the configured
+   * one after a backend switch. Before the replica has started, returns the configured name.
+   */
+  public String backend() {
+    return backend;
+  }
+
+  /** Registers a listener that runs after {@link #backend()} has changed. It must not block. */
+  public void addBackendListener(Runnable listener) {
+    backendListeners.add(Objects.requireNonNull(listener, "listener"));
+  }
+
+  /** Removes a listener that was registered with {@link #addBackendListener}. */
+  public void removeBackendListener(Runnable listener) {
+    backendListeners.remove(listener);
   }
 
   /** Returns this replica's configuration. */
@@ -562,15 +438,17 @@ public final class QuorateNode implements AutoCloseable {
     stopping.clients().forEach(LogClient::close);
     stopping.log().close();
     stopping.replica().close();
-    stopping.network().close();
-    stopping.objects().close();
-    stopping.storage().close();
+    stopping.environment().close();
     running = null;
   }
 
   private static void saveResults(RunningReplica stopping) {
+    Replica replica = stopping.replica().awaitReplica();
+    if (replica == null) {
+      return;
+    }
     CountDownLatch saved = new CountDownLatch(1);
-    stopping.replica().saveResults(saved::countDown);
+    replica.saveResults(saved::countDown);
     try {
       if (!saved.await(SAVE_RESULTS_MAX.toNanos(), TimeUnit.NANOSECONDS)) {
         LOG.debug(
@@ -584,7 +462,7 @@ public final class QuorateNode implements AutoCloseable {
 
   private void handOver(RunningReplica stopping) {
     if (stopping.replica().haltReason() != null
-        || (membership != null && membership.configuration().voters().size() == 1)
+        || members().membership().configuration().voters().size() == 1
         || stopping.replica().gateway().report().protocol().role() != Role.LEADER) {
       return;
     }
@@ -604,8 +482,11 @@ public final class QuorateNode implements AutoCloseable {
   }
 
   /** Deregisters this replica, if the group lists its running replicas in an object store. */
-  private void leave(RunningReplica stopping) {
-    if (!backend.needs().objects() || stopping.replica().haltReason() != null) {
+  private static void leave(RunningReplica stopping) {
+    Replica replica = stopping.replica().replica();
+    if (replica == null
+        || !replica.components().backend().needs().objects()
+        || replica.haltReason() != null) {
       return;
     }
     try {

@@ -8,22 +8,30 @@ import com.google.inject.Stage;
 import com.google.inject.TypeLiteral;
 import com.google.inject.multibindings.OptionalBinder;
 import com.google.inject.util.Modules;
-import io.quorate.api.NodeId;
+import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Seal;
+import io.quorate.core.group.peers.MembersFileConverter;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SmallFile;
 import io.quorate.core.runtime.SystemClock;
+import io.quorate.core.switching.BackendRecord;
+import io.quorate.core.switching.SwitchStatus;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.plugin.SharedLog;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Inspects and recovers the files of stopped replicas, and inspects shared logs. */
 public final class QuorateStorage {
@@ -65,8 +73,39 @@ public final class QuorateStorage {
         .getInstance(Key.get(new TypeLiteral<Optional<SharedLog>>() {}));
   }
 
+  /**
+   * Returns true if {@link #inspectLog} applies to a group, because the configuration or a backend
+   * switch recorded on this machine selects a backend with a shared log.
+   */
+  public static boolean hasSharedLog(QuorateConfig config) {
+    return findSharedLog(config).isPresent();
+  }
+
+  /** Prefers the configuration, because a local directory may have missed a later switch. */
+  private static Optional<SharedLog> findSharedLog(QuorateConfig config) {
+    return sharedLog(config)
+        .or(() ->
+            lastLocalSwitch(config)
+                .flatMap(record -> sharedLog(DirectoryBackend.overlay(config, record.backend()))));
+  }
+
+  /** Returns the latest switch that is recorded in the group's data directories on this machine. */
+  static Optional<BackendRecord> lastLocalSwitch(QuorateConfig config) {
+    StorageEngine storage = ReplicaPlugins.of(config).storage();
+    List<BackendRecord> records = new ArrayList<>();
+    for (Path directory : OfflineCommandReader.directories(config, problem -> {})) {
+      try {
+        Optional.ofNullable(DirectoryBackend.readRecord(storage, directory))
+            .ifPresent(records::add);
+      } catch (StartException ignored) {
+        // A damaged directory must not prevent the inspection of the rest of the group.
+      }
+    }
+    return records.stream().max(Comparator.comparingInt(record -> record.seal().generation()));
+  }
+
   static SharedLog requireSharedLog(QuorateConfig read) {
-    Optional<SharedLog> log = sharedLog(read);
+    Optional<SharedLog> log = findSharedLog(read);
     if (log.isEmpty()) {
       throw new ConfigurationException(
           "backend = "
@@ -78,7 +117,8 @@ public final class QuorateStorage {
 
   /**
    * Creates the data directory for a replica that lost its disk, so that it starts in recovery
-   * instead of as a new replica. This call blocks.
+   * instead of as a new replica. If a running peer reports a backend switch, the directory is
+   * created for the new backend. This call blocks.
    *
    * @return the data directory
    * @throws ConfigurationException if the backend does not support this recovery or the group is
@@ -87,10 +127,17 @@ public final class QuorateStorage {
    */
   public static Path recover(QuorateConfig config) {
     ReplicaPlugins plugins = ReplicaPlugins.of(config);
-    Backend backend = plugins.backend();
+    SwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
+    BackendRecord switched = peer == null ? null : recordOf(peer);
+    Backend backend =
+        switched == null
+            ? plugins.backend()
+            : ReplicaPlugins.of(DirectoryBackend.overlay(config, switched.backend())).backend();
     byte[] hardState;
     try {
-      hardState = backend.afterLostDisk(config.members().size());
+      hardState =
+          backend.afterLostDisk(
+              peer == null ? config.members().size() : peer.members().voters().size());
     } catch (Backend.CannotRecover e) {
       throw new ConfigurationException(String.valueOf(e.getMessage()));
     }
@@ -102,17 +149,48 @@ public final class QuorateStorage {
             config.group(),
             config.node(),
             backend.name(),
-            files -> prepare(files, hardState, List.copyOf(config.members().keySet())));
+            files -> prepare(files, config, hardState, switched));
     return directory;
   }
 
-  private static void prepare(StorageEngine.Opened files, byte[] hardState, List<NodeId> members) {
-    long token = files.log().recover(null, 1).head().slot() + 1;
-    files.log().write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
-    SmallFile record = files.members();
-    if (record != null) {
-      long wallNanos = new SystemClock().now().wallNanos();
-      Membership.writeAfterLostDisk(record, members, TimeUnit.NANOSECONDS.toSeconds(wallNanos));
+  private static BackendRecord recordOf(SwitchStatus peer) {
+    Seal seal = peer.seal();
+    if (seal == null
+        || seal.generation() != peer.generation()
+        || peer.members().voters().isEmpty()) {
+      throw new StartException(
+          "the group is switching its backend. Wait for the switch to complete, and try again");
     }
+    return new BackendRecord(seal, peer.backend(), null, seal.predecessorLog() == null);
+  }
+
+  private static void prepare(
+      StorageEngine.Opened files,
+      QuorateConfig config,
+      byte[] hardState,
+      @Nullable BackendRecord switched) {
+    SmallFile members = files.members();
+    if (members != null) {
+      long wallSeconds = TimeUnit.NANOSECONDS.toSeconds(new SystemClock().now().wallNanos());
+      Membership.writeAfterLostDisk(members, List.copyOf(config.members().keySet()), wallSeconds);
+    }
+    SmallFile backendFile = files.backendFile();
+    if (switched == null || backendFile == null || members == null) {
+      writeHardState(files.log(), hardState);
+      return;
+    }
+    backendFile.replace(switched.encode());
+    files.replaceLog(switched.backend().name(), log -> writeHardState(log, hardState));
+    var converter = new MembersFileConverter(config.node(), members.read());
+    members.replace(
+        converter.convert(
+            new GroupView(0, switched.seal().members()),
+            /* lostDisk= */ true,
+            /* keepPeers= */ false));
+  }
+
+  private static void writeHardState(LogStore log, byte[] hardState) {
+    long token = log.recover(null, 1).head().slot() + 1;
+    log.write(List.of(new DurableWrite(token, hardState, 0, null, List.of())));
   }
 }

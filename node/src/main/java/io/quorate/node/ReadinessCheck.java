@@ -5,8 +5,10 @@ package io.quorate.node;
 import io.quorate.api.ReadConsistency;
 import io.quorate.api.Role;
 import io.quorate.api.error.NotLeader;
+import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.runtime.replica.Replica;
+import io.quorate.core.switching.SwitchingReplica;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -34,10 +36,14 @@ final class ReadinessCheck {
     this.readBarrier = readBarrier;
   }
 
-  static ReadinessCheck of(Replica replica) {
-    AdminRequestSender sender = new AdminRequestSender(replica.gateway());
-    return new ReadinessCheck(consistency ->
-        sender.send(sink -> replica.readBarrier(consistency, sink), result -> result));
+  static ReadinessCheck of(SwitchingReplica switching) {
+    AdminRequestSender sender = new AdminRequestSender(switching.gateway());
+    return new ReadinessCheck(consistency -> {
+      Replica replica = switching.replica();
+      return replica == null
+          ? CompletableFuture.failedFuture(new ReadRefused("the backend is being switched"))
+          : sender.send(sink -> replica.readBarrier(consistency, sink), result -> result);
+    });
   }
 
   /** Returns true if the replica has caught up. Starts a barrier if needed, but does not block. */

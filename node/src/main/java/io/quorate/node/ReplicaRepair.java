@@ -4,6 +4,7 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.GroupIdentity;
+import io.quorate.core.group.Seal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.SnapshotRef;
@@ -54,10 +55,12 @@ public final class ReplicaRepair {
 
   private final QuorateConfig config;
   private final StorageEngine.Opened files;
+  private final int generation;
 
-  private ReplicaRepair(QuorateConfig config, StorageEngine.Opened files) {
+  private ReplicaRepair(QuorateConfig config, StorageEngine.Opened files, int generation) {
     this.config = config;
     this.files = files;
+    this.generation = generation;
   }
 
   /**
@@ -78,17 +81,14 @@ public final class ReplicaRepair {
               + config.node()
               + ", with that replica's data-dir");
     }
-    try (StorageEngine.Opened files = open(plugins, config);
-        QuorateClient client = QuorateClient.connect(config.groupConfig())) {
-      return new ReplicaRepair(config, files).repair(client, from, progress);
-    }
-  }
-
-  private static StorageEngine.Opened open(ReplicaPlugins plugins, QuorateConfig config) {
     try {
-      return plugins
-          .storage()
-          .open(config.dataDirectory(), config.group(), config.node(), plugins.backend().name());
+      DirectoryBackend stored = DirectoryBackend.of(config, plugins);
+      QuorateConfig effective = DirectoryBackend.overlay(config, stored.spec());
+      try (StorageEngine.Opened files = stored.open(config, plugins.storage());
+          QuorateClient client = QuorateClient.connect(config.groupConfig())) {
+        return new ReplicaRepair(effective, files, stored.generation())
+            .repair(client, from, progress);
+      }
     } catch (StartException e) {
       Matcher inUse = IN_USE.matcher(String.valueOf(e.getMessage()));
       if (inUse.matches()) {
@@ -172,7 +172,8 @@ public final class ReplicaRepair {
    */
   private boolean continuesSharedLog(SnapshotHeader header) throws IOException {
     Optional<SharedLog> log = QuorateStorage.sharedLog(config);
-    if (log.isEmpty()) {
+    // If the replica has missed a backend switch, its log in the bucket no longer exists.
+    if (log.isEmpty() || Seal.generationOf(Seal.of(header.draft("peer"))) > generation) {
       return true;
     }
     Set<ChainHash> hashes = new LinkedHashSet<>();

@@ -9,6 +9,7 @@ import io.quorate.cli.support.FormatUtils;
 import io.quorate.cli.support.GroupOptions;
 import io.quorate.cli.support.Subcommand;
 import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateStorage;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintWriter;
@@ -139,7 +140,7 @@ final class BundleCommand extends Subcommand {
   }
 
   private void inspect(ZipOutputStream zip, QuorateConfig settings) throws IOException {
-    if (settings.backend().equals("s3")) {
+    if (QuorateStorage.hasSharedLog(settings)) {
       addCommandOutput(zip, "log.txt", new InspectCommand());
     }
     Path groupDirectory = settings.dataDirectory().getParent();

@@ -71,7 +71,13 @@ final class CheckCommand extends Subcommand {
       NodeId leaderId = leader == null ? null : leader.protocol().self();
       findings.addAll(
           GroupHealthCheck.of(
-              samples, leaderId, group.settings().map(CheckCommand::timeout).orElse(null)));
+              samples,
+              leaderId,
+              group
+                  .settings()
+                  .filter(settings -> isCurrent(settings, samples))
+                  .map(CheckCommand::timeout)
+                  .orElse(null)));
     }
     PrintWriter out = out();
     boolean passed = findings.stream().noneMatch(each -> each.result() == CheckResult.BAD);
@@ -85,6 +91,13 @@ final class CheckCommand extends Subcommand {
       out.println(passed ? "no problems found" : "some checks failed; see the rows marked bad");
     }
     return passed ? 0 : 1;
+  }
+
+  /** Returns false if the group has been switched to a backend other than the configured one. */
+  private static boolean isCurrent(
+      QuorateConfig settings, SortedMap<NodeId, StatusSample> samples) {
+    return samples.values().stream()
+        .allMatch(sample -> sample.report().backend().equals(settings.backend()));
   }
 
   /** Returns the configured minimum election timeout, or view change timeout for VSR. */

@@ -248,10 +248,13 @@ public final class ServeCommand extends Subcommand {
     if (suspension != null) {
       return status.self() + " is suspended: " + suspension;
     }
+    if (status.roleReason().startsWith("switching")) {
+      return status.self() + " is " + status.roleReason();
+    }
     if (status.leader() != null && status.role() != Role.RECOVERING) {
       return status.self() + " is still catching up";
     }
-    if (config.backend().equals("s3")) { // An S3 replica does not depend on its peers.
+    if (replica.backend().equals("s3")) { // An S3 replica does not depend on its peers.
       return status.self() + " is waiting for its object store: " + status.roleReason();
     }
     if (status.role() == Role.RECOVERING) {
@@ -285,7 +288,7 @@ public final class ServeCommand extends Subcommand {
         status.epoch(),
         status.leader(),
         config.group(),
-        config.backend(),
+        report.backend(),
         addressLabel(config),
         replica.address(),
         config.dataDirectory());

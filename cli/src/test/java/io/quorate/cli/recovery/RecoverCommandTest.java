@@ -14,6 +14,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.node.QuorateNode;
 import io.quorate.samples.kv.KvClient;
 import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ class RecoverCommandTest {
   private Path config(String backend, int members) throws IOException {
     StringBuilder names = new StringBuilder();
     for (int i = 1; i <= members; i++) {
-      names.append("n%d = \"127.0.0.1:%d\", ".formatted(i, 7100 + i));
+      names.append("n%d = \"%s\", ".formatted(i, FreePorts.address()));
     }
     return Files.writeString(
         tempDir.resolve("quorate.conf"),

@@ -34,6 +34,8 @@ public interface ReplicaEnvironment {
    * Returns the components for one generation. The transport, object store and membership are new,
    * and the log has not been recovered yet. The state machine, metrics, observer and snapshot store
    * are the same in every call. The transport must reject peers of other generations.
+   *
+   * @throws ObsoleteBackendException if the replica should follow its peers without starting
    */
   Replica.Components open(int generation, BackendSpec spec);
 

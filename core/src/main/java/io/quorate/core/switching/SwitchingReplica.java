@@ -72,7 +72,11 @@ public final class SwitchingReplica implements AutoCloseable {
     gateway =
         new SwitchGateway(group, self, this, new SwitchValidator(environment, directory), worker);
     if (directory.successorSnapshot() == null) {
-      start(null);
+      try {
+        start(null);
+      } catch (ObsoleteBackendException e) {
+        LOG.info("not starting the previous backend, which the group has left: {}", e.getMessage());
+      }
     }
     String name = group + "-" + self;
     handles =

@@ -16,6 +16,7 @@ import io.quorate.core.metrics.Durations;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.node.QuorateNode;
 import java.math.BigDecimal;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -36,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>All meters have the tags {@code group}, {@code node} and {@code backend}. See {@code
- * docs/metrics.md} for names, units and meanings.
+ * docs/metrics.md} for names, units and meanings. After a backend switch, the meters are registered
+ * again with the new tag.
  *
  * <p>After the replica is closed, gauges report NaN and counters keep their last values. Close this
  * binder before binding another replica with the same name to the registry.
@@ -51,8 +53,9 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
   private record RegisteredMeter(MeterRegistry registry, Meter meter) {}
 
   private final StatusCache statusCache;
-  private final boolean usesObjects;
-  private final Tags tags;
+  private final QuorateNode node;
+  private final Runnable backendListener = this::replaceMeters;
+  private final List<MeterRegistry> registries = new ArrayList<>(); // Guarded by this.
   private final @Nullable ToDoubleFunction<SortedMap<String, Long>> price;
   private final List<RegisteredMeter> bound = new CopyOnWriteArrayList<>();
 
@@ -71,16 +74,22 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       QuorateNode node, @Nullable ToDoubleFunction<SortedMap<String, Long>> price) {
     this.statusCache = new StatusCache(node);
     this.price = price;
-    this.usesObjects = node.config().backend().equals("s3");
-    this.tags =
-        Tags.of(
-            "group", node.config().group().value(),
-            "node", node.config().node().value(),
-            "backend", node.config().backend());
+    this.node = node;
   }
 
   @Override
-  public void bindTo(MeterRegistry registry) {
+  public synchronized void bindTo(MeterRegistry registry) {
+    node.addBackendListener(backendListener);
+    registries.add(registry);
+    register(registry);
+  }
+
+  private synchronized void replaceMeters() {
+    removeMeters();
+    registries.forEach(this::register);
+  }
+
+  private void register(MeterRegistry registry) {
     MeterRegistrar to = new MeterRegistrar(registry);
     to.leadership();
     to.log();
@@ -90,14 +99,20 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
     to.messages();
     to.certificate();
     to.backups();
-    if (usesObjects) {
+    if (node.backend().equals("s3")) {
       to.objects();
     }
   }
 
   /** Removes this binder's meters from all registries. */
   @Override
-  public void close() {
+  public synchronized void close() {
+    node.removeBackendListener(backendListener);
+    registries.clear();
+    removeMeters();
+  }
+
+  private void removeMeters() {
     bound.forEach(each -> each.registry().remove(each.meter()));
     bound.clear();
   }
@@ -105,10 +120,16 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
   /** Registers the meters with one registry, grouped by topic. */
   private final class MeterRegistrar {
     private final MeterRegistry registry;
+    private final Tags tags;
     private final Set<String> reasons = ConcurrentHashMap.newKeySet();
 
     MeterRegistrar(MeterRegistry registry) {
       this.registry = registry;
+      this.tags =
+          Tags.of(
+              "group", node.config().group().value(),
+              "node", node.config().node().value(),
+              "backend", node.backend());
     }
 
     void leadership() {

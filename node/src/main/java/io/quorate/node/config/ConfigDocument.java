@@ -72,6 +72,26 @@ public final class ConfigDocument {
     }
   }
 
+  /** Returns the configuration that this document reads. */
+  public Config config() {
+    return config;
+  }
+
+  /**
+   * Returns a copy that keeps the values read so far, except for those in the given sections.
+   *
+   * @param next the configuration from which the copy reads further values
+   */
+  public ConfigDocument withoutSections(Config next, String... paths) {
+    ConfigDocument copy = new ConfigDocument(next);
+    copy.agreed.putAll(agreed);
+    copy.reads.putAll(reads);
+    for (String path : paths) {
+      copy.reads.keySet().removeIf(key -> key.startsWith(path + "."));
+    }
+    return copy;
+  }
+
   /** Returns the section at a full path, such as {@code quorate.raft}. A missing one is empty. */
   public ConfigSection section(String path) {
     return new ConfigSection(this, path, false);

@@ -5,13 +5,16 @@ package io.quorate.node.fake;
 import com.google.inject.Module;
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
+import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.LogStore;
 import io.quorate.core.port.SnapshotStore;
 import io.quorate.node.config.ConfigSection;
 import io.quorate.node.plugin.StorageEngine;
 import io.quorate.node.plugin.StoragePlugin;
+import java.io.InputStream;
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A fake storage plugin that stores nothing and counts its open instances. */
 public final class FakeStoragePlugin implements StoragePlugin {
@@ -49,12 +52,45 @@ public final class FakeStoragePlugin implements StoragePlugin {
 
     @Override
     public SnapshotStore snapshots() {
-      throw new UnsupportedOperationException("not supported by this fake");
+      return new NoSnapshots();
     }
 
     @Override
     public void close() {
       open--;
     }
+  }
+
+  private static final class NoSnapshots implements SnapshotStore {
+    @Override
+    public List<SnapshotRef> list() {
+      return List.of();
+    }
+
+    @Override
+    public SnapshotRef save(SnapshotRef draft, Content content) {
+      throw new UnsupportedOperationException("not supported by this fake");
+    }
+
+    @Override
+    public InputStream open(SnapshotRef snapshot) {
+      throw new UnsupportedOperationException("not supported by this fake");
+    }
+
+    @Override
+    public byte[] readChunk(SnapshotRef snapshot, long offset, int bytesMax) {
+      throw new UnsupportedOperationException("not supported by this fake");
+    }
+
+    @Override
+    public long receive(SnapshotRef snapshot, long offset, byte[] bytes) {
+      throw new UnsupportedOperationException("not supported by this fake");
+    }
+
+    @Override
+    public void prune(int keep, List<SnapshotRef> pinned) {}
+
+    @Override
+    public void close() {}
   }
 }
