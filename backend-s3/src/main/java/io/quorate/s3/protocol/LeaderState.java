@@ -209,6 +209,9 @@ final class LeaderState implements AppendPipeline.Listener {
             consensusTime(now),
             log.head().hash());
     log.append(entry);
+    if (proposal.switchesBackend()) {
+      reads.onSwitchProposed(entry.slot());
+    }
     out.proposed(proposal, entry);
     pipeline.add(entry, now, out);
   }

@@ -5,6 +5,7 @@ package io.quorate.s3.protocol;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.check.InvariantViolation;
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.DurableWrite;
 import io.quorate.core.log.LogView;
@@ -61,6 +62,15 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   private long lastToken;
   private long nowNanos;
 
+  /** Whether a backend switch prepared this replica's data directory. */
+  private boolean startedBySwitch;
+
+  /**
+   * Whether a downloaded snapshot revealed a backend switch that this replica missed. Until the
+   * runtime restarts the protocol, it would report commands as rejected that other replicas apply.
+   */
+  private boolean missedSwitch;
+
   /** Creates a replica that is idle until {@link #restore} is called. */
   public S3Replica(Seat seat, S3Config config) {
     this.context = ReplicaContext.of(seat, config);
@@ -90,6 +100,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
       view.startFrom(snapshot);
       newest = snapshot;
     }
+    startedBySwitch = durable.base().slot() > 0 || (snapshot != null && Seal.of(snapshot) != null);
     following.start(now, out);
     timers.at(now.monotonicNanos() + heartbeatNanos, this::onHeartbeatTick);
   }
@@ -189,7 +200,11 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
 
   private void onSubmitted(Event.Submitted submitted, Now now, Effects out) {
     LeaderState leading = leadership;
-    if (leading != null) {
+    if (missedSwitch) {
+      out.reject(
+          submitted.proposal(),
+          Refusal.of(RefusalCode.NOT_READY, "this replica is catching up with a backend switch"));
+    } else if (leading != null) {
       leading.onSubmitted(submitted.proposal(), now, out);
     } else {
       out.reject(submitted.proposal(), Refusal.notLeader(state.leader()));
@@ -266,6 +281,7 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
 
   @Override
   public void onInstall(SnapshotRef snapshot) {
+    missedSwitch = !startedBySwitch && Seal.of(snapshot) != null;
     newest = snapshot;
   }
 

@@ -7,13 +7,19 @@ import static io.quorate.s3.protocol.S3TestHarness.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.api.NodeId;
+import io.quorate.api.ReadConsistency;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.log.EpochRuns;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.RemoteLog;
+import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.ObjectRequest;
+import io.quorate.s3.S3Config;
 import io.quorate.s3.backup.S3RemoteLog;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotManifest;
@@ -24,13 +30,14 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests how replicas behave when a backend switch creates, retires or replaces their log. */
 final class SwitchedLogTest {
   private static final UUID LOG_ID = new UUID(1, 1);
   private static final long FLOOR = 2_000_000;
-  private static final SnapshotRef SNAPSHOT =
-      TestSnapshots.at(50, 3, new ChainHash(4, 5), 70, 0, 100);
+  private static final SnapshotRef SNAPSHOT = snapshotAtSwitch();
 
   private final S3TestHarness harness = new S3TestHarness(A, B);
   private final RemoteLog log =
@@ -145,6 +152,79 @@ final class SwitchedLogTest {
     assertExcluded(a, "a backend switch has replaced the log");
     assertThat(harness.root()).isEqualTo(created);
     assertThat(harness.bucket.keys()).isEqualTo(keys);
+  }
+
+  @Test
+  void snapshotIdentifiesAReplacedLogWithoutHardState() throws IOException {
+    create(LOG_ID);
+    retire();
+    create(new UUID(2, 2));
+    harness.bucket.executed.clear();
+
+    assertExcluded(startFrom(A, SNAPSHOT), "a backend switch has replaced the log");
+    assertThat(harness.bucket.executed).noneMatch(ObjectRequest::mutates);
+  }
+
+  @Test
+  void switchedReplicaHaltsOnTheLogOfAnUnrelatedGroup() {
+    leader();
+
+    TestReplica b = startFrom(B, SNAPSHOT);
+
+    assertThat(b.out.exclusions).isEmpty();
+    assertThat(b.out.halts.getFirst()).contains("belongs to another group");
+  }
+
+  @Test
+  void replicaThatMissedTheSwitchProposesNothingUntilItIsRestarted() throws IOException {
+    create(LOG_ID);
+    TestReplica a = harness.start(A);
+    TestSnapshots.serve(harness, a);
+
+    assertThat(a.leads()).isTrue();
+    assertThat(a.submit()).isEqualTo(-1);
+    assertThat(startFrom(A, SNAPSHOT).submit()).isPositive();
+  }
+
+  @ParameterizedTest
+  @EnumSource(S3Config.ReadBarrier.class)
+  void leaderReadsWaitForASwitchThatAFollowerHasApplied(S3Config.ReadBarrier barrier) {
+    var group =
+        new S3TestHarness(
+            S3TestHarness.CONFIG.with(new S3Config.Reads(Duration.ofSeconds(5), 0.01, barrier)),
+            A,
+            B);
+    TestReplica a = group.start(A);
+    group.settle();
+    a.step(new Event.Submitted(new S3TestHarness.Batch(16, true)));
+    group.bucket.execute(a.take(ObjectRequest.Create.class, "/log/").request());
+    TestReplica b = group.start(B);
+    b.settle();
+
+    long linearizable = a.read(ReadConsistency.LINEARIZABLE);
+    long lease = a.read(ReadConsistency.LEASE);
+    a.settle();
+
+    assertThat(a.committed()).isEqualTo(1);
+    assertThat(b.committed()).isEqualTo(2);
+    assertThat(a.out.answers).containsEntry(linearizable, 2L).containsEntry(lease, 2L);
+  }
+
+  private static SnapshotRef snapshotAtSwitch() {
+    Configuration members = Configuration.ofVoters(List.of(A, B));
+    Seal seal =
+        new Seal(1, LOG_ID, new BackendSpec("s3", ""), members, new BackendSpec("raft", ""), null)
+            .appliedAt(50, 3);
+    return new SnapshotRef(
+        "s",
+        50,
+        3,
+        new ChainHash(4, 5),
+        70,
+        0,
+        seal.prependTo(members.encode()),
+        100,
+        new byte[32]);
   }
 
   private TestReplica leader() {

@@ -25,6 +25,7 @@ public final class Batch implements Proposal {
   private final long openedNanos;
   private long proposedNanos;
   private boolean sealed;
+  private boolean switchesBackend;
 
   Batch(int expectedBytes, int expectedCommands, long openedNanos) {
     this.openedNanos = openedNanos;
@@ -50,6 +51,7 @@ public final class Batch implements Proposal {
     }
     sinks[ordinal] = sink;
     tags[ordinal] = tag;
+    switchesBackend |= kind == CommandKind.SEAL;
     slab.append(kind, session, sequence, acknowledgedBelow, payload, offset, payloadBytes);
   }
 
@@ -76,6 +78,11 @@ public final class Batch implements Proposal {
   @Override
   public int sizeBytes() {
     return slab.sizeBytes();
+  }
+
+  @Override
+  public boolean switchesBackend() {
+    return switchesBackend;
   }
 
   @Override

@@ -14,6 +14,11 @@ public interface Proposal {
   /** Returns the size of the encoded commands. */
   int sizeBytes();
 
+  /** Returns true if the batch contains a command that switches the group to another backend. */
+  default boolean switchesBackend() {
+    return false;
+  }
+
   /** Encodes the batch as the log entry at {@code slot}. May be called only once. */
   Entry seal(long slot, long epoch, long firstIndex, long timeNanos, ChainHash parent);
 }

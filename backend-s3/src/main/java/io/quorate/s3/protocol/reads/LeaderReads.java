@@ -40,6 +40,7 @@ public final class LeaderReads {
   private final LongSupplier oldestSentNanos;
   private final LinkedHashSet<PendingRead> waiting = new LinkedHashSet<>();
   private long orders;
+  private long switchSlot;
   private long confirmedNanos = NEVER;
   private boolean ended;
 
@@ -78,6 +79,15 @@ public final class LeaderReads {
     return confirmedNanos;
   }
 
+  /**
+   * Makes reads wait for pending writes until a backend switch is committed, regardless of the
+   * configured barrier. Followers may read the switch from the bucket first, and accept writes in
+   * the new backend.
+   */
+  public void onSwitchProposed(long slot) {
+    switchSlot = slot;
+  }
+
   /** Handles a local read. */
   public void onRead(long readId, ReadConsistency consistency, Now now, Effects out) {
     long age = now.monotonicNanos() - confirmedNanos;
@@ -108,7 +118,8 @@ public final class LeaderReads {
 
   private long barrierSlot(ReadConsistency consistency, Now now) {
     boolean sent =
-        context.config().reads().barrier() == S3Config.ReadBarrier.SENT
+        (context.config().reads().barrier() == S3Config.ReadBarrier.SENT
+                || switchSlot > log.committed().slot())
             && (consistency instanceof ReadConsistency.Linearizable
                 || consistency instanceof ReadConsistency.Lease
                 || isOlderThanBound(consistency, now));

@@ -2,6 +2,7 @@
 
 package io.quorate.s3.protocol.store;
 
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
@@ -46,7 +47,10 @@ public final class RootCache {
   private HardState floor = HardState.NONE;
   private @Nullable RootManifest root;
   private @Nullable String etag;
-  private @Nullable SnapshotRef localSnapshot;
+  private boolean startedFromSnapshot;
+
+  /** The ID of the log according to the local snapshot, if a backend switch created the log. */
+  private @Nullable UUID snapshotLog;
 
   /** Creates an empty cache. */
   public RootCache(ObjectKeys keys) {
@@ -60,12 +64,14 @@ public final class RootCache {
 
   /** Records the snapshot that the replica starts from, which implies that the log exists. */
   public void startFrom(SnapshotRef snapshot) {
-    localSnapshot = snapshot;
+    startedFromSnapshot = true;
+    Seal seal = Seal.of(snapshot);
+    snapshotLog = seal == null ? null : seal.id();
   }
 
   /** Returns true if the replica started from a snapshot, and so must not create an empty group. */
   boolean startedFromSnapshot() {
-    return localSnapshot != null;
+    return startedFromSnapshot;
   }
 
   /**
@@ -111,7 +117,7 @@ public final class RootCache {
     if (found.isRetired()) {
       return new ValidationResult.Retired();
     }
-    UUID expected = floor.version() > 0 ? floor.group() : null;
+    UUID expected = floor.version() > 0 ? floor.group() : snapshotLog;
     if (expected != null && !expected.equals(found.group())) {
       return new ValidationResult.OtherLog(expected);
     }
