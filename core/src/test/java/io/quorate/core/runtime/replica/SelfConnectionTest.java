@@ -58,7 +58,7 @@ final class SelfConnectionTest {
           () -> {});
   private final LoopQueue queue = new LoopQueue(RuntimeLimits.DEFAULT, new ConsensusMetrics());
   private final PeerListener listener =
-      new PeerListener(SELF, members, versions, verifier, queue, () -> {});
+      new PeerListener(SELF, members, versions, verifier, queue, () -> {}, () -> {});
 
   @Test
   void replicaDoesNotVerifyAgainstItself() {
