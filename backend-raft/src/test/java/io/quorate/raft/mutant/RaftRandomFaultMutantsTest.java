@@ -48,7 +48,7 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
             "of another group"),
         new MutantCase(
             RaftMutants.voteDuringLease(),
-            new Worlds(ThreeNodeElectionStorm.class, 1, 150),
+            new Worlds(ThreeNodeElectionStorm.class, 18, 150),
             "vote during a lease"));
   }
 }
