@@ -207,7 +207,7 @@ final class SwitchDriver implements Actor {
     log.create(
         seal.id(),
         seal.epochFloor(),
-        seal.members().voters(),
+        List.of(self), // This replica is known to be running, so it becomes the first leader.
         snapshot,
         out -> {
           try (InputStream in = environment.snapshots().open(snapshot)) {
