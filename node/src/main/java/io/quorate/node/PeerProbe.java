@@ -66,7 +66,7 @@ final class PeerProbe {
       if (!group.isEmpty() && !group.equals(configured)) {
         throw new StartException(
             config.node()
-                + " is new, and "
+                + " has no data and cannot create the group: "
                 + Membership.mismatchMessage(node.value(), group, configured));
       }
     });

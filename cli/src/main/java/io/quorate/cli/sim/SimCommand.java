@@ -257,9 +257,9 @@ public final class SimCommand extends Subcommand {
       throw CommandException.usageError(
           "--without: "
               + rule.word()
-              + " is a rule of "
+              + " applies only to "
               + String.join(" and ", rule.protocols())
-              + ", and --backend is "
+              + ", but --backend is "
               + backend);
     }
     if (scenario != null && !given.hasMatchedOption("--minimise")) {

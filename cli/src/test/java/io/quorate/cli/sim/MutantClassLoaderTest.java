@@ -62,6 +62,6 @@ class MutantClassLoaderTest {
     CommandResult run = CommandResult.of("sim", "--without", "seal", "--backend", "raft");
 
     assertThat(run.code()).isEqualTo(2);
-    assertThat(run.err()).contains("seal is a rule of s3, and --backend is raft");
+    assertThat(run.err()).contains("seal applies only to s3, but --backend is raft");
   }
 }

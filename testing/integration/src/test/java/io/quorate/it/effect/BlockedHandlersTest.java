@@ -64,7 +64,7 @@ class BlockedHandlersTest {
    */
   private static long submit(QuorateNode node, String order) throws Exception {
     return node.log()
-        .submitIdempotent(OrderEffectMachine.bytes(order))
+        .submitIdempotent(OrderProcessingStateMachine.bytes(order))
         .thenApply(Receipt::index)
         .get();
   }
@@ -82,7 +82,8 @@ class BlockedHandlersTest {
         """
             .formatted(backend, tempDir, FreePorts.nextPort(), store.uri());
     NodeBuilder builder =
-        QuorateNode.builder(QuorateConfig.parse(hocon, NodeId.of("n1")), new OrderEffectMachine());
+        QuorateNode.builder(
+            QuorateConfig.parse(hocon, NodeId.of("n1")), new OrderProcessingStateMachine());
     builder.effects(
         "orders",
         (order, attempt) -> {

@@ -27,7 +27,7 @@ final class EffectMaxAgeTest {
         "quorate { group = orders, backend = raft, data-dir = \"%s\", members.n1 = \"%s\" }"
             .formatted(directory, FreePorts.address());
     return QuorateModule.builder(QuorateConfig.parse(hocon, NodeId.of("n1")))
-        .stateMachine(new OrderEffectMachine())
+        .stateMachine(new OrderProcessingStateMachine())
         .effect(
             "orders",
             (order, attempt) -> {
@@ -43,7 +43,7 @@ final class EffectMaxAgeTest {
     try (QuorateNode node = Guice.createInjector(module).getInstance(QuorateNode.class)) {
       node.start();
       Await.until("the replica is ready", node::isReady);
-      Await.value(node.log().submitIdempotent(OrderEffectMachine.bytes("o1")));
+      Await.value(node.log().submitIdempotent(OrderProcessingStateMachine.bytes("o1")));
 
       try (QuorateClient client = QuorateClient.connect(node.config().groupConfig())) {
         Await.untilAsserted(() ->

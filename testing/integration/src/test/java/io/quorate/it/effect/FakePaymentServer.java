@@ -54,7 +54,7 @@ final class FakePaymentServer implements AutoCloseable {
   private void charge(HttpExchange exchange) throws IOException {
     try (exchange) {
       String key = exchange.getRequestHeaders().getFirst("Idempotency-Key");
-      String order = OrderEffectMachine.text(exchange.getRequestBody().readAllBytes());
+      String order = OrderProcessingStateMachine.text(exchange.getRequestBody().readAllBytes());
       fencingTokens.addAll(exchange.getRequestHeaders().get("Fencing-Token"));
       int outcome = nextOutcome();
       if (outcome == 0) {
@@ -76,7 +76,7 @@ final class FakePaymentServer implements AutoCloseable {
         return;
       }
       exchange.sendResponseHeaders(200, answer.length());
-      exchange.getResponseBody().write(OrderEffectMachine.bytes(answer));
+      exchange.getResponseBody().write(OrderProcessingStateMachine.bytes(answer));
     }
   }
 
@@ -103,7 +103,7 @@ final class FakePaymentServer implements AutoCloseable {
           exchange.getResponseHeaders().add("Location", "/answers/" + path[3]);
         }
       }
-      byte[] body = OrderEffectMachine.bytes("response\nbody");
+      byte[] body = OrderProcessingStateMachine.bytes("response\nbody");
       exchange.sendResponseHeaders(status, body.length);
       exchange.getResponseBody().write(body);
     }

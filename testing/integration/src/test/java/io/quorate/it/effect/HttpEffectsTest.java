@@ -53,7 +53,7 @@ class HttpEffectsTest {
                       .POST(BodyPublishers.ofByteArray(order));
                 })
             .onDone((order, answer) -> answer.body());
-    OrderEffectMachine.placeOrders(ORDERS, "charged", payments, tempDir);
+    OrderProcessingStateMachine.placeOrders(ORDERS, "charged", payments, tempDir);
     assertThat(bank.ledger).hasSize(ORDERS).doesNotHaveDuplicates();
     assertThat(requests).hasValueGreaterThan(ORDERS);
     assertThat(bank.fencingTokens).allMatch(fence -> Long.parseLong(fence) > 0);
@@ -120,13 +120,14 @@ class HttpEffectsTest {
             through,
             (order, attempt) ->
                 HttpRequest.newBuilder(bank.at("/answers/" + path)).POST(BodyPublishers.noBody()))
-        .onDone((order, answer) -> OrderEffectMachine.bytes("paid"))
-        .onRefused((order, answer) -> OrderEffectMachine.bytes("declined"));
+        .onDone((order, answer) -> OrderProcessingStateMachine.bytes("paid"))
+        .onRefused((order, answer) -> OrderProcessingStateMachine.bytes("declined"));
   }
 
   private static String verdictOf(HttpEffects charges) throws Exception {
-    return OrderEffectMachine.text(
-        requireNonNull(charges.handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7))));
+    return OrderProcessingStateMachine.text(
+        requireNonNull(
+            charges.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7))));
   }
 
   @Test
@@ -134,10 +135,12 @@ class HttpEffectsTest {
     HttpEffects payments =
         HttpEffects.by(client, (order, attempt) -> HttpRequest.newBuilder(bank.at("/answers/402")))
             .onRefused((order, answer) ->
-                OrderEffectMachine.bytes(OrderEffectMachine.text(order) + " declined"));
+                OrderProcessingStateMachine.bytes(
+                    OrderProcessingStateMachine.text(order) + " declined"));
     assertThat(
             payments.handle(
-                OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 7)))
+                OrderProcessingStateMachine.bytes("o1"),
+                OrderProcessingStateMachine.attempt("shop/1.0", 7)))
         .asString()
         .isEqualTo("o1 declined");
   }
@@ -176,7 +179,7 @@ class HttpEffectsTest {
             (order, attempt) ->
                 HttpRequest.newBuilder(bank.at("/answers/200"))
                     .header("idempotency-key", "order17"))
-        .handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7));
+        .handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
     assertThat(bank.keys).containsExactly("order17");
   }
 
@@ -184,14 +187,14 @@ class HttpEffectsTest {
   void reusedBuilderGetsKeyOfEachEffect() throws Exception {
     HttpRequest.Builder shared = HttpRequest.newBuilder(bank.at("/answers/200"));
     HttpEffects effects = HttpEffects.by(client, (order, attempt) -> shared);
-    effects.handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7));
-    effects.handle(new byte[0], OrderEffectMachine.attempt("shop/2.0", 7));
+    effects.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
+    effects.handle(new byte[0], OrderProcessingStateMachine.attempt("shop/2.0", 7));
     assertThat(bank.keys).containsExactly("\"shop/1.0\"", "\"shop/2.0\"");
   }
 
   private byte[] answer(String path) throws Exception {
     return HttpEffects.by(
             client, (order, attempt) -> HttpRequest.newBuilder(bank.at("/answers/" + path)))
-        .handle(new byte[0], OrderEffectMachine.attempt("shop/1.0", 7));
+        .handle(new byte[0], OrderProcessingStateMachine.attempt("shop/1.0", 7));
   }
 }

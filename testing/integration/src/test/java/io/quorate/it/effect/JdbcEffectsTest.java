@@ -39,10 +39,10 @@ class JdbcEffectsTest {
   private static byte[] invoice(Connection connection, byte[] order, Attempt attempt)
       throws SQLException {
     try (var insert = connection.prepareStatement("insert into invoices values (?)")) {
-      insert.setString(1, OrderEffectMachine.text(order));
+      insert.setString(1, OrderProcessingStateMachine.text(order));
       insert.executeUpdate();
     }
-    return OrderEffectMachine.bytes(OrderEffectMachine.text(order) + " invoiced");
+    return OrderProcessingStateMachine.bytes(OrderProcessingStateMachine.text(order) + " invoiced");
   }
 
   @Test
@@ -50,7 +50,7 @@ class JdbcEffectsTest {
     AtomicInteger attempts = new AtomicInteger();
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       JdbcEffects invoices = invoices(database);
-      OrderEffectMachine.placeOrders(
+      OrderProcessingStateMachine.placeOrders(
           ORDERS,
           "invoiced",
           (order, attempt) -> {
@@ -79,8 +79,8 @@ class JdbcEffectsTest {
         ExecutorService threads = Executors.newFixedThreadPool(4)) {
       JdbcEffects invoices = invoices(database);
       for (int i = 1; i <= 30; i++) {
-        byte[] order = OrderEffectMachine.bytes("o" + i);
-        Attempt attempt = OrderEffectMachine.attempt("shop/" + i + ".0", i / 10 + 1);
+        byte[] order = OrderProcessingStateMachine.bytes("o" + i);
+        Attempt attempt = OrderProcessingStateMachine.attempt("shop/" + i + ".0", i / 10 + 1);
         List<Future<byte[]>> answers = new ArrayList<>();
         for (int thread = 0; thread < 4; thread++) {
           answers.add(threads.submit(() -> untilDone(invoices, order, attempt)));
@@ -108,15 +108,22 @@ class JdbcEffectsTest {
   void leadersOfOlderEpochsAreRefused() throws Exception {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       JdbcEffects invoices = invoices(database);
-      invoices.handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 7));
+      invoices.handle(
+          OrderProcessingStateMachine.bytes("o1"),
+          OrderProcessingStateMachine.attempt("shop/1.0", 7));
       assertThatThrownBy(() ->
               invoices.handle(
-                  OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/2.0", 6)))
+                  OrderProcessingStateMachine.bytes("o2"),
+                  OrderProcessingStateMachine.attempt("shop/2.0", 6)))
           .hasMessageContaining("epoch 6 is stale: table effects has epoch 7 in row shop/fence");
       assertThat(database.queryColumn(INVOICES)).containsExactly("o1");
 
-      invoices.handle(OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/2.0", 8));
-      invoices.handle(OrderEffectMachine.bytes("o3"), OrderEffectMachine.attempt("another/3.0", 1));
+      invoices.handle(
+          OrderProcessingStateMachine.bytes("o2"),
+          OrderProcessingStateMachine.attempt("shop/2.0", 8));
+      invoices.handle(
+          OrderProcessingStateMachine.bytes("o3"),
+          OrderProcessingStateMachine.attempt("another/3.0", 1));
       assertThat(database.queryColumn(INVOICES)).containsExactly("o1", "o2", "o3");
       assertThat(database.queryColumn("select epoch from effects where name = 'shop/fence'"))
           .containsExactly("8");
@@ -128,11 +135,14 @@ class JdbcEffectsTest {
     try (InMemoryDatabase database = new InMemoryDatabase(Connection.TRANSACTION_READ_COMMITTED)) {
       database.execute("alter table invoices add unique (customer)");
       JdbcEffects invoices = invoices(database);
-      invoices.handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 1));
+      invoices.handle(
+          OrderProcessingStateMachine.bytes("o1"),
+          OrderProcessingStateMachine.attempt("shop/1.0", 1));
       for (int i = 0; i < 2; i++) {
         assertThatThrownBy(() ->
                 invoices.handle(
-                    OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/2.0", 1)))
+                    OrderProcessingStateMachine.bytes("o1"),
+                    OrderProcessingStateMachine.attempt("shop/2.0", 1)))
             .isInstanceOf(SQLException.class);
       }
       assertThat(database.queryColumn("select name from effects order by 1"))
@@ -145,13 +155,14 @@ class JdbcEffectsTest {
     JdbcEffects invoices =
         JdbcEffects.in(
             withTables(new SQLiteDataSource(), tempDir), "effects", JdbcEffectsTest::invoice);
-    byte[] first = OrderEffectMachine.bytes("o1");
-    byte[] second = OrderEffectMachine.bytes("o2");
-    invoices.handle(first, OrderEffectMachine.attempt("shop/1.0", 7));
-    assertThat(invoices.handle(second, OrderEffectMachine.attempt("shop/1.0", 7)))
+    byte[] first = OrderProcessingStateMachine.bytes("o1");
+    byte[] second = OrderProcessingStateMachine.bytes("o2");
+    invoices.handle(first, OrderProcessingStateMachine.attempt("shop/1.0", 7));
+    assertThat(invoices.handle(second, OrderProcessingStateMachine.attempt("shop/1.0", 7)))
         .asString()
         .isEqualTo("o1 invoiced");
-    assertThatThrownBy(() -> invoices.handle(second, OrderEffectMachine.attempt("shop/2.0", 6)))
+    assertThatThrownBy(
+            () -> invoices.handle(second, OrderProcessingStateMachine.attempt("shop/2.0", 6)))
         .hasMessageContaining("epoch 6 is stale");
   }
 
@@ -172,7 +183,9 @@ class JdbcEffectsTest {
           }
         };
     JdbcEffects.in(withTables(source, tempDir), "effects", JdbcEffectsTest::invoice)
-        .handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 7));
+        .handle(
+            OrderProcessingStateMachine.bytes("o1"),
+            OrderProcessingStateMachine.attempt("shop/1.0", 7));
     assertThat(timeouts).containsExactly(5000, 0);
   }
 

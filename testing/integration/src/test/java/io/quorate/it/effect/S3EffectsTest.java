@@ -65,8 +65,10 @@ class S3EffectsTest {
   private S3Effects receipts() {
     return S3Effects.by(
             client,
-            order -> new S3Effects.NewObject(request(OrderEffectMachine.text(order)), order))
-        .onDone(order -> OrderEffectMachine.bytes(OrderEffectMachine.text(order) + " filed"));
+            order ->
+                new S3Effects.NewObject(request(OrderProcessingStateMachine.text(order)), order))
+        .onDone(order ->
+            OrderProcessingStateMachine.bytes(OrderProcessingStateMachine.text(order) + " filed"));
   }
 
   private String stored(String key) {
@@ -79,7 +81,7 @@ class S3EffectsTest {
   @Test
   void retriesRecognizeOwnObjectsDespiteLostResponses(@TempDir Path tempDir) throws IOException {
     endpoint.setFaults(FaultConfig.parse("lost=0.3,late=0.1,errors=0.1,conflicts=0.1"));
-    OrderEffectMachine.placeOrders(ORDERS, "filed", receipts(), tempDir);
+    OrderProcessingStateMachine.placeOrders(ORDERS, "filed", receipts(), tempDir);
     endpoint.setFaults(FaultConfig.NONE);
     assertThat(endpoint.objectKeys()).hasSize(ORDERS);
     assertThat(stored("o7")).isEqualTo("o7");
@@ -121,7 +123,8 @@ class S3EffectsTest {
 
     assertThat(
             receipts.handle(
-                OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 1)))
+                OrderProcessingStateMachine.bytes("o1"),
+                OrderProcessingStateMachine.attempt("shop/1.0", 1)))
         .asString()
         .isEqualTo("o1");
   }
@@ -131,14 +134,21 @@ class S3EffectsTest {
     client.putObject(request("o1"), AsyncRequestBody.fromString("o1")).join();
     assertThatThrownBy(() ->
             receipts()
-                .handle(OrderEffectMachine.bytes("o1"), OrderEffectMachine.attempt("shop/1.0", 1)))
+                .handle(
+                    OrderProcessingStateMachine.bytes("o1"),
+                    OrderProcessingStateMachine.attempt("shop/1.0", 1)))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("o1 already exists in bucket receipts, created by another writer");
 
-    receipts().handle(OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/2.0", 1));
+    receipts()
+        .handle(
+            OrderProcessingStateMachine.bytes("o2"),
+            OrderProcessingStateMachine.attempt("shop/2.0", 1));
     assertThatThrownBy(() ->
             receipts()
-                .handle(OrderEffectMachine.bytes("o2"), OrderEffectMachine.attempt("shop/3.0", 1)))
+                .handle(
+                    OrderProcessingStateMachine.bytes("o2"),
+                    OrderProcessingStateMachine.attempt("shop/3.0", 1)))
         .isInstanceOf(GivenUp.class)
         .hasMessageContaining("by effect shop/2.0");
   }

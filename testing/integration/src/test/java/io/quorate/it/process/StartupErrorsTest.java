@@ -110,7 +110,8 @@ class StartupErrorsTest {
 
     StoppedReplicaFixture.assertRefused(
         StoppedReplicaFixture.serve(config, "n4"),
-        "n4 is new, and the group has the members n1, n2, n3 according to n",
+        "n4 has no data and cannot create the group: the group has the members n1, n2, n3 according"
+            + " to n",
         "lists n1, n2, n4. The group's membership takes precedence",
         "start a new member with quorate serve --join");
     StoppedReplicaFixture.delete(group().data("n4"));

@@ -27,7 +27,7 @@ public final class FaultInjector {
   private final SimCluster cluster;
   private final TriggerMonitor triggers;
   private final ScriptedClient calls;
-  private InjectedFault currentFault = new InjectedFault("");
+  private FaultTraceMessage currentFault = new FaultTraceMessage("");
   private @Nullable ElectionStormInjector storm;
   private boolean stopped;
   private long injected;
@@ -89,9 +89,10 @@ public final class FaultInjector {
 
   /** Injects a fault immediately, ignoring its start time. */
   public void apply(Fault fault) {
-    currentFault = new InjectedFault(fault);
+    currentFault = new FaultTraceMessage(fault);
     execute(fault);
-    currentFault = new InjectedFault(""); // The affected components trace any later consequences.
+    currentFault =
+        new FaultTraceMessage(""); // The affected components trace any later consequences.
   }
 
   private void execute(Fault fault) {

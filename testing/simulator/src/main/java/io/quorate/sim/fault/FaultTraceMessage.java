@@ -6,11 +6,11 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /** The trace text of an injected fault, including its resolved and skipped targets. */
-final class InjectedFault {
+final class FaultTraceMessage {
   private final Object fault;
   private final Set<String> details = new LinkedHashSet<>();
 
-  InjectedFault(Object fault) {
+  FaultTraceMessage(Object fault) {
     this.fault = fault;
   }
 

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** A state machine that emits one effect per order and records its outcome. */
-final class OrderEffectMachine implements StateMachine {
+final class OrderProcessingStateMachine implements StateMachine {
   /** A short backoff, with enough attempts for the unreliable receivers in these tests. */
   static final EffectOptions FAST_RETRIES =
       EffectOptions.DEFAULT
@@ -74,7 +74,7 @@ final class OrderEffectMachine implements StateMachine {
     IntStream.rangeClosed(1, count).forEach(i -> expected.put("o" + i, expectedState));
     QuorateConfig config = QuorateConfig.parse(hocon, NodeId.of("n1"));
     try (QuorateNode node =
-        QuorateNode.builder(config, new OrderEffectMachine())
+        QuorateNode.builder(config, new OrderProcessingStateMachine())
             .effects("orders", handler, FAST_RETRIES)
             .start()) {
       expected.keySet().forEach(order -> node.log().submitIdempotent(bytes(order)).join());
