@@ -54,9 +54,7 @@ public final class PaxosBackend implements Backend {
    */
   @Override
   public byte[] afterLostDisk(int members) throws CannotRecover {
-    int majority = members / 2 + 1;
-    int accepting = config.acceptQuorum() == 0 ? majority : config.acceptQuorum();
-    int needed = Math.max(accepting, Math.max(majority, members - accepting + 1));
+    int needed = votersNeeded(members);
     if (needed > members - 1) {
       throw new CannotRecover(
           "recovering a lost disk requires "
@@ -68,6 +66,13 @@ public final class PaxosBackend implements Backend {
               + ". Restore the data directories of all members from a copy");
     }
     return HardState.LOST.encode();
+  }
+
+  @Override
+  public int votersNeeded(int voters) {
+    int majority = voters / 2 + 1;
+    int accepting = config.acceptQuorum() == 0 ? majority : Math.min(config.acceptQuorum(), voters);
+    return Math.max(accepting, Math.max(majority, voters - accepting + 1));
   }
 
   @Override

@@ -107,6 +107,12 @@ public final class VsrBackend implements Backend {
         new Superblock(first, lastView, false, null).encode());
   }
 
+  @Override
+  public int votersNeeded(int voters) {
+    Quorums sizes = quorums(voters);
+    return Math.max(sizes.replication(), sizes.viewChange());
+  }
+
   private Quorums quorums(int members) {
     return Quorums.of(
         members, config.safeguards().replicationQuorum(), config.safeguards().viewChangeQuorum());

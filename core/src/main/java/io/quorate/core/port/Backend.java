@@ -59,6 +59,14 @@ public interface Backend {
     return false;
   }
 
+  /**
+   * Returns how many of the given number of voters must be running to elect a leader and commit
+   * commands. The default is a majority, or one if the log is in an object store.
+   */
+  default int votersNeeded(int voters) {
+    return needs().objects() ? 1 : voters / 2 + 1;
+  }
+
   /** Thrown if the protocol cannot perform the requested recovery. */
   final class CannotRecover extends Exception {
     private static final long serialVersionUID = 1L;

@@ -10,14 +10,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica's response to {@link SwitchRequest.Check}.
  *
- * @param problem the reason why the replica cannot switch, or an empty string if it can
+ * @param problem the reasons why the replica cannot switch, one per line, or an empty string
  * @param currentLog the id of the current log if it is in an object store, otherwise null
+ * @param votersNeeded the number of voters that the new backend needs to run, or 0 if unknown
  */
-public record CheckResult(String problem, @Nullable UUID currentLog) {
+public record CheckResult(String problem, @Nullable UUID currentLog, int votersNeeded) {
   /** Encodes this result. */
   public byte[] encode() {
     ByteWriter out = new ByteWriter().putText(problem).putFlag(currentLog != null);
-    return (currentLog == null ? out : out.putUuid(currentLog)).toBytes();
+    return (currentLog == null ? out : out.putUuid(currentLog)).putInt(votersNeeded).toBytes();
   }
 
   /**
@@ -29,6 +30,6 @@ public record CheckResult(String problem, @Nullable UUID currentLog) {
     ByteReader<IllegalArgumentException> in =
         new ByteReader<>(
             bytes, ByteReader.Errors.of("the check result", IllegalArgumentException::new));
-    return new CheckResult(in.getText(), in.getFlag() ? in.getUuid() : null);
+    return new CheckResult(in.getText(), in.getFlag() ? in.getUuid() : null, in.getInt());
   }
 }

@@ -16,7 +16,10 @@ import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.UUID;
 
 /** Checks whether a replica can switch to another backend. Thread-safe. */
 record SwitchValidator(ReplicaEnvironment environment, BackendDirectory directory) {
@@ -30,18 +33,31 @@ record SwitchValidator(ReplicaEnvironment environment, BackendDirectory director
 
   /** Runs all checks. This call blocks while it probes an object store. */
   CheckResult check(Replica replica, BackendSpec target, Configuration members) {
+    Set<String> problems = new LinkedHashSet<>();
+    int votersNeeded = 0;
+    UUID currentLog = null;
     try {
       checkSettings(replica, target, members);
+      votersNeeded = environment.backend(target).votersNeeded(members.voters().size());
+    } catch (IllegalArgumentException e) {
+      problems.add(String.valueOf(e.getMessage()));
+    }
+    try {
       checkDiskSpace();
+    } catch (IllegalArgumentException e) {
+      problems.add(String.valueOf(e.getMessage()));
+    }
+    try {
       RemoteLog next = environment.remoteLog(target);
       if (next != null) {
         next.checkVacant();
       }
       RemoteLog current = environment.remoteLog(directory.backend());
-      return new CheckResult("", current == null ? null : current.id());
+      currentLog = current == null ? null : current.id();
     } catch (IOException | IllegalArgumentException e) {
-      return new CheckResult(String.valueOf(e.getMessage()), null);
+      problems.add(String.valueOf(e.getMessage()));
     }
+    return new CheckResult(String.join("\n", problems), currentLog, votersNeeded);
   }
 
   /**
