@@ -56,10 +56,12 @@ public final class QuorateClient implements AutoCloseable {
   private final Network network;
   private final MemberDirectory directory;
   private final LogClient log;
+  private final Duration callTimeout;
 
   QuorateClient(GroupConfig group, Network network, Clock clock, ClientOptions options) {
     this.group = group;
     this.network = network;
+    this.callTimeout = options.timeout();
     this.directory = new MemberDirectory(group, network);
     this.log =
         LogClient.start(directory, clock, new ThreadHost(clock), options, new SecureRandom());
@@ -255,6 +257,29 @@ public final class QuorateClient implements AutoCloseable {
   /** Returns the admin interface for managing members, effects and the state machine version. */
   public GroupAdmin admin() {
     return new GroupAdmin(this, log, false);
+  }
+
+  /** Like {@link #switchBackend(SwitchOptions, SwitchListener)}, without a listener. */
+  public SwitchResult switchBackend(SwitchOptions options) throws SwitchException {
+    return switchBackend(options, SwitchListener.NONE);
+  }
+
+  /**
+   * Switches the running group to another backend. This method checks all replicas, seals the old
+   * log, and blocks until the new backend is serving clients. If the same switch is already in
+   * progress, it waits for that switch instead, so the call can safely be repeated.
+   *
+   * <p>Interrupting the thread before the seal is sent aborts the switch. After that, an interrupt
+   * only ends the wait. The client's timeout limits the time without progress, but not the time
+   * that replicas spend on writing or transferring snapshots.
+   *
+   * @throws SwitchException if a check fails, or the call is aborted or times out. Its {@link
+   *     SwitchException#outcome} indicates whether the switch has started
+   */
+  public SwitchResult switchBackend(SwitchOptions options, SwitchListener listener)
+      throws SwitchException {
+    var sender = new SwitchRequestSender(this, callTimeout);
+    return new SwitchCoordinator(sender, group.members(), options, listener).run();
   }
 
   /** Returns a replica's committed configuration as SPI types. Prefer {@link GroupAdmin#voters}. */

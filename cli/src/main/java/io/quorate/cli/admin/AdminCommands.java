@@ -39,6 +39,7 @@ import picocli.CommandLine.Option;
       AdminCommands.TransferCommand.class,
       AdminCommands.SnapshotCommand.class,
       UpgradeCommand.class,
+      SwitchBackendCommand.class,
       SkipCommand.class,
       RepairCommand.class,
       BackupCommand.class,

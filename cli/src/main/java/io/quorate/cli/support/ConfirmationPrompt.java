@@ -14,12 +14,17 @@ public final class ConfirmationPrompt {
 
   /** Prints the prompt, and fails the command unless the next line of input is "yes". */
   public static void require(String prompt, PrintWriter out) throws IOException {
+    if (!ask(prompt, out)) {
+      throw CommandException.failed("nothing was changed");
+    }
+  }
+
+  /** Prints the prompt, and returns true if the next line of input is "yes". */
+  public static boolean ask(String prompt, PrintWriter out) throws IOException {
     out.print(prompt);
     out.flush();
     String answer =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-    if (!"yes".equalsIgnoreCase(String.valueOf(answer).strip())) {
-      throw CommandException.failed("nothing was changed");
-    }
+    return "yes".equalsIgnoreCase(String.valueOf(answer).strip());
   }
 }

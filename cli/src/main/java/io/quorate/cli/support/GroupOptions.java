@@ -140,7 +140,8 @@ public final class GroupOptions {
     return file == null || file.isEmpty() ? Map.of() : Map.of("grpc.token-file", file);
   }
 
-  private @Nullable Path config() {
+  /** Returns the configuration file, or null if {@code --connect} was given instead. */
+  public @Nullable Path config() {
     return target == null ? null : target.config;
   }
 

@@ -47,7 +47,7 @@ final class CommandOverrides {
     if (command.startsWith("./quorate s3 probe")) {
       return set(command, "--endpoint", "http://127.0.0.1:9000") + " --quick";
     }
-    if (command.contains("--force-members")) {
+    if (command.contains("--force-members") || command.contains("admin switch-backend")) {
       return command + " --yes";
     }
     if (command.startsWith("samples/")) {

@@ -1,0 +1,146 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.api.NodeId;
+import io.quorate.cli.CommandResult;
+import io.quorate.cli.EmbeddedCluster;
+import io.quorate.cli.support.Json;
+import io.quorate.sim.contract.Await;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+
+/** Tests {@code admin switch-backend} against replicas in this process. */
+@Timeout(300)
+@ResourceLock("System.in")
+class SwitchBackendCommandTest {
+  private static final NodeId N3 = NodeId.of("n3");
+
+  @TempDir private Path tempDir;
+  private EmbeddedCluster cluster;
+
+  @BeforeEach
+  void start() throws IOException {
+    cluster = new EmbeddedCluster(tempDir, "raft {}");
+    assertThat(run("kv", "put", "a", "before").code()).isZero();
+    Await.until(
+        "all replicas are ready",
+        () ->
+            cluster.nodes().values().stream()
+                .allMatch(node -> node.isReady() && node.status().appliedIndex() > 0));
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+  }
+
+  @Test
+  void switchesOnlyAfterConfirmation() throws IOException {
+    CommandResult dryRun = switchTo("vsr", "--dry-run");
+    assertThat(dryRun.out())
+        .as(dryRun.err())
+        .contains("raft -> vsr", "n1, n2, n3", "expected pause", "nothing was changed");
+
+    CommandResult declined = switchWithAnswer("no");
+    assertThat(declined.code()).isEqualTo(1);
+    assertThat(declined.err()).contains("changed nothing", "not confirmed");
+    awaitBackend("raft");
+
+    CommandResult confirmed = switchWithAnswer("yes");
+    assertThat(confirmed.out()).as(confirmed.err()).contains("the group now uses vsr");
+    assertThat(confirmed.err()).contains("sealing the log", "running vsr");
+    awaitBackend("vsr");
+    assertThat(run("kv", "get", "a").out()).contains("before");
+
+    CommandResult repeated = switchTo("vsr", "--json");
+    assertThat(repeated.code()).isZero();
+    assertThat(Json.parse(repeated.out()).get("outcome").asText()).isEqualTo("already_active");
+  }
+
+  @Test
+  void reportsAllProblemsTogether() throws IOException {
+    cluster.kill(N3);
+    configure("vsr.replication-quorum = many");
+
+    CommandResult result = switchTo("vsr", "--yes", "--json");
+
+    assertThat(result.code()).isEqualTo(1);
+    JsonNode json = Json.parse(result.out());
+    assertThat(json.get("outcome").asText()).isEqualTo("not_started");
+    assertThat(json.get("problems").toString())
+        .contains("n3: the replica is unreachable", "--force", "n1, n2: ", "replication-quorum");
+    assertThat(switchTo("zab", "--dry-run").err()).contains("zab", "not on the class path");
+  }
+
+  @Test
+  void forceRequiresQuorumOfNewBackend() throws IOException {
+    cluster.kill(N3);
+    configure("paxos.accept-quorum = 1");
+    configure("vsr.replication-quorum = 3");
+    for (String backend : List.of("paxos", "vsr")) {
+      assertThat(switchTo(backend, "--yes", "--force").err())
+          .contains(backend + " needs 3 of the 3 voters to run, but only 2");
+    }
+
+    configure("paxos.accept-quorum = 2");
+    CommandResult forced = switchTo("paxos", "--yes", "--force");
+
+    assertThat(forced.code()).as(forced.err()).isZero();
+    assertThat(forced.err()).contains("still pending on n3: unreachable");
+    cluster.start(N3);
+    awaitBackend("paxos");
+  }
+
+  private void configure(String setting) throws IOException {
+    Files.writeString(
+        Path.of(cluster.config()), "quorate." + setting + "\n", StandardOpenOption.APPEND);
+  }
+
+  private void awaitBackend(String backend) {
+    Await.until(
+        "all replicas run " + backend,
+        () ->
+            cluster.nodes().values().stream()
+                .allMatch(node -> node.status().backend().equals(backend) && node.isReady()));
+  }
+
+  private CommandResult switchWithAnswer(String answer) {
+    InputStream original = System.in;
+    System.setIn(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
+    try {
+      return switchTo("vsr");
+    } finally {
+      System.setIn(original);
+    }
+  }
+
+  private CommandResult switchTo(String backend, String... options) {
+    return run(
+        Stream.concat(Stream.of("admin", "switch-backend", "--to", backend), Stream.of(options))
+            .toArray(String[]::new));
+  }
+
+  private CommandResult run(String... arguments) {
+    return CommandResult.of(
+        Stream.concat(
+                Stream.of(arguments), Stream.of("--config", cluster.config(), "--timeout", "90s"))
+            .toArray(String[]::new));
+  }
+}

@@ -1,0 +1,166 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.node;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.Seal;
+import io.quorate.core.protocol.RefusalCode;
+import io.quorate.core.switching.SwitchRequest;
+import io.quorate.node.SwitchException.Outcome;
+import io.quorate.node.SwitchListener.Step;
+import io.quorate.node.SwitchRequestSender.Response;
+import io.quorate.node.config.Endpoint;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/** Runs one call of {@link QuorateClient#switchBackend} on the calling thread. */
+final class SwitchCoordinator {
+  private final SwitchRequestSender sender;
+  private final SortedMap<NodeId, Endpoint> configuredMembers;
+  private final SwitchOptions options;
+  private final SwitchListener listener;
+
+  /** The outcome to report if the call fails now. */
+  private Outcome outcome = Outcome.NOT_STARTED;
+
+  SwitchCoordinator(
+      SwitchRequestSender sender,
+      SortedMap<NodeId, Endpoint> configuredMembers,
+      SwitchOptions options,
+      SwitchListener listener) {
+    this.sender = sender;
+    this.configuredMembers = configuredMembers;
+    this.options = options;
+    this.listener = listener;
+  }
+
+  SwitchResult run() throws SwitchException {
+    try {
+      listener.onStep(Step.CHECKING);
+      GroupSwitchStatus group = awaitLeaderOrSeal();
+      Optional<Seal> unfinished = group.unfinishedSeal();
+      if (unfinished.isPresent() && options.isSatisfiedBy(unfinished.get().successor())) {
+        return new SwitchResult(
+            options.isDryRun()
+                ? SwitchResult.Outcome.ALREADY_ACTIVE
+                : SwitchResult.Outcome.SWITCHED,
+            Optional.empty(),
+            monitor(unfinished.get()));
+      }
+      if (unfinished.isEmpty()
+          && group
+              .leader()
+              .filter(leader -> options.isSatisfiedBy(leader.status().backend()))
+              .isPresent()) {
+        return new SwitchResult(SwitchResult.Outcome.ALREADY_ACTIVE, Optional.empty(), List.of());
+      }
+      return startSwitch(group);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SwitchException(outcome, List.of("the calling thread was interrupted"));
+    }
+  }
+
+  /** Fetches the group's status, and waits for an election to finish if one may be in progress. */
+  private GroupSwitchStatus awaitLeaderOrSeal() throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (true) {
+      GroupSwitchStatus group = sender.discover();
+      if (group.leader().isPresent()
+          || group.unfinishedSeal().isPresent()
+          || group.failures().keySet().stream().anyMatch(group::wasRejectedBy)
+          || sender.hasTimedOut(startNanos)) {
+        return group;
+      }
+      SwitchRequestSender.backOff();
+    }
+  }
+
+  private SwitchResult startSwitch(GroupSwitchStatus group)
+      throws SwitchException, InterruptedException {
+    var planner = new SwitchPlanner(sender, options, group, configuredMembers);
+    if (!options.isDryRun()) {
+      listener.onStep(Step.SNAPSHOTTING);
+      planner.takeSnapshots();
+    }
+    Seal seal = planner.validate();
+    SwitchPlan plan = planner.plan();
+    if (options.isDryRun()) {
+      return new SwitchResult(SwitchResult.Outcome.CHECKED, Optional.of(plan), List.of());
+    }
+    if (!listener.confirm(plan)) {
+      throw SwitchException.notStarted("the switch was not confirmed");
+    }
+    // The snapshots and the confirmation can take a long time, so the checks must be repeated.
+    GroupSwitchStatus current = awaitLeaderOrSeal();
+    Seal rechecked = new SwitchPlanner(sender, options, current, configuredMembers).validate();
+    if (rechecked.generation() != seal.generation()
+        || !rechecked.members().equals(seal.members())) {
+      throw SwitchException.notStarted(
+          "the group's members or backend changed after the checks. Try again");
+    }
+    listener.onStep(Step.SEALING);
+    if (Thread.interrupted()) {
+      throw new InterruptedException();
+    }
+    return new SwitchResult(
+        SwitchResult.Outcome.SWITCHED, Optional.of(plan), monitor(commit(seal, current)));
+  }
+
+  /**
+   * Sends the same seal to each successive leader until it is committed.
+   *
+   * @return the committed seal, which may come from a concurrent request for the same backend
+   */
+  private Seal commit(Seal seal, GroupSwitchStatus initial)
+      throws SwitchException, InterruptedException {
+    long startNanos = System.nanoTime();
+    GroupSwitchStatus group = initial;
+    while (true) {
+      Response response = propose(seal, group);
+      if (response.succeeded()) {
+        return seal;
+      }
+      SwitchRequestSender.backOff();
+      group = sender.poll();
+      Seal latest = group.latestSeal().orElse(null);
+      if (latest != null && latest.generation() >= seal.generation()) {
+        if (latest.id().equals(seal.id()) || options.isSatisfiedBy(latest.successor())) {
+          return latest;
+        }
+        // Only one seal takes effect in each generation.
+        throw new SwitchException(
+            latest.generation() == seal.generation() ? Outcome.NOT_STARTED : outcome,
+            List.of("another request has switched the group to " + latest.successor().name()));
+      }
+      boolean rejected =
+          response.code() == RefusalCode.UNSUPPORTED && outcome == Outcome.NOT_STARTED;
+      if (rejected || sender.hasTimedOut(startNanos)) {
+        throw new SwitchException(outcome, List.of(response.error()));
+      }
+    }
+  }
+
+  private Response propose(Seal seal, GroupSwitchStatus group) throws InterruptedException {
+    Optional<NodeId> leader = group.leader().map(replica -> replica.report().node());
+    if (leader.isEmpty()) {
+      return Response.failure(RefusalCode.NOT_LEADER, SwitchPlanner.NO_LEADER);
+    }
+    Outcome previous = outcome;
+    outcome = Outcome.UNKNOWN;
+    Response response =
+        SwitchRequestSender.await(sender.send(leader.get(), new SwitchRequest.Commit(seal)));
+    // Other codes prove nothing. For example, the transport reports a lost response as NOT_READY.
+    if (response.code() == RefusalCode.UNSUPPORTED || response.code() == RefusalCode.NOT_LEADER) {
+      outcome = previous;
+    }
+    return response;
+  }
+
+  private List<String> monitor(Seal seal) throws SwitchException, InterruptedException {
+    outcome = Outcome.IN_PROGRESS;
+    listener.onStep(Step.SWITCHING);
+    return new SwitchMonitor(sender, listener, seal).awaitCompletion();
+  }
+}
