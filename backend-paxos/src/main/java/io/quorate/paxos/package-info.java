@@ -4,7 +4,7 @@
  * API: The Multi-Paxos backend; see {@code docs/protocol/paxos.md}.
  *
  * <p>Paxos decides slots independently and in any order, but the log that all backends share is a
- * hash chain without gaps. Three design decisions reconcile the two:
+ * hash chain without gaps. The backend maps Paxos onto this log as follows:
  *
  * <ul>
  *   <li>A value is a complete log entry, including its predecessor's hash. Accepting an entry that

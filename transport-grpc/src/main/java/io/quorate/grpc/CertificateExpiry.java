@@ -74,9 +74,9 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
   }
 
   /**
-   * Returns the thresholds, as time remaining until expiry, at which a warning is logged. All are
-   * below a third of the certificate's lifetime, which is when cert-manager renews it, so a timely
-   * renewal causes no warning.
+   * Returns the thresholds, as time remaining until expiry, at which a warning is logged.
+   * cert-manager renews a certificate when a third of its lifetime remains. All thresholds are
+   * lower than that, so a timely renewal causes no warning.
    */
   private List<Duration> warningThresholds() {
     return List.of(

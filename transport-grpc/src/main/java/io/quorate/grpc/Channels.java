@@ -106,7 +106,8 @@ public final class Channels {
             .proxyDetector(to -> null);
     loops.options().forEach(builder::withOption);
     if (tls != null && !endpoint.isLiteral()) {
-      // The authority must match the server's certificate.
+      // Use the host name as the authority, because TLS verifies the server's certificate against
+      // it.
       builder.overrideAuthority(IDN.toASCII(endpoint.host()));
     }
     if (token != null) {

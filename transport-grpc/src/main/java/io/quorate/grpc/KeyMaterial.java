@@ -60,7 +60,8 @@ record KeyMaterial(
 
   /** Returns an error message if the remote side would reject the certificate in this role. */
   Optional<String> check(CertificateUsage usage) {
-    // The JDK ignores the key usage of a certificate that is trusted directly.
+    // Skip the check if the certificate itself is in the trust store, because the JDK then ignores
+    // its key usage.
     return chain.isEmpty() || trusted.contains(chain.getFirst())
         ? Optional.empty()
         : usage.check(expiry.subject(), chain.getFirst());

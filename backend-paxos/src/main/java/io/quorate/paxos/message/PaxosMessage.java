@@ -53,13 +53,14 @@ public sealed interface PaxosMessage extends ProtocolMessage {
 
   /**
    * Phase 1a, proposer to acceptors: requests a promise to reject earlier ballots, and a report of
-   * the accepted values. The proposer itself makes no promise yet.
+   * the accepted values. The proposer does not promise the ballot itself until enough acceptors
+   * have replied.
    *
    * @param last the last slot of the proposer's log
    * @param commit the slot up to which the proposer knows the log to be decided
    * @param insists true for a leadership transfer: acceptors promise even if they are still in
    *     contact with the previous leader
-   * @param attempt identifies this attempt to win the ballot, also across restarts
+   * @param attempt identifies this attempt to win the ballot, and is unique across restarts
    */
   record Prepare(long ballot, long last, long commit, boolean insists, long attempt)
       implements PaxosMessage {
@@ -70,7 +71,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * An acceptor's vote for one slot.
+   * Identifies the entry that an acceptor has accepted for one slot.
    *
    * @param in the latest ballot in which the entry was accepted
    * @param epoch the ballot in which the entry was created; slot and epoch identify an entry
@@ -199,8 +200,9 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record SnapshotAck(long ballot, String snapshotId, long nextOffset) implements ToLeader {}
 
   /**
-   * Follower to leader: requests a snapshot, because the follower has a damaged entry that it has
-   * not applied yet, and the peer that it asked for a copy has compacted that entry.
+   * Follower to leader: requests a snapshot to replace a damaged entry that the follower has not
+   * applied yet. Sent when a peer cannot supply a copy of the entry because it has compacted its
+   * log.
    */
   record SnapshotWanted(long ballot, long slot) implements ToLeader {}
 

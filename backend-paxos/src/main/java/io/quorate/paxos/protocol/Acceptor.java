@@ -61,7 +61,8 @@ final class Acceptor {
     long parentEpoch = message.parentEpoch();
     for (Entry entry : message.entries()) {
       if (log.contradicts(entry.slot(), entry.epoch())) {
-        // The leader lacks a decided entry, so other members have lost acknowledged writes.
+        // The leader lacks an entry that this replica knows is decided. This can happen only if
+        // other members have lost acknowledged writes, so stop participating.
         out.standAside(
             LostWritesMessage.at(
                 entry.slot(),

@@ -47,7 +47,7 @@ final class AcceptorProgress extends Follower {
     return !beyond.isEmpty();
   }
 
-  /** Discards the acceptor's votes after its disk has lost entries. */
+  /** Forgets which slots the acceptor has accepted, because it has lost entries from its disk. */
   void reset() {
     through = 0;
     beyond.clear();

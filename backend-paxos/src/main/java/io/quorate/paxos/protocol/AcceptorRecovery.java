@@ -18,11 +18,11 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * Recovers an acceptor that has lost accepted entries or promises. It asks the leader for its last
- * slot, and makes promises again once its own log is durable up to that slot. At that point, it
- * again has every entry that one of its lost votes may have helped to decide. If promises were
- * lost, it must also learn the highest ballot of every other possible proposer, and does not
- * acknowledge proposals or heartbeats until it has recovered.
+ * Recovers an acceptor that has lost accepted entries or promises. The acceptor requests the
+ * leader's last slot, and makes no promises until its own log is durable up to that slot. At that
+ * point, it has recovered every entry that it may have helped to decide. If promises were lost, it
+ * must also learn the highest ballot of every other possible proposer, and does not acknowledge
+ * proposals or heartbeats until it has recovered.
  *
  * <p>Rule: Do not promise a ballot until recovery completes. Rule: Query peers twice when
  * recovering from disk loss.
@@ -82,7 +82,10 @@ final class AcceptorRecovery {
     return withholdsAcks() ? pendingPeers : List.of();
   }
 
-  /** On a heartbeat, sends recovery requests to the replicas whose replies are still needed. */
+  /**
+   * Sends recovery requests to the replicas whose replies are still needed. Called on each
+   * heartbeat from the leader.
+   */
   void onLeader(NodeId leader, Now now, Effects out) {
     if (state.isIntact() || now.monotonicNanos() < nextRequestNanos) {
       return;

@@ -115,7 +115,8 @@ final class EntrySender {
     loads
         .values()
         .removeIf(
-            // The new request supersedes an earlier one.
+            // Drop any pending request of the same kind from this peer, because the new one
+            // supersedes it.
             each -> each.by.equals(pending.by) && each.damaged == pending.damaged);
     lastLoadId++;
     loads.put(lastLoadId, pending);

@@ -30,9 +30,8 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /**
- * The distinguished proposer in phase 2, for one ballot. It proposes entries and counts, slot by
- * slot, which acceptors have accepted them. {@link LeaderCoordinator} does everything that is not
- * specific to Paxos.
+ * The leader of one ballot, which runs phase 2. It proposes entries, and tracks which acceptors
+ * have accepted each slot. {@link LeaderCoordinator} does everything that is not specific to Paxos.
  *
  * <p>Invariant: the log only grows.
  */

@@ -95,8 +95,8 @@ final class Learner {
   }
 
   /**
-   * Fetches the next missing entries once those requested earlier have been accepted, if this
-   * replica is still catching up.
+   * Requests the next range of missing entries if this replica is still catching up and has
+   * accepted the previous range.
    */
   void onAccepted(NodeId leader, Now now, Effects out) {
     if (fetchFromSlot == 0

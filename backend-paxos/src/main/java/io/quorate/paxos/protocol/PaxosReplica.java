@@ -49,9 +49,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One Paxos replica, acting as proposer, acceptor and learner. It compares ballots and dispatches
- * each message to its role. A step ends with at most one write. Messages that depend on the write
- * are sent only once it is durable.
+ * One Paxos replica, acting as proposer, acceptor and learner. It checks the ballot of each message
+ * and dispatches the message to the responsible role. Each protocol input causes at most one disk
+ * write. Messages that depend on the write are sent only once it is durable.
  *
  * <p>Invariant: a {@link Leader} exists if and only if the replica leads the promised ballot.
  */
@@ -199,8 +199,8 @@ public final class PaxosReplica implements ReplicaCore {
     if (first > reply.base()) {
       return;
     }
-    // The sender has compacted the damaged entry. If the entry is no longer needed, the next local
-    // snapshot will cover it.
+    // The sender has compacted the damaged entry, so only a snapshot can replace it. Use the local
+    // snapshot if it covers the entry. Otherwise, request one if the entry is still needed.
     SnapshotRef own = log.snapshot();
     long needed = log.faulty().firstFrom(unneeded + 1);
     if (own != null && own.slot() >= first) {

@@ -36,8 +36,9 @@ import org.jspecify.annotations.Nullable;
  * The proposer role in phase 1. When the election timeout expires, it collects promises for a new
  * ballot, learns the previously accepted values, and writes the values it will propose to its log.
  *
- * <p>The proposer promises its own ballot only after the other acceptors have, in the same write as
- * those values, so an isolated proposer never raises its promised ballot.
+ * <p>The proposer promises its own ballot only after enough other acceptors have promised it, so an
+ * isolated proposer never raises its promised ballot. The promise is stored in the same write as
+ * the values.
  */
 final class Proposer {
   /**
@@ -210,10 +211,10 @@ final class Proposer {
   }
 
   /**
-   * Expires the election timer when the connection to the leader closes, because its process may
-   * have died. This applies only after following the leader for a full election timeout, so that
-   * flapping connections do not keep the group leaderless. It is disabled with lease reads, which
-   * depend on the timeout.
+   * Expires the election timer when the connection to the leader closes, because the leader may
+   * have crashed. The disconnect is ignored unless this replica has followed the leader for a full
+   * election timeout, so that flapping connections do not keep the group leaderless. It is also
+   * ignored if lease reads are enabled, because the leader may still hold a lease.
    */
   void onDisconnected(NodeId peer, Now now) {
     long nowNanos = now.monotonicNanos();
@@ -501,8 +502,8 @@ final class Proposer {
   }
 
   /**
-   * Catches up with the slots that acceptors report as decided. Returns true once this replica has
-   * them all and still has a quorum of promises.
+   * Fetches the entries that acceptors report as decided. Returns true once this replica has all of
+   * them and still has a quorum of promises.
    */
   private boolean catchUpWithDecided(Campaign current, Effects out) {
     Map.Entry<NodeId, Promise> furthest = promiseWithHighestCommit(current);
@@ -664,8 +665,9 @@ final class Proposer {
   }
 
   /**
-   * Loads the entry before {@code slot} from disk for use in the next attempt. After a restart,
-   * entries that precede a damaged entry are not in memory.
+   * Loads the entry before {@code slot} from disk, so that the next phase 1 attempt can chain its
+   * proposal to that entry. This is needed after a restart, when the entries before a damaged entry
+   * are not in memory.
    */
   private void loadPredecessor(long slot, Effects out) {
     long before = slot - 1;

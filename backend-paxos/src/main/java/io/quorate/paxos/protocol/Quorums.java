@@ -14,8 +14,8 @@ import java.util.function.ToLongFunction;
 
 /**
  * The quorum sizes of both phases. Every phase 1 quorum intersects every phase 2 quorum, which is
- * all that Paxos needs from majorities (Flexible Paxos). Phase 1 quorums also intersect each other,
- * so that a ballot has at most one leader.
+ * sufficient for safety even if a phase 2 quorum is not a majority (Flexible Paxos). Phase 1
+ * quorums also intersect each other, so that a ballot has at most one leader.
  *
  * <p>Rule: Make the quorums of both phases intersect.
  *

@@ -57,8 +57,9 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Records acknowledgements on receipt, because the simulator does not observe the sends of a
-   * replica that runs on an old copy of its disk.
+   * Records acknowledgements when they are received. They cannot be recorded only when they are
+   * sent, because the simulator does not report messages sent by a replica that runs on an old copy
+   * of its disk.
    */
   @Override
   public void onEvent(NodeId node, Event event) {

@@ -16,9 +16,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a proposer commits fetched entries only if their sender has committed them. Any other
- * entry is accepted but may be undecided. Most such entries equal the decided value, so comparing
- * logs rarely reveals the mistake.
+ * Checks that a proposer commits fetched entries only if their sender has committed them. An entry
+ * that the sender has only accepted may never be decided. Such an entry usually equals the decided
+ * value, so comparing the replicas' logs would rarely reveal that it was committed too early.
  *
  * <p>Decided entries may close a gap in the proposer's log. The proposer may then advance to the
  * commit slot reported in another promise.
@@ -44,8 +44,8 @@ final class FetchInvariant implements ProtocolInvariant {
     if (event instanceof Event.Received received) {
       if (received.message() instanceof PaxosMessage.Promise promise) {
         promisedCommits.add(promise.commit());
-        // The sender may have reached this commit slot through a snapshot, which onCommitted does
-        // not report.
+        // Record the sender's commit slot from its promise. The sender may have reached that slot
+        // by installing a snapshot, which onCommitted does not report.
         commits.merge(received.from(), promise.commit(), Math::max);
       } else if (received.message() instanceof PaxosMessage.FetchResponse) {
         fetch = new Fetch(node, received.from());

@@ -24,8 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks that no leader's phase 1 quorum depends on a promise that the acceptor has forgotten. An
- * acceptor has forgotten a promise if it answers the leader of a lower ballot afterwards, as it may
- * after it lost its disk. It then accepts values that the promise does not report.
+ * acceptor has forgotten a promise if it answers the leader of a lower ballot afterwards, which can
+ * happen after a disk loss. The acceptor may then accept values that were not listed in its
+ * promise.
  */
 final class PromiseInvariant implements ProtocolInvariant {
   private record ProposerBallot(NodeId proposer, long ballot) {}

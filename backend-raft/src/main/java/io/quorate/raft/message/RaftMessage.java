@@ -40,8 +40,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   sealed interface ToLeader extends RaftMessage {}
 
   /**
-   * Asks whether the receiver would vote for the sender in {@code term + 1} (dissertation §9.6). It
-   * changes no persistent state on either side and waits for no write.
+   * Asks whether the receiver would vote for the sender in {@code term + 1} (dissertation §9.6). A
+   * pre-vote changes no persistent state, so neither side waits for a disk write.
    */
   record PreVote(long term, long lastSlot, long lastTerm) implements ElectionMessage {
     @Override
@@ -113,8 +113,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
    * @param quorumAgeNanos an upper bound on the time since a majority last confirmed the leader, or
    *     {@link Long#MAX_VALUE} if unknown
    * @param echoedRound the highest round that the leader has seen this follower echo, or 0 if
-   *     omitted. The message was sent after that echo, so the follower can bound its age with its
-   *     own clock
+   *     omitted. This message must have been sent after that echo, so the follower can compute the
+   *     message's maximum age with its own clock
    * @param pauseNanos the extra delay before the next heartbeat, or 0 for none; see {@link
    *     io.quorate.core.quorum.QuiescenceTracker}
    * @param entries contiguous entries starting at {@code prevSlot + 1}
@@ -351,7 +351,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
 
   /**
    * Requests the receiver's term after the sender has lost its disk, including the record of its
-   * votes. It changes no state, so any member may send it to any other, regardless of their terms.
+   * votes. The query does not change the receiver's state, so it is answered regardless of the
+   * sender's term.
    *
    * @param nonce derived from a random value for each start of the sender, to detect stale replies
    */
@@ -384,8 +385,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * A full or partial reply to {@link FetchEntries}. Slots in none of the lists either follow in
-   * another reply or must be requested again.
+   * A full or partial reply to {@link FetchEntries}. If a requested slot is in none of the lists,
+   * it is either sent in a later reply or must be requested again.
    *
    * @param entries the requested entries that the sender has
    * @param absent entries that the sender definitely lacks, and will not acknowledge in this or an

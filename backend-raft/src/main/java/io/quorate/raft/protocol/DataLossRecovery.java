@@ -22,17 +22,18 @@ import java.util.TreeSet;
 /**
  * Recovers a replica that has lost acknowledged entries or votes. The replica asks the leader for
  * its last slot, and votes again once its own log is durable up to that slot. It then has every
- * entry that it may have helped to commit before the loss: the leader has all committed entries,
- * and any entry it may still commit with an old acknowledgement was in its log when it replied.
+ * entry that it may have helped to commit before the loss. This holds because the leader's log
+ * contains all committed entries, as well as any entry that the leader could still commit by
+ * counting an acknowledgement from before the loss.
  *
- * <p>A replica that has lost its hard state does not know how it voted. Any other candidate it
- * voted for had already entered the term of that vote. Its own campaign ended with the data loss,
- * unless another replica voted for it and therefore entered its term. So once every other member
- * has reported its term, no lost vote can affect a later term. The current term already has a
- * leader, and the replica does not vote in it again.
+ * <p>A replica that has lost its hard state does not know how it voted. It therefore asks every
+ * other voter for its term. If it voted for another candidate, that candidate has reached the term
+ * of the vote. A vote for itself matters only if a peer also voted for it, in which case that peer
+ * has reached the term. No lost vote can therefore affect a term above the highest one reported.
+ * The current term already has a leader, and the replica does not vote in it again.
  *
- * <p>A candidate that loses its own disk no longer reports its term, and its voters may have
- * replied before they voted. So after all voters have replied once, each is queried again.
+ * <p>One round of queries can miss a term if the candidate also loses its disk, and its voters
+ * replied before they voted. After all voters have replied once, each is therefore queried again.
  *
  * <p>Only voters are queried. A joining or removed member may be a candidate according to its own
  * log, but cannot win once the others have committed an entry of the leader's term and the latest

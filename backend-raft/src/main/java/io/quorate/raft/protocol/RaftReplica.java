@@ -62,8 +62,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One Raft replica. It applies the rules for all servers in Figure 2 (§5.1) and dispatches each
- * input. A step ends with at most one write. Messages that depend on the write are sent only once
- * it is durable.
+ * input. Each input causes at most one disk write. Messages that depend on the write are sent only
+ * once it is durable.
  *
  * <p>Invariants: a {@link LeaderState} exists if and only if the phase is {@code LEADER}. Handlers
  * see only messages of the current term, except for pre-votes and term queries.
@@ -284,9 +284,9 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   /**
-   * Returns true if the message is accepted from an unknown sender. A leader or candidate may
-   * belong to a configuration that this replica does not know yet (dissertation §4.1). A lagging
-   * replica must still vote for it and accept its entries.
+   * Returns true if the message must be handled even though its sender is not a known member. A
+   * leader or candidate may belong to a configuration that this replica does not know yet
+   * (dissertation §4.1). A lagging replica must still vote for it and accept its entries.
    */
   private boolean mayComeFromNewMember(NodeId from, RaftMessage message) {
     return from.equals(state.leader())

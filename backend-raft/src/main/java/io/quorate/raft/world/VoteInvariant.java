@@ -45,9 +45,9 @@ public final class VoteInvariant implements ProtocolInvariant {
       NodeId from, NodeId to, ProtocolMessage message, byte @Nullable [] hardState) {
     HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
     if (durable.memory() == Memory.PROMISES_LOST) {
-      // Forget the votes that this replica cast for itself. After losing its disk, it may safely
-      // vote again in those terms, unless a peer took part in the election, in which case recovery
-      // reports the term.
+      // Forget the votes that this replica cast for itself, because it may vote again in those
+      // terms after losing its disk. If a peer took part in such an election, the replica learns
+      // that term during recovery and does not vote in it.
       votes.entrySet().removeIf(vote -> isOwn(from, vote.getKey(), vote.getValue()));
     }
     switch (message) {

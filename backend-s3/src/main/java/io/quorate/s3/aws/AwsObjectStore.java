@@ -148,8 +148,8 @@ public final class AwsObjectStore implements ObjectStore {
   }
 
   /**
-   * Returns the region from the environment or profile, or us-east-1. Most non-AWS servers have one
-   * region and accept any name for it, so instance metadata is not queried.
+   * Returns the region from the environment or profile, or us-east-1 if none is set. Instance
+   * metadata is not queried, because most non-AWS servers accept any region name.
    */
   private static Region configuredRegion() {
     var named =

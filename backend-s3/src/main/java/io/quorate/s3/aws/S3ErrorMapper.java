@@ -35,8 +35,8 @@ final class S3ErrorMapper {
       return ofResponse(request, error);
     }
     if (CredentialErrors.isCauseOf(cause)) {
-      // Treat this as transient if a credentials provider is configured, because the provider may
-      // recover, for example after an outage or a session renewal.
+      // Treat missing credentials as a transient error if a credentials provider is configured,
+      // because the provider may recover, for example after an outage or a session renewal.
       return CredentialErrors.reason(cause)
           .<ObjectResult>map(
               reason -> new ObjectResult.Unclear(location + ": no credentials: " + reason))
@@ -216,7 +216,7 @@ final class S3ErrorMapper {
 
   /**
    * Returns true if a successful response is an HTML page, such as a gateway's login or maintenance
-   * page. Such a response does not prove that the store executed the request.
+   * page. The request may then never have reached the store.
    */
   static boolean isHtml(SdkHttpResponse response) {
     return response

@@ -93,8 +93,8 @@ public final class GroupRestorer {
               first,
               location,
               snapshot.timeFloorNanos());
-      // A request that got no response may still be executed later, so the parts may be deleted
-      // only if the store definitely rejects this write.
+      // Keep the uploaded snapshot from now on, unless the store definitely rejects the root
+      // manifest. A write that gets no response may still be executed later.
       referenced = true;
       if (!calls.create(keys.root(), root.bytes())) {
         referenced = false;

@@ -20,15 +20,18 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fences the last leader of a retired log and deletes the log's entries, snapshots and
- * registrations. It may run at any time after the tombstone is stored, even if a later log already
- * uses the same location.
+ * Cleans up a log that was retired by a backend switch. It fences the log's last leader, and
+ * deletes the entries, snapshots and registrations. It may run at any time after the root manifest
+ * has been replaced by a tombstone, even if a later log already uses the same location.
  *
  * <p>Rule: Keep the seal that ends an epoch. A leader does not read the root before it acknowledges
  * a write, so the tombstone alone would not fence it.
  */
 final class RetiredLogCleaner {
-  /** An upper bound on the listed size of a seal. Larger log objects are entries. */
+  /**
+   * An upper bound on the size of a seal object. Any larger object in a listing of the log must be
+   * an entry.
+   */
   private static final int SEAL_BYTES_MAX = 1024;
 
   private static final int READ_BATCH_SIZE = 16;
@@ -49,14 +52,18 @@ final class RetiredLogCleaner {
     calls.deleteAll(entries);
     deleteSnapshots();
     for (ObjectResult.Item registration : calls.list(keys.nodes())) {
-      // If this races with a replica of a later log, that replica registers again.
+      // A replica of a newer log may overwrite the registration between the check and the delete.
+      // This is harmless, because a replica registers again if its registration is missing.
       if (belongsToLog(registration.key())) {
         calls.delete(registration.key());
       }
     }
   }
 
-  /** Returns the keys of all entries up to the last epoch. Later logs use higher epochs. */
+  /**
+   * Returns the keys of the retired log's entries. They are identified by epoch, because any newer
+   * log at this location uses higher epochs.
+   */
   private Set<String> findEntries() throws IOException {
     Set<String> entries = new TreeSet<>();
     List<String> possibleSeals = new ArrayList<>();
@@ -84,7 +91,8 @@ final class RetiredLogCleaner {
   }
 
   /**
-   * Seals the first free slot, and adds any entries that it finds on the way to {@code entries}.
+   * Writes a seal to the first free slot of the last epoch. The keys of any entries found while
+   * searching for that slot are added to {@code entries}.
    */
   private void sealLastEpoch(Set<String> entries) throws IOException {
     for (long slot = Math.max(tombstone.open().start(), tombstone.truncateSlot()); ; slot++) {
@@ -100,7 +108,8 @@ final class RetiredLogCleaner {
               tombstone.version(),
               LogObject.SealReason.TAKEOVER,
               tombstone.timeFloorNanos());
-      // If the entry has disappeared, another cleaner has already sealed the epoch.
+      // Stop once the seal is written. Also stop if the slot no longer holds an entry, which means
+      // that another cleaner has already sealed the epoch.
       if (calls.create(key, seal.bytes(tombstone.group())) || !isEntry(key, calls.get(key))) {
         return;
       }
@@ -109,7 +118,8 @@ final class RetiredLogCleaner {
   }
 
   /**
-   * Deletes the log's snapshots, including incomplete ones. Only their headers identify the log.
+   * Deletes the retired log's snapshots, including incomplete ones. A key does not show which log a
+   * snapshot belongs to, so one object header of each snapshot is read.
    */
   private void deleteSnapshots() throws IOException {
     Map<String, List<String>> directories = new TreeMap<>();

@@ -191,8 +191,8 @@ public final class S3BackupStore implements BackupStore {
           (HEADER_PREFIX + attempt + " " + out.parts() + "\n")
               .getBytes(StandardCharsets.ISO_8859_1));
       object.writeBytes(manifest);
-      // A request that got no response may still be executed later, so the parts may be deleted
-      // only if the store definitely rejects this write.
+      // Keep the uploaded parts from now on, unless the store definitely rejects the manifest. A
+      // write that gets no response may still be executed later.
       referenced = true;
       if (!calls.create(base + name + MANIFEST, object.toByteArray())) {
         referenced = false;

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Creates and retires a group's log in an object store for a backend switch. Each operation takes
- * effect with one conditional write of the root. Thread-safe if the random generator is.
+ * effect atomically, through a conditional write of the root manifest. This class is thread-safe if
+ * its random generator is thread-safe.
  *
  * <p>Invariant: the ID of every log that was ever created at this location is either in the root or
  * has an archived tombstone. A delayed replica therefore cannot create a log for a second time.
@@ -97,7 +98,8 @@ public final class S3RemoteLog implements RemoteLog {
                 + " contains objects of an earlier log whose root is missing. "
                 + keys.reuseInstructions());
       }
-      // A switch cannot be undone, so check for write access even if the probe is disabled.
+      // A backend switch cannot be undone, so always verify write access first, even if s3.probe is
+      // disabled.
       String scratch = keys.probes() + randomId();
       calls.put(scratch, new byte[1]);
       calls.delete(scratch);
@@ -130,10 +132,11 @@ public final class S3RemoteLog implements RemoteLog {
       long firstEpoch = epoch;
       if (previous != null) {
         archive(previous.manifest, calls);
-        // The retired log may belong to an unrelated group with the same name and higher epochs.
+        // Start above the retired log's last epoch, so that the keys of the two logs cannot
+        // collide. That log may belong to an unrelated group with the same name and higher epochs.
         firstEpoch = Math.max(epoch, previous.manifest.epoch() + 1);
       }
-      // A replica that finds itself named as the leader takes over without waiting for a timeout.
+      // Name the first member as the leader, so that it takes over without waiting for a timeout.
       LeaderId leader = new LeaderId(members.getFirst(), randomId());
       var upload = new SnapshotUpload(calls, keys, id, leader.incarnation(), snapshot, partBytes);
       boolean referenced = false;
@@ -159,7 +162,10 @@ public final class S3RemoteLog implements RemoteLog {
     }
   }
 
-  /** Copies a tombstone to its permanent key, so that the root can be replaced. */
+  /**
+   * Copies a retired log's tombstone to a permanent key, so that a new log can overwrite the root
+   * manifest.
+   */
   private void archive(RootManifest root, BlockingStore calls) throws IOException {
     if (!root.isRetired()) {
       throw new IOException(
@@ -172,8 +178,8 @@ public final class S3RemoteLog implements RemoteLog {
   }
 
   /**
-   * Returns the log's root after the store rejected its creation. The winner is either another
-   * replica or an earlier attempt of the same request.
+   * Reads the log's root manifest after the conditional write to create it has failed. The manifest
+   * was then written either by another replica or by an earlier attempt of the same request.
    */
   private RootManifest readWinner(UUID id, BlockingStore calls) throws IOException {
     StoredRoot winner = lastRootOf(id, read(calls, keys.root()), calls);
@@ -194,7 +200,10 @@ public final class S3RemoteLog implements RemoteLog {
     }
   }
 
-  /** Returns the log's tombstone once it is stored, or null if there is no such log. */
+  /**
+   * Replaces the log's root manifest with a tombstone. Returns the tombstone, or null if the log
+   * does not exist.
+   */
   private @Nullable RootManifest writeTombstone(UUID id, String successor, BlockingStore calls)
       throws IOException {
     for (int attempt = 0; attempt < RETIRE_ATTEMPTS_MAX; attempt++) {
@@ -223,7 +232,9 @@ public final class S3RemoteLog implements RemoteLog {
   }
 
   /**
-   * Writes the root conditionally. If this returns false, an earlier attempt may have succeeded.
+   * Writes the root manifest if the stored one still matches {@code expected}. The write may have
+   * taken effect even if this returns false, because a retry fails when an earlier attempt has
+   * succeeded.
    */
   private boolean compareAndSet(
       @Nullable StoredRoot expected, RootManifest next, BlockingStore calls) throws IOException {

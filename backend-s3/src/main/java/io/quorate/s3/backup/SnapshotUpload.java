@@ -77,7 +77,10 @@ final class SnapshotUpload {
     return manifest.location(location.nonce());
   }
 
-  /** Tries to delete the upload. A leader's garbage collector removes any remaining objects. */
+  /**
+   * Deletes the uploaded objects on a best-effort basis. The leader's garbage collector later
+   * removes any that remain.
+   */
   void discard() {
     parts.awaitUploads();
     BlockingStore.cleanUp(() -> {

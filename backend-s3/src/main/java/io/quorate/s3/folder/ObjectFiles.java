@@ -87,8 +87,8 @@ public final class ObjectFiles {
   /**
    * Writes or replaces an object durably.
    *
-   * @param lock the index of the caller's lock; it names the temporary file, so the next holder
-   *     overwrites any file left by a killed process
+   * @param lock the index of the caller's lock; the temporary file is named after it, so the next
+   *     holder of the lock overwrites any file left by a killed process
    */
   void write(List<String> names, byte[] bytes, int lock) throws IOException {
     Path fresh = tmp.resolve(Integer.toString(lock));
@@ -187,7 +187,7 @@ public final class ObjectFiles {
         try {
           found.add(new ListedFile(List.copyOf(names), Files.size(path)));
         } catch (NoSuchFileException e) {
-          // The file was deleted after its directory was listed.
+          // Skip the file, which was deleted after its directory was listed.
         }
       }
       names.remove(names.size() - 1);

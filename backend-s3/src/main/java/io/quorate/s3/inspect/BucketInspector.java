@@ -85,8 +85,9 @@ public final class BucketInspector {
   }
 
   /**
-   * Returns true if the report lists corruption but the root manifest has changed since, in which
-   * case the findings may be false positives.
+   * Returns true if the report lists corruption and the root manifest has changed since the
+   * inspection began. The findings may then be false positives caused by a concurrent log
+   * truncation.
    */
   private boolean isOutdated(InspectionReport report) throws IOException {
     if (report.damage().isEmpty() || report.rootVersion() == 0) {

@@ -79,7 +79,10 @@ public final class ObjectKeys {
     return prefix + "root";
   }
 
-  /** Returns the key that holds a log's tombstone once a later log has replaced it as the root. */
+  /**
+   * Returns the key under which a retired log's tombstone is archived when a new log reuses the
+   * location.
+   */
   public String retired(UUID log) {
     return prefix + "retired/" + log;
   }
@@ -87,7 +90,7 @@ public final class ObjectKeys {
   /** Returns a sentence that explains how to use the location of a retired log for a new group. */
   public String reuseInstructions() {
     return "To create or restore a group here, stop all replicas of the old group and delete all"
-               + " objects under "
+        + " objects under "
         + prefix;
   }
 

@@ -58,7 +58,10 @@ public record RootManifest(
   public enum GroupState {
     /** The group is in use. */
     ACTIVE(1),
-    /** The group has switched to another log. The root remains to prevent re-creation. */
+    /**
+     * The group has switched to another log. The root manifest is kept, so that a replica that
+     * missed the switch cannot create this log again.
+     */
     TOMBSTONE(2);
 
     private final int number;
@@ -346,7 +349,8 @@ public record RootManifest(
 
   /**
    * Returns the tombstone that replaces this root when the group has switched to another log. The
-   * name of the next backend takes the place of the leader, so that older releases can decode it.
+   * name of the next backend is stored in the leader field, so that the format is unchanged and
+   * older releases can still decode it.
    */
   public RootManifest retired(UUID otherNonce, String successor) {
     String label = successor.matches("[\\w-]{1,64}") ? successor : "unknown";

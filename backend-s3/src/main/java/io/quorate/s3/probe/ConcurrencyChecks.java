@@ -20,12 +20,12 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Checks that the store behaves correctly when several requests access one key concurrently. Only
- * definite results count as violations, because a writer with an unknown outcome may or may not
- * have won.
+ * Checks that the store behaves correctly when several requests access one key concurrently. A
+ * write with an unknown outcome never counts as a violation, because it may or may not have
+ * succeeded.
  *
- * <p>Rounds run one after another, in batches with one key per round. The objects of a batch are
- * read together, which saves round trips.
+ * <p>Each check runs several rounds of concurrent requests. Consecutive rounds use different keys,
+ * so that their objects can be read back together to save round trips.
  */
 final class ConcurrencyChecks {
   /**
@@ -185,7 +185,8 @@ final class ConcurrencyChecks {
           requireAtomicRead(result, before.get(i), written);
         }
         if (results.get(i).get(writeIndex).isTransient()) {
-          // The write may still be executed, so later rounds use a new key.
+          // This write may still be executed later and interfere with another round, so switch to a
+          // new key.
           keys.set(i, calls.key("race-read-again-" + round));
           calls.sendOnce(new Put(keys.get(i), ProbeClient.bytes("before")));
         }

@@ -43,8 +43,8 @@ final class ProbeClient {
   private final LongSupplier nanoClock;
 
   /**
-   * Total time spent on steps in which no request had a definite result. Only this counts towards
-   * the time limit, so a store that is merely slow completes the probe.
+   * The total time spent waiting for requests without getting any definite result. Only this time
+   * counts towards the probe's time limit, so that a slow but working store can still pass.
    */
   private long stalledNanos;
 
@@ -115,8 +115,9 @@ final class ProbeClient {
   }
 
   /**
-   * Sends all requests concurrently without retrying. Throws if the probe has timed out, except on
-   * the first call, so that the report always includes at least one response or error.
+   * Sends all requests concurrently without retrying. Throws if the probe's time limit has expired.
+   * The first call ignores the limit, so that the report always includes at least one response or
+   * error.
    */
   List<ObjectResult> attempts(List<ObjectRequest> requests) throws InconclusiveException {
     if (hasTried && stalledNanos >= timeMaxNanos) {

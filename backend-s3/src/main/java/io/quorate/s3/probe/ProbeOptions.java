@@ -27,7 +27,10 @@ public record ProbeOptions(
       new ProbeOptions(
           32, 200, Duration.ofSeconds(20), Duration.ofSeconds(10), Duration.ofMinutes(2));
 
-  /** Returns a copy with longer timeouts, scaled by the number of inconclusive probes so far. */
+  /**
+   * Returns a copy with longer timeouts, for retrying after the given number of inconclusive
+   * probes.
+   */
   ProbeOptions withLongerTimeouts(int times) {
     int factor = 1 << Math.min(times, 4);
     return new ProbeOptions(

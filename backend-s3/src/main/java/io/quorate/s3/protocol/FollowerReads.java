@@ -51,9 +51,9 @@ final class FollowerReads {
       return boundedReads.add(readId, bounded.maxStaleness().toNanos(), committedSlot, now, out);
     }
     if (leader == null || context.config().reads().barrier() == S3Config.ReadBarrier.COMMITTED) {
-      // Entries fetched from the bucket may be ahead of what the leader knows to be stored. A read
-      // here could see an entry that a later read on the leader misses.
-      // Rule: Wait for pending writes before serving a read.
+      // Redirect the read to the leader. This follower may have fetched an entry from the bucket
+      // before the leader knows that it is stored, so a later read on the leader could return older
+      // data. Rule: Wait for pending writes before serving a read.
       out.rejectRead(readId, Refusal.notLeader(leader));
     } else {
       forwarded.add(readId, leader, state.epoch(), now, out);

@@ -111,9 +111,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   private void followOrTakeOver(String reason, Now now, Effects out) {
     RootManifest root = view.known();
     if (root.leader().node().equals(context.self())) {
-      // Requests still in flight from this node's previous process must be treated as those of
-      // another writer.
-      // Rule: Claim a new epoch after every restart.
+      // Do not resume the old epoch, because writes that this node sent before its restart may
+      // still be in flight. Rule: Claim a new epoch after every restart.
       startTakeover("epoch " + root.epoch() + " was previously led by this node", now, out);
     } else {
       follow(reason, now, out);
@@ -284,8 +283,8 @@ final class FollowerState implements TakeoverAttempt.Listener {
   }
 
   /**
-   * Handles a newer root manifest. This does not count as contact with the leader, because the root
-   * is read rarely and its writer may have died long ago.
+   * Handles a newer root manifest. This does not count as contact with the leader, because the
+   * manifest may have been written long before it was read, and the leader may have failed since.
    */
   void onNewRoot(Now now, Effects out) {
     RootManifest root = view.known();

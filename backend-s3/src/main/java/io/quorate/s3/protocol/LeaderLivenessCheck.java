@@ -73,8 +73,8 @@ final class LeaderLivenessCheck {
   }
 
   /**
-   * Returns true once the second read of the log has started. That read determines the result of
-   * the check.
+   * Returns true once the check has started to read the log for the second time, to find out
+   * whether the leader is still writing.
    */
   boolean isDeciding() {
     return deciding;

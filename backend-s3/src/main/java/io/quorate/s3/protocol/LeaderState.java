@@ -345,8 +345,8 @@ final class LeaderState implements AppendPipeline.Listener {
   }
 
   /**
-   * Suspends leadership while the store is unresponsive, since another replica may still reach the
-   * store.
+   * Suspends leadership while the store is unresponsive, so that a replica that can still reach the
+   * store can take over.
    */
   private void stall(Now now, Effects out) {
     if (transfer.isSealing()) {

@@ -23,7 +23,10 @@ final class PushFlowControl {
     return receivedBytes > maxBytes / 4;
   }
 
-  /** Resets the count of pushed bytes and returns the credit message for the leader. */
+  /**
+   * Resets the count of received bytes, and returns a message that allows the leader to push more
+   * entries.
+   */
   S3Message.PushCredit renew(long epoch, S3Log log, boolean registers) {
     receivedBytes = 0;
     long bytes = Math.max(0, maxBytes - log.unappliedBytes());

@@ -66,8 +66,9 @@ public final class S3Replica implements ReplicaCore, RoleTransitions {
   private boolean startedBySwitch;
 
   /**
-   * Whether a downloaded snapshot revealed a backend switch that this replica missed. Until the
-   * runtime restarts the protocol, it would report commands as rejected that other replicas apply.
+   * Whether a downloaded snapshot revealed a backend switch that this replica missed. If so,
+   * proposals are refused until the runtime restarts the protocol. Otherwise, this replica could
+   * report a command as rejected even though other replicas apply it.
    */
   private boolean missedSwitch;
 

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 final class StatusDetails {
   private record CacheKey(
       @Nullable RootManifest root, int inFlight, int window, @Nullable String lastError) {
-    /** Compares roots by identity, because comparing all their fields is slow. */
+    /**
+     * Returns true if both cache keys are equal. Root manifests are compared by identity, because
+     * comparing all their fields is slow.
+     */
     @SuppressWarnings("ReferenceEquality")
     boolean sameAs(@Nullable CacheKey other) {
       return other != null

@@ -9,8 +9,8 @@ import io.quorate.s3.protocol.store.StoreContext;
 import io.quorate.s3.protocol.store.StoreRequestTracker;
 
 /**
- * Detects that the store has not responded to the leader for {@code step-down-after}. Another
- * replica may still be able to reach it.
+ * Detects that the store has not responded to the leader for {@code step-down-after}. The leader
+ * then suspends its leadership, because another replica may still be able to reach the store.
  */
 final class StoreOutageDetector {
   private final StoreRequestTracker requests;

@@ -12,8 +12,8 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * Opens the configured store for a backend switch. Opening does not run the probe, because clients
- * are waiting while the new log is created.
+ * Opens the configured store for a backend switch. The store's guarantees are not probed on each
+ * open, because that would delay the clients that are waiting for the switch.
  */
 record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLog.StoreProvider {
 

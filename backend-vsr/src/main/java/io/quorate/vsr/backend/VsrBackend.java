@@ -65,9 +65,9 @@ public final class VsrBackend implements Backend {
   }
 
   /**
-   * Returns the hard state for a restored replica. It starts as if it had crashed during a view
-   * change, with the view of its last op as the last normal view. The initial voters are assigned
-   * the range of view-numbers that contains this view; see {@link ReplicaGroup#inTermOf}.
+   * Returns the hard state for a restored replica. The replica starts as if it had crashed during a
+   * view change, with the view of its last op as the last normal view. The initial voters are
+   * assigned the range of view-numbers that contains this view; see {@link ReplicaGroup#inTermOf}.
    */
   @Override
   public byte[] afterRestore(LogBase base, long epoch) {
@@ -80,9 +80,9 @@ public final class VsrBackend implements Backend {
   }
 
   /**
-   * Returns the state that makes this replica the only member of its group, as if the last primary
-   * had removed all other members and this replica had crashed while changing to its own first
-   * view.
+   * Returns the state that makes this replica the only member of its group. The state looks as if
+   * the last primary had removed all other members, and this replica had then crashed during the
+   * view change that makes it primary.
    */
   @Override
   public Alone alone(NodeId self, DurableState found, long epoch) throws CannotRecover {

@@ -13,8 +13,8 @@ import java.util.SortedMap;
  *
  * @param number at least 1, and higher for each recovery; a member that never lost its disk has no
  *     incarnation
- * @param nonce identifies the process start that claimed the number, so that two starts never share
- *     an incarnation
+ * @param nonce a random value generated at startup, which distinguishes two runs of the member that
+ *     request the same number
  */
 public record Incarnation(NodeId node, long number, long nonce) {
 

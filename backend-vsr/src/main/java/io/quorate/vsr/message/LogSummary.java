@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A run-length summary of a log: the view in which each op was first prepared, called its view of
- * origin. A primary prepares only one entry per op-number, on top of a log that it never rewrites.
- * Two logs with the same view of origin at an op are therefore identical up to that op, and a few
- * runs can replace millions of headers.
+ * origin. A primary prepares only one entry per op-number, and never rewrites its log. Two logs
+ * with the same view of origin at an op are therefore identical up to that op. Replicas can thus
+ * compare their logs without exchanging the header of every op.
  *
  * @param base the op before the first one described; all ops up to it are committed
  * @param baseView the view of origin of the op at {@code base}

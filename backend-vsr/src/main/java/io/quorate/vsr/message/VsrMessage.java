@@ -144,7 +144,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
    *
    * @param view the latest view that the sender has seen since the loss
    * @param incarnation the number of this recovery, at least 1
-   * @param nonce a nonzero value that identifies this start of the sender
+   * @param nonce a random nonzero value that the sender generated at startup
    */
   record Recovery(long view, long incarnation, long nonce) implements VsrMessage {}
 
@@ -152,8 +152,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
    * The reply to {@link Recovery}, sent only in normal operation. The sender first persists the new
    * incarnation, which invalidates the receiver's earlier ones.
    *
-   * @param incarnation the requested number if granted, otherwise one that an earlier start has
-   *     claimed
+   * @param incarnation the requested number if granted, otherwise the number that an earlier
+   *     recovery attempt has used
    * @param nonce the request's nonce
    * @param granted whether the receiver may use the requested number
    * @param primary whether the sender is the primary and allows recovery in its view

@@ -42,9 +42,9 @@ final class BackupProgress extends Follower {
   }
 
   /**
-   * Records a new op as in flight to this backup and returns true, or returns false if the backup
-   * is too far behind. Queuing ops for a slow backup would use unbounded memory, so such a backup
-   * must detect missing ops from heartbeats and fetch them.
+   * Records a new op as in flight to this backup. Returns false if the backup is too far behind, in
+   * which case the op must not be sent, so that memory use stays bounded. The backup then learns of
+   * the missing ops from heartbeats and fetches them.
    */
   boolean tryTrack(Entry op) {
     pullMode |= inFlight.full();
@@ -72,8 +72,9 @@ final class BackupProgress extends Follower {
     acknowledged = Math.max(acknowledged, op);
     inFlight.acknowledge(op);
     checkpoint = Math.max(checkpoint, itsCheckpoint);
-    // An acknowledged op may be damaged on the backup, so end the snapshot transfer only once the
-    // backup's checkpoint covers the missing op.
+    // End the snapshot transfer only once the backup's checkpoint covers the op that it was
+    // missing. An acknowledgement is not enough, because the backup's copy of an acknowledged op
+    // may be damaged.
     SnapshotRef sending = snapshot();
     if (sending != null && op >= sending.slot() && itsCheckpoint >= missingOp) {
       endSnapshot();

@@ -317,7 +317,10 @@ final class Primary implements LeaderProtocol {
     peers.all().sort(Comparator.comparing(BackupProgress::node));
   }
 
-  /** Sends StartView to a learner or lagging replica that was just sent the configuration. */
+  /**
+   * Sends StartView to a backup that has requested the configuration, so that it can join the
+   * current view.
+   */
   void onGetMembers(NodeId from, Effects out) {
     if (peers.find(from) != null) {
       startView(from, 0, out);
@@ -361,11 +364,12 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Returns true if a replica that has lost its disk may recover in this view. If the log ends with
-   * a change of voters that is not known to be committed, an earlier primary may nevertheless have
-   * committed it, and the replica may have taken part in views of the new voters. That is ruled out
-   * once half of the new voters have acknowledged a heartbeat round that began after the replica's
-   * first request. Rule: Delay recovery while the configuration may be obsolete.
+   * Returns true if a replica that has lost its disk may recover in this view. Recovery is delayed
+   * if the log ends with a change of voters that is not known to be committed. An earlier primary
+   * may have committed that change, and the replica may then have taken part in views of the new
+   * voters. Such views are ruled out once at least half of the new voters have acknowledged a
+   * heartbeat round that began after the replica's first request. Rule: Delay recovery while the
+   * configuration may be obsolete.
    *
    * @param nonce the random value that the recovering replica generated at startup
    */
@@ -413,8 +417,8 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Does nothing. The transfer starts at the end of the step, when the replica proposes {@link
-   * #transferView}.
+   * Does nothing. The transfer starts after the current protocol input has been handled, when the
+   * replica proposes {@link #transferView}.
    */
   @Override
   public void transferTo(NodeId successor, Effects out) {}

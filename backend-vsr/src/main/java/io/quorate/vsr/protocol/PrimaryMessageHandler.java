@@ -33,8 +33,8 @@ import io.quorate.vsr.protocol.viewchange.ViewStatus;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Handles the primary's messages on the other replicas. It installs the log of the view, appends
- * ops, receives snapshots in place of compacted ops, and completes recovery.
+ * Handles the messages that a replica receives from the primary. It installs the log of the view,
+ * appends ops, receives snapshots in place of compacted ops, and completes recovery.
  */
 final class PrimaryMessageHandler {
   private final VsrLog log;
@@ -193,7 +193,8 @@ final class PrimaryMessageHandler {
   }
 
   /**
-   * Handles a written snapshot chunk, and installs the snapshot if it is complete and still needed.
+   * Called when a snapshot chunk has been written to disk. Installs the snapshot if it is complete
+   * and still needed.
    */
   void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
     NodeId primary = state.status() == ViewStatus.PRIMARY ? null : state.primary();
@@ -207,8 +208,8 @@ final class PrimaryMessageHandler {
     }
     LogSummary known = awaited == null && follows ? log.summary() : awaited;
     if (primary == null || known == null || !snapshots.isNeeded(complete, known, applied)) {
-      // Do not record this snapshot as the local checkpoint. Otherwise the log could be compacted
-      // past the last applied op.
+      // Ignore the snapshot. If it were recorded as the local checkpoint, the log could be
+      // compacted past the last applied op.
       out.trace(new Trace.Noted("vsr §5.2 state transfer", complete + " is no longer needed"));
       return;
     }

@@ -51,8 +51,9 @@ record Reconfiguration(VsrLog log, ReplicaGroup group) {
   }
 
   /**
-   * Handles membership messages, and messages from an unknown peer or another configuration. The
-   * replica with the stale configuration is sent the newer one.
+   * Handles membership messages, and messages from an unknown peer or another configuration. If the
+   * configurations differ, the two replicas exchange messages so that the outdated one learns the
+   * newer configuration.
    *
    * @return true if the message must not be processed further
    */

@@ -58,8 +58,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One VSR replica. It compares view-numbers (VRR §4) and dispatches each input. A step ends with at
- * most one write. Messages that depend on the write are sent only once it is durable.
+ * One VSR replica. It checks the view-number of each message (VRR §4), and dispatches protocol
+ * inputs to their handlers. Each input causes at most one disk write. Messages that depend on the
+ * write are sent only once it is durable.
  *
  * <p>Invariants: a {@link Primary} exists if and only if the status is {@code PRIMARY}. Handlers
  * see only messages of the current view, except for recovery requests and membership messages. A

@@ -102,7 +102,8 @@ public final class DataDirectory implements AutoCloseable {
                     .formatted(path, identity.node(), identity.group(), node, group));
           }
           if (identity.switched() && !Files.exists(backendFile(path))) {
-            // Without the file, the replica would repeat the switch and lose its log and its votes.
+            // Refuse to start without the record of the last backend switch. Otherwise, the replica
+            // would repeat the switch, which would discard its log and its votes.
             throw new StorageFault(
                 backendFile(path)
                     + " is missing; move the data directory away and run quorate recover"
@@ -145,8 +146,8 @@ public final class DataDirectory implements AutoCloseable {
   /**
    * Creates the directory of a replica that has lost its disk. The directory may be the root of a
    * volume and contain unrelated files such as {@code lost+found}. The files are staged in a
-   * subdirectory and then moved into place. The identity file is moved last, and no replica can
-   * start here until then.
+   * subdirectory and then moved into place. The identity file is moved last, so that a replica
+   * cannot start from an incomplete directory.
    */
   static DataDirectory replaceLost(Path path, NodeId node, Initializer initializer) {
     try {
@@ -220,7 +221,10 @@ public final class DataDirectory implements AutoCloseable {
     return identity;
   }
 
-  /** Returns the backend in the identity file, or null if there is none. Takes no lock. */
+  /**
+   * Returns the backend that is recorded in the identity file, or null if there is none. This
+   * method does not lock the directory.
+   */
   static @Nullable String storedBackend(Path path) {
     try {
       return Files.exists(path.resolve("identity")) ? readIdentity(path).backend() : null;
@@ -229,7 +233,7 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Durably records that the directory has been switched to a backend. */
+  /** Durably records that the given backend owns this directory after a backend switch. */
   void assignTo(String backend) {
     var changed =
         new DirectoryIdentity(
@@ -354,7 +358,7 @@ public final class DataDirectory implements AutoCloseable {
         file.close();
       }
     } catch (IOException ignored) {
-      // The exception that made the open fail is already propagating and is more useful.
+      // Ignore this failure, so that it does not hide the exception that caused the open to fail.
     }
   }
 

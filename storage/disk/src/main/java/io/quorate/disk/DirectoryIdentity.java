@@ -23,7 +23,8 @@ public record DirectoryIdentity(
   static final int FORMAT = 1;
 
   /**
-   * The version after a backend switch. Releases that cannot switch must reject such directories.
+   * The layout version of a directory that has been through a backend switch. It differs from
+   * {@link #FORMAT} so that releases without backend switching reject the directory.
    */
   private static final int SWITCHED_FORMAT = 2;
 

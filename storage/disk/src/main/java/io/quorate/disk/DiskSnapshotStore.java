@@ -30,8 +30,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Stores snapshots as files in the data directory (see {@link SnapshotFile}). RocksDB is not
- * involved: a snapshot is published by a single atomic rename.
+ * Stores snapshots as files in the data directory (see {@link SnapshotFile}). A snapshot is
+ * published by a single atomic rename.
  *
  * <p>This class is thread-safe, and a long {@link #save} does not block other calls. Existing
  * snapshots are verified once, no later than the first {@link #list} unless {@link
@@ -251,7 +251,8 @@ public final class DiskSnapshotStore implements SnapshotStore {
       add(snapshot);
       return snapshot.sizeBytes();
     } catch (IOException e) {
-      // Earlier writes to the partial file may not have reached the disk, so do not append to it.
+      // Close the partial file instead of appending to it later, because earlier writes may not
+      // have reached the disk.
       closeReceiving();
       if (DiskSpace.isFull(e)) {
         deleteQuietly(path);

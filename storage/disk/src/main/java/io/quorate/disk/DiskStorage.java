@@ -139,12 +139,18 @@ public final class DiskStorage implements AutoCloseable {
     return log;
   }
 
-  /** Returns the backend that owns a directory, or null if it is unknown. Takes no lock. */
+  /**
+   * Returns the backend that owns a directory, or null if it is unknown. This method does not lock
+   * the directory.
+   */
   public static @Nullable String storedBackend(Path path) {
     return DataDirectory.storedBackend(path);
   }
 
-  /** Returns the content of {@link #backendFile}, or null if there is none. Takes no lock. */
+  /**
+   * Returns the content of {@link #backendFile}, or null if there is none. This method does not
+   * lock the directory.
+   */
   public static byte @Nullable [] readBackendFile(Path path) {
     return new AtomicFile(DataDirectory.backendFile(path), /* sync= */ true).read();
   }
@@ -167,7 +173,8 @@ public final class DiskStorage implements AutoCloseable {
     LogKind kind = LogDirectory.kindOf(directory.log());
     LogOptions sameFormat = kind == null ? options : options.withKind(kind);
     log.close();
-    // Update the identity first, so that an earlier release never starts on the empty log.
+    // Update the identity file before discarding the log. Earlier releases reject the updated file,
+    // so they can never start with the empty log.
     directory.assignTo(backend);
     discarder.discard();
     try (DurableLog empty = DurableLog.open(directory, sameFormat)) {

@@ -107,8 +107,8 @@ public final class DurableLog implements LogStore {
                   .formatted(directory.log(), ErrorHints.REPLACE));
         }
         if (!markerExists) {
-          // Create the marker first, so that a log without a marker always means that the marker
-          // was lost.
+          // Create the sync marker before the log, so that a log without a marker always means that
+          // the marker was lost.
           SyncMarker.create(directory.marker());
           markerState = SyncMarker.SyncedState.EMPTY;
         }

@@ -22,7 +22,10 @@ import org.slf4j.LoggerFactory;
 final class LogDiscarder implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LogDiscarder.class);
 
-  /** Receives the files. The log counts as discarded as soon as this directory exists. */
+  /**
+   * The name of the subdirectory to which the log's files are moved. The log counts as discarded as
+   * soon as this subdirectory exists.
+   */
   private static final String MOVING = "discarding";
 
   /** The prefix of the directories that are waiting to be deleted. */
@@ -40,7 +43,10 @@ final class LogDiscarder implements AutoCloseable {
     return Files.exists(directory.log().resolve(MOVING));
   }
 
-  /** Discards the log, which must be closed. Also completes a call that a crash interrupted. */
+  /**
+   * Discards the log, which must be closed. If a crash interrupted an earlier call, this call
+   * completes its work.
+   */
   void discard() {
     Path log = directory.log();
     Path moving = log.resolve(MOVING);

@@ -20,33 +20,42 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogInspector {
 
-  /** Receives the findings in the order in which the methods are declared. */
+  /**
+   * Receives the findings of an inspection. The methods are called in the order in which they are
+   * declared.
+   */
   public interface Visitor {
-    /** Reports the replica that owns the directory. */
+    /** Called with the identity of the replica that owns the directory. */
     void identity(DirectoryIdentity identity);
 
-    /** Reports the protocol's hard state, or null if there is none. */
+    /** Called with the protocol's hard state, or with null if none is stored. */
     void hardState(byte @Nullable [] hardState);
 
-    /** Reports the position just before the first entry. */
+    /** Called with the log's base, which is the position just before the first entry. */
     void base(LogBase base);
 
-    /** Reports an entry. {@code damage} is null if the entry is valid. */
+    /**
+     * Called for each entry. {@code damage} describes any corruption, and is null if the entry is
+     * valid.
+     */
     void entry(Entry entry, @Nullable String damage);
 
-    /** Reports a range of slots without readable entries. */
+    /** Called for each range of slots whose entries cannot be read. */
     void unreadable(long firstSlot, long lastSlot, String damage);
 
     /**
-     * Reports the last synced write group according to the sync marker, and the last one in the
+     * Called with the last synced write group according to the sync marker, and the last one in the
      * log. The marker's values are -1 if it is missing or unreadable.
      */
     void marker(long markerGroup, long markerSlot, long logGroup);
 
-    /** Reports a complete snapshot. {@code damage} is null if the snapshot is valid. */
+    /**
+     * Called for each complete snapshot. {@code damage} describes any corruption, and is null if
+     * the snapshot is valid.
+     */
     void snapshot(SnapshotRef snapshot, @Nullable String damage);
 
-    /** Reports a snapshot file whose manifest is invalid. */
+    /** Called for each snapshot file whose manifest is invalid. */
     void unreadableSnapshot(Path file, String damage);
   }
 

@@ -41,8 +41,8 @@ final class SnapshotReader extends BlockInputStream {
     try {
       return readBlock();
     } catch (SnapshotFile.CorruptSnapshotException e) {
-      // Only corruption is reported here. Other read errors may be transient, and
-      // a snapshot that is reported as corrupt gets deleted.
+      // Notify the listener only of corruption, because a reported snapshot gets deleted. Other
+      // read errors may be transient.
       onDamage.accept(e);
       throw e;
     }

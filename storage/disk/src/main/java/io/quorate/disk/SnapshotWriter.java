@@ -50,9 +50,9 @@ final class SnapshotWriter extends OutputStream {
   }
 
   /**
-   * Resumes after the last valid full block of a file left by an earlier process. The last batch of
-   * blocks is rewritten: if its sync failed, the blocks may exist only in the page cache, and no
-   * later sync would write them.
+   * Reopens a partial file that an earlier process left behind, and continues after its last valid
+   * full block. The most recent blocks are written again. If their sync had failed, they may exist
+   * only in the page cache, and no later sync would write them to disk.
    */
   static SnapshotWriter resume(Path path, long sizeBytes) throws IOException {
     return resume(path, new RandomAccessFile(path.toFile(), "rw"), sizeBytes);
@@ -73,7 +73,7 @@ final class SnapshotWriter extends OutputStream {
         writer.blocks++;
       }
     } catch (SnapshotFile.CorruptSnapshotException ignored) {
-      // The previous process stopped here, or a power loss tore this block. It is overwritten next.
+      // This block is incomplete because of a crash or a power loss, so resume writing here.
     }
     long number = writer.blocks - sinceSync.size();
     for (byte[] block : sinceSync) {

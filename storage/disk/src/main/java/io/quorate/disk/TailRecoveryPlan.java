@@ -12,12 +12,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * The result of comparing the recovered log with its sync marker.
  *
- * <p>Recovery reads a prefix of the write groups from the log files. If the prefix reaches the
- * marker's group, no synced data is known to be missing. Otherwise groups were lost, and the hard
- * state is restored from the marker. The log head is then uncertain (acknowledged entries may be
- * missing), unless the log still has the marker's hash at the marker's slot. The log's length does
- * not prove that it is complete: if a lost group truncated the log, the truncated entries have
- * reappeared.
+ * <p>Recovery reads the write groups from the log files in order. If it reaches the group that is
+ * recorded in the marker, no synced data is known to be missing. Otherwise groups were lost, and
+ * the hard state is restored from the marker. The log head is then uncertain (acknowledged entries
+ * may be missing), unless the log still has the marker's hash at the marker's slot. The log's
+ * length does not prove that it is complete: if a lost group truncated the log, the truncated
+ * entries have reappeared.
  *
  * <p>The possible loss is remembered across restarts until the protocol writes a hard state that
  * records what it still has to recover. It is not enough for the log to grow back to the marker's

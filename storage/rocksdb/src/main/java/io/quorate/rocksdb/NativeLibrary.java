@@ -120,7 +120,8 @@ final class NativeLibrary {
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
-    // Create a file to find out which owner the file system assigns to this process.
+    // Verify that the current user owns the directory, by comparing its owner with that of a newly
+    // created file.
     Path mine = Files.createTempFile(directory, "owner", ".tmp");
     boolean ours =
         Files.getOwner(directory, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(mine));

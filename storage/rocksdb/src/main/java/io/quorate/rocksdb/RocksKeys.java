@@ -19,8 +19,9 @@ final class RocksKeys {
   static final byte[] HEADERS = utf8("headers");
 
   /**
-   * Column family of repaired entries and header copies. It is separate because RocksDB would
-   * compact an overlapping table file with the corrupt one, and that compaction would fail.
+   * Column family of repaired entries and header copies. If they were written to the original
+   * family, RocksDB would try to compact them with the corrupt table file, and that compaction
+   * would fail.
    */
   static final byte[] REPAIRED = utf8("mended");
 

@@ -207,8 +207,9 @@ final class RocksLogFiles implements LogFiles {
     return new ColumnFamilyOptions()
         .setWriteBufferSize(memtableBytes)
         .setMaxWriteBufferNumber(4)
-        // Compact level 0 immediately, because only files in deeper levels can be dropped whole.
-        // Slots ascend, so a new file overlaps no other and is moved rather than rewritten.
+        // Compact level 0 immediately, because log truncation can delete whole files only from
+        // deeper levels. This is cheap: keys are written in ascending order, so files never overlap
+        // and are moved without being rewritten.
         .setLevelZeroFileNumCompactionTrigger(1)
         .setTargetFileSizeBase(2 * memtableBytes)
         .setMaxBytesForLevelBase(1L << 40)
@@ -530,8 +531,9 @@ final class RocksLogFiles implements LogFiles {
             db.write(writeOptions, batch);
           } catch (RocksDBException e) {
             if (RocksErrors.isFull(e)) {
-              // The database now rejects all writes, including this group, until it is reopened.
-              // Retrying is harmless, and reads still work.
+              // RocksDB now rejects all writes until it is reopened, but still serves reads. Report
+              // a full disk instead of a fatal fault, because it is harmless for the caller to
+              // retry.
               throw new NoSpace("the disk of %s is full; %s".formatted(path, ErrorHints.SPACE), e);
             }
             throw e;

@@ -270,7 +270,8 @@ public final class RocksState implements AutoCloseable {
 
     @Override
     public void writeTo(OutputStream out) throws IOException {
-      // Create the checkpoint first, to reduce the chance that later changes are flushed into it.
+      // Create the RocksDB checkpoint before writing the snapshot. The checkpoint is usable only if
+      // no later changes have been flushed into it.
       Path checkpoint = large ? directory.createCheckpoint(of, digest) : null;
       boolean written = false;
       try {

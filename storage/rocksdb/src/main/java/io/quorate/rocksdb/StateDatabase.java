@@ -29,11 +29,11 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteOptions;
 
 /**
- * A RocksDB database for state that need not be durable. Like {@link RocksLogFiles}, it protects
- * native memory: {@link #close} aborts long-running calls, and later calls fail.
+ * A RocksDB database for state that need not be durable. To prevent access to freed native memory,
+ * {@link #close} aborts long-running calls, and later calls fail.
  *
- * <p>There is one column family and no write-ahead log, so the files always reflect a prefix of the
- * changes.
+ * <p>There is one column family and no write-ahead log, so the files always contain all changes up
+ * to some point, and none after it.
  */
 final class StateDatabase implements AutoCloseable {
   private static final int READ_AHEAD_BYTES = 2 << 20;
@@ -81,9 +81,10 @@ final class StateDatabase implements AutoCloseable {
           new BlockBasedTableConfig()
               .setBlockCache(cache)
               .setFilterPolicy(filter)
-              // Partitions of indexes and filters live in the block cache, which bounds their
-              // memory. cacheIndexAndFilterBlocks stays off, because the unpartitioned filters in
-              // files of older releases can be too large to cache and would be read on each lookup.
+              // Partition the indexes and filters, so that they are stored in the block cache and
+              // their memory use is bounded. Do not enable cacheIndexAndFilterBlocks: files from
+              // older releases have unpartitioned filters, which can be too large to cache and
+              // would be reread on each lookup.
               .setIndexType(IndexType.kTwoLevelIndexSearch)
               .setPartitionFilters(true)
               .setBlockSize(16 << 10));

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * </pre>
  *
  * <p>A checkpoint gets its final name once it is fully durable. The latest two are kept, because
- * the newer one's snapshot may not be complete yet.
+ * the snapshot that belongs to the newer checkpoint may not be complete yet.
  */
 final class StateDirectory implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
@@ -40,8 +40,8 @@ final class StateDirectory implements AutoCloseable {
   private static final int CHECKPOINTS_RETAINED = 2;
 
   /**
-   * Directories open in this process. Closing a second handle to a lock file would release the
-   * lock.
+   * The directories that are open in this process. A second open must fail before it touches the
+   * lock file, because closing any handle to that file releases the lock.
    */
   private static final Set<Path> OPEN = new HashSet<>();
 

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * <p>A write group is written only after its predecessor was synced. A valid start of a record
  * therefore proves that all earlier records were synced, including those that RocksDB can no longer
  * read and silently drops. This detects corruption in the middle of the log even if a power loss
- * rolled back the marker. A torn tail is not flagged, because no record starts after it.
+ * rolled back the sync marker. A torn tail is not flagged, because no record starts after it.
  *
  * <p>Only a small part of the format is parsed. A file consists of 32 KiB blocks of fragments. Each
  * fragment has a masked CRC32C, a length, a type and, in recycled files, a log number that

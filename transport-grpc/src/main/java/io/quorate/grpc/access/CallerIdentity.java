@@ -66,8 +66,8 @@ public final class CallerIdentity {
   }
 
   /**
-   * Returns true if the caller's credentials would be accepted from one of the given replicas on a
-   * peer connection. Without TLS, peers are not authenticated.
+   * Returns true if the caller's credentials would allow it to open a peer connection as one of the
+   * given replicas. Without TLS, peer connections need no credentials.
    */
   public boolean hasPeerCredentials(SortedMap<NodeId, Endpoint> replicas) {
     if (call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION) == null) {

@@ -77,7 +77,8 @@ public record CertificateNames(Set<String> all) {
 
   /**
    * Returns true if a replica may use this certificate. For a member, the certificate must name the
-   * replica or the host of its address. Any other replica must share the certificate of a member.
+   * replica or the host of its address. For a replica that is not a member, the certificate must be
+   * valid for one of the members.
    */
   public boolean matchesReplica(NodeId replica, SortedMap<NodeId, Endpoint> members) {
     Endpoint listens = members.get(replica);

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  * @param group the expected group, or null to accept any
  * @param tls the TLS files, or null for plaintext
  * @param token the client's token, or null to use its certificate or stay anonymous
- * @param replica whether the client is a replica that follows a backend switch
+ * @param replica whether the client is a replica that contacts its peers to catch up with a backend
+ *     switch
  */
 public record ClientConfig(
     @Nullable GroupId group,

@@ -5,7 +5,7 @@ package io.quorate.grpc.client;
 import io.quorate.grpc.ConnectionProblem;
 import java.io.IOException;
 
-/** Signals that a connection to a replica failed. The problem gives the cause and the fix. */
+/** Signals that a connection to a replica failed. {@link #problem} gives the cause and the fix. */
 public final class ConnectionFailedException extends IOException {
   private static final long serialVersionUID = 1L;
 

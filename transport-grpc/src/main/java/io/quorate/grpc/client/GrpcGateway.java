@@ -142,9 +142,9 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
   }
 
   /**
-   * Returns the handshake timeout. It grows until the first success, because the first handshake in
-   * a cold JVM is slow on a busy machine. After that, a short timeout lets the client reconnect to
-   * a restarted replica sooner.
+   * Returns the handshake timeout. The timeout grows with each failed attempt, because the first
+   * handshake in a cold JVM can be slow. Once a handshake has succeeded, the timeout stays short,
+   * so that the client reconnects to a restarted replica sooner.
    */
   private Duration handshakeTimeout() {
     return config

@@ -159,8 +159,8 @@ final class PendingCallTable {
   }
 
   /**
-   * Logs a callback failure. It must not propagate, because other calls that were already removed
-   * still need their responses.
+   * Logs an exception thrown by a response callback. The exception must not propagate, because the
+   * remaining calls have already been removed from the table and would never be completed.
    */
   private static void logCallbackFailure(Throwable thrown) {
     log.error("a response callback threw an exception", thrown);

@@ -9,8 +9,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 
 /**
- * An outbound frame that references its byte arrays. They are copied only once, into the
- * connection's buffer.
+ * An outbound frame that wraps existing byte arrays, so that their content is copied only once,
+ * into the connection's buffer.
  */
 final class FrameStream extends InputStream implements KnownLength, Drainable {
   private final byte[][] parts;

@@ -141,7 +141,8 @@ public final class GrpcNetwork implements Network {
   }
 
   private PeerConfig peerConfig(Place place, AccessControl access, int generation) {
-    // Earlier releases ignore the generation, so make them reject the hashes instead.
+    // Append the generation (the number of backend switches) to the configuration hashes. Earlier
+    // releases ignore the generation field, but they reject a peer whose hash differs.
     String suffix = generation == 0 ? "" : "-" + generation;
     return new PeerConfig(
         place.group(),
@@ -188,7 +189,7 @@ public final class GrpcNetwork implements Network {
 
   @Override
   public RemoteReplica connectAsReplica(GroupId group, io.quorate.node.config.Endpoint address) {
-    // Like a peer connection, this one is authenticated only by the replica's certificate.
+    // Send no token. As on a peer connection, the replica authenticates only with its certificate.
     var config = new ClientConfig(group, settings.tls(), null, clientLimits(), /* replica= */ true);
     return new RemoteReplicaClient(config, endpoint(address));
   }
@@ -269,8 +270,8 @@ public final class GrpcNetwork implements Network {
       try {
         server.drainClients().get(DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
-        // The remaining calls fail when the connections close. Commands then have an unknown
-        // outcome.
+        // Stop waiting. The remaining calls fail when the connections close, and clients then
+        // report an unknown outcome for their commands.
         return;
       } catch (ExecutionException e) {
         throw new IllegalStateException("unexpected failure while draining client connections", e);

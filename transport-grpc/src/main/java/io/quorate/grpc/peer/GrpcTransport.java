@@ -21,11 +21,11 @@ import java.util.TreeMap;
  * Carries messages between the replicas of a group over gRPC.
  *
  * <p>Each pair of replicas shares one bidirectional stream, dialed by the replica whose name sorts
- * first. If no connection arrives for a while, the other replica dials instead, because its own
- * address may have changed without all members knowing yet. It dials immediately if {@link
- * #members} provides the peer's address. The stream starts with a handshake. If the group, version
- * or settings do not match, both replicas log the problem once and retry slowly (see {@link
- * #peerProblems()}). Lost connections are reestablished with exponential backoff.
+ * first. If no connection arrives for a while, the other replica dials instead, because its peer
+ * may have an outdated address for it. It dials immediately if {@link #members} provides the peer's
+ * address. The stream starts with a handshake. If the group, version or settings do not match, both
+ * replicas log the problem once and retry slowly (see {@link #peerProblems()}). Lost connections
+ * are reestablished with exponential backoff.
  *
  * <p>Messages sent while disconnected are dropped. Each peer's send queue is bounded in bytes, and
  * new messages are dropped when it is full. Within one connection, messages from one thread arrive

@@ -176,9 +176,9 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       PeerLink found = peers.link(peer);
       UUID incarnation = Handshake.incarnation(hello);
       if (found != null && found.isConnectedToOtherThan(incarnation)) {
-        // Reject the caller before recording its incarnation, because recording it would lock out
-        // the process that is already connected. If that process is dead, the keepalive closes its
-        // connection and a later attempt succeeds.
+        // Another process is already connected under this name. Reject the caller before recording
+        // its incarnation, which would lock out the connected process. If that process is dead, the
+        // keepalive closes its connection and a later attempt succeeds.
         String text = "another process with the name " + peer + " is connected to " + config.self();
         logRefusal(text);
         stream.close(Status.UNAVAILABLE.withDescription(text));

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A lagging replica may not know a new member yet. A certificate that matches the peer's name is
  * not sufficient, because clients have such certificates too. The known members are therefore asked
  * to confirm that the peer is a member. If all of those members have left the group, an operator
- * can grant the certificate the {@code operate} permission.
+ * can admit the peer by granting its certificate the {@code operate} permission.
  */
 final class PeerAuthenticator {
   private static final CompletableFuture<Optional<ConnectionProblem>> VALID =

@@ -98,9 +98,9 @@ final class PeerDialer {
   }
 
   /**
-   * Dials now instead of after the retry delay. Only the replica that does not normally initiate
-   * the connection does this. Otherwise, two replicas that reject each other would redial in a
-   * tight loop.
+   * Dials now instead of after the retry delay. Does nothing on the replica that normally initiates
+   * the connection. If both sides skipped the delay, two replicas that reject each other would
+   * redial in a tight loop.
    */
   synchronized void skipRetryDelay() {
     if (!initiator && retry != null && retry.cancel(false)) {

@@ -62,7 +62,8 @@ final class PeerRegistry {
 
   synchronized void start() {
     started = true;
-    // After a switch, a peer that switched earlier may be backing off, so do not wait for it.
+    // After a backend switch, dial all peers immediately. A peer that switched earlier was rejected
+    // by this replica, and may be waiting for a long retry delay.
     dialers.values().forEach(config.generation() == 0 ? PeerDialer::start : PeerDialer::dialAtOnce);
     dialAnnouncedMembers();
   }
@@ -77,8 +78,8 @@ final class PeerRegistry {
   /**
    * Immediately connects to disconnected members whose address is included in the membership,
    * instead of waiting for them to connect. This is needed because S3 replicas remove a member that
-   * shuts down and stop dialing it. After a restart, that member would otherwise receive no
-   * heartbeats and depose a healthy leader.
+   * shuts down and stop dialing it. If that member waited to be dialed after a restart, it would
+   * receive no heartbeats and could depose a healthy leader.
    */
   private void dialAnnouncedMembers() {
     for (Member member : latest) {

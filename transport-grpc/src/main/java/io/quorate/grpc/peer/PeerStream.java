@@ -19,9 +19,8 @@ import org.jspecify.annotations.Nullable;
  * and writes them to gRPC serially, respecting flow control. Writes run on the connection's event
  * loop, so that the output of several replica steps can be batched.
  *
- * <p>The queue is bounded in bytes. When it is full, the newest message is dropped. A stalled peer
- * therefore receives the oldest messages first and can process them, whereas dropping those would
- * leave a gap.
+ * <p>The queue is bounded in bytes. When it is full, the newest message is dropped. Dropping the
+ * oldest messages instead would leave a gap, so the peer could not use the remaining ones.
  *
  * <p>Priority messages, such as heartbeats, are sent ahead of queued regular messages. If the main
  * stream is congested and the peer supports it, they use a separate stream and wait only for data

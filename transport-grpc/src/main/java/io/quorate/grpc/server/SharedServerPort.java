@@ -210,7 +210,10 @@ final class SharedServerPort {
     }
   }
 
-  /** Returns the end of an error message, which names the setting to change. */
+  /**
+   * Returns a suffix for bind errors that tells the user which setting determines the listen
+   * address.
+   */
   private static String addressSource(ServerConfig config) {
     return config.listen().equals(config.members().get(config.self()))
         ? " of node " + config.self() + " in quorate.members, or set quorate.listen"

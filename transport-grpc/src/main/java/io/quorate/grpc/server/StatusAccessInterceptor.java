@@ -13,8 +13,8 @@ import io.quorate.grpc.proto.ReplicaGrpc;
 
 /**
  * Requires read permission for status requests. Member discovery is open to all callers, because
- * clients must find the members before they can authenticate, and a joining replica is not yet
- * known here.
+ * clients must find the members before they can authenticate, and a joining replica does not have a
+ * member's rights yet.
  */
 final class StatusAccessInterceptor implements ServerInterceptor {
   private final ServerConfig config;

@@ -13,8 +13,9 @@ import java.util.Collections;
 import java.util.SortedMap;
 
 /**
- * Lets replicas follow a backend switch even if the access rules give them no rights as clients. It
- * grants only what the caller could also obtain by connecting as a peer. This class is thread-safe.
+ * Allows replicas to query the status of a backend switch, and to download snapshots after it, even
+ * if the access rules give them no rights as clients. This is safe because the caller could obtain
+ * the same data by connecting as a peer. This class is thread-safe.
  */
 final class SwitchAccess {
   private static final byte[] STATUS = new SwitchRequest.Status().encode();
@@ -28,7 +29,10 @@ final class SwitchAccess {
     switched = true;
   }
 
-  /** Returns true if a caller that has introduced itself as a replica may make a call. */
+  /**
+   * Returns true if the call is needed to catch up with a backend switch, and the caller has the
+   * credentials of a replica.
+   */
   boolean allows(CallerIdentity caller, RecordBatch call) {
     if (call.type() != RecordBatch.RecordType.ASK) {
       return false;

@@ -52,9 +52,9 @@ public final class ActiveConfigurations {
   }
 
   /**
-   * Returns the slot of the last joint configuration whose final configuration is in the log but
-   * not known to be decided, or 0 if there is none. That slot must be decided, because otherwise no
-   * leader would have proposed the final configuration.
+   * Returns the slot of the last joint configuration that is followed by a final configuration not
+   * yet known to be decided, or 0 if there is none. The returned slot is always decided, because a
+   * leader proposes the final configuration only after the joint one is decided.
    */
   public long finalizedJointSlot() {
     List<GroupView> views = inForce();

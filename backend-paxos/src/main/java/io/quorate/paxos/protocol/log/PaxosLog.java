@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Entries form a hash chain, so accepting an entry that extends the log's chain also accepts all
  * earlier entries in the same ballot. Entries whose predecessor is still missing are buffered in
- * {@code ahead}.
+ * the hard state until it arrives.
  *
  * <p>Invariants: the promised ballot and the commit slot never decrease; no entry is accepted in a
  * ballot below the promised one; no committed entry is ever truncated.
@@ -103,8 +103,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       acceptedPrefixes.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
     }
-    // Keep an out-of-order entry even if the log already has an entry at its slot. It was accepted
-    // later, so it must still be reported as a vote.
+    // Keep an out-of-order entry even if the log has an entry at the same slot. The out-of-order
+    // entry was accepted more recently, so promises must still report it.
     hard.ahead().forEach(each -> outOfOrderEntries.put(each.entry().slot(), each));
     if (entries.lastEpoch() > promised) {
       // The replica crashed after storing a snapshot from a later ballot but before storing that
@@ -351,7 +351,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
 
   /**
    * Records that all entries up to {@code slot} are accepted in the given ballot. Entries up to
-   * {@code had} were already accepted in it.
+   * {@code had} were accepted in that ballot before this call.
    */
   private void extendAcceptedPrefix(long had, long slot, long ballot) {
     boolean known = had >= slot || (had == slot - 1 && epochAt(slot) == ballot);

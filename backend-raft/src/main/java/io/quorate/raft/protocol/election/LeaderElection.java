@@ -184,8 +184,8 @@ public final class LeaderElection {
       return;
     }
     if (state.phase() == RaftRole.CANDIDATE && !log.hardStateDurable()) {
-      // The vote requests have not been sent because the term is not yet durable. Starting another
-      // term would only queue another write.
+      // Do not start another election. The current term is not durable yet, so its vote requests
+      // have not been sent, and a new term would only queue another disk write.
       return;
     }
     if (config.safeguards().preVote()) {
@@ -211,9 +211,9 @@ public final class LeaderElection {
    * leader requests and grants pre-votes immediately. If the leader is alive, its heartbeats soon
    * resume.
    *
-   * <p>This applies only after following the leader for a full election timeout, so that flapping
-   * connections do not keep the group leaderless. It is disabled with lease reads, which depend on
-   * the timeout (dissertation §6.4.1).
+   * <p>The disconnect is ignored unless this replica has followed the leader for a full election
+   * timeout, so that flapping connections do not keep the group leaderless. It is also ignored if
+   * lease reads are enabled, because the leader may still hold a lease (dissertation §6.4.1).
    */
   public void onDisconnected(NodeId peer, Now now) {
     long nowNanos = now.monotonicNanos();
@@ -383,9 +383,9 @@ public final class LeaderElection {
 
   /**
    * Returns true if a leader of an earlier term may still serve lease reads because this replica
-   * answered its heartbeat. Any message can carry a later term, so being in the candidate's term
-   * does not show that the lease has expired. A leader that transfers leadership has given up its
-   * lease. Rule: Do not vote until the leader lease expires.
+   * answered its heartbeat. The lease may be valid even if this replica is already in the
+   * candidate's term, because any message can advance the term. A leader that transfers leadership
+   * has given up its lease. Rule: Do not vote until the leader lease expires.
    */
   private boolean leaseMayHold(RequestVote request, Now now) {
     long promisedNanos = config.timing().electionTimeoutMin().toNanos();
@@ -455,8 +455,8 @@ public final class LeaderElection {
   }
 
   /**
-   * Counts the candidate's own vote once it is durable. Vote requests are sent only at that point,
-   * so the election timer restarts: a slow disk must not use up the timeout.
+   * Counts the candidate's own vote once it is durable. Also restarts the election timer, because
+   * the vote requests are sent only now, and a slow disk may have used up most of the timeout.
    *
    * @return whether the election is won
    */

@@ -210,8 +210,8 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Deletes the entries from {@code slot} on. The caller must append a new entry at {@code slot} in
-   * the same step.
+   * Deletes the entries from {@code slot} on. The caller must append a new entry at {@code slot}
+   * before the next flush.
    *
    * @param hashBefore the chain hash of the preceding slot
    */

@@ -28,9 +28,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If another replica has compacted the entry, a snapshot replaces it. If enough replicas report
  * the entry as absent to prove that it was never committed, it is discarded with all later entries.
- * Only a leader may conclude that, because otherwise the leader of the term might still replicate
- * the entry. The leader then steps down, because a Raft leader must never truncate its own log.
- * Rule: Discard only entries that never reached a majority.
+ * Only the leader may make this decision, because a follower cannot rule out that the leader is
+ * still replicating the entry. The leader steps down before it discards anything, because a Raft
+ * leader must never truncate its own log. Rule: Discard only entries that never reached a majority.
  */
 public final class EntryRepair {
 
@@ -163,9 +163,9 @@ public final class EntryRepair {
   }
 
   /**
-   * Returns true if the replicas that may have the entry, including this one, are too few to have
-   * committed it. That requires n − q + 1 other replicas (for n voters and a quorum of q) to
-   * confirm that they lack it and will never accept it in an earlier term.
+   * Returns true if the entry cannot have been committed, because fewer than a quorum of replicas
+   * can have stored it. With n voters and a quorum of q, n − q + 1 other replicas must confirm that
+   * they lack the entry and will never accept it in an earlier term.
    */
   private boolean neverCommitted(long slot) {
     TreeSet<NodeId> certain = nacks.get(slot);

@@ -86,7 +86,8 @@ public final class AppendHandler {
   /**
    * Returns true if the leader's log conflicts with an entry that this replica knows is committed.
    * By Leader Completeness (§5.4.3), this means that other members have lost data, including
-   * acknowledged writes. The local copy of those writes must be preserved.
+   * acknowledged writes. This replica must then keep its log, which may hold the only copy of those
+   * writes.
    */
   private boolean conflictsWithCommitted(NodeId leader, AppendEntries message, Effects out) {
     long slot = message.prevSlot();

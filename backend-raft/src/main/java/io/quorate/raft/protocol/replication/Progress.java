@@ -148,8 +148,8 @@ public final class Progress extends Follower {
 
   /**
    * Counts an acknowledgement toward the commit quorum, unless the follower sent it while
-   * recovering from a lost disk. The flag is checked for each message, because acknowledgements
-   * from before and after the loss can be reordered.
+   * recovering from a lost disk. The recovery state is taken from each message rather than tracked
+   * per follower, because acknowledgements from before and after the loss can be reordered.
    */
   void count(long slot, boolean senderLostVotes) {
     votesLost = senderLostVotes;

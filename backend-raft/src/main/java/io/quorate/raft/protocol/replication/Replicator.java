@@ -154,9 +154,10 @@ public final class Replicator {
   }
 
   /**
-   * Sends an empty AppendEntries to every follower. It carries the commit slot and the round, and
-   * checks that earlier entries have arrived, so it must be sent after any queued entries. If many
-   * bytes are in flight, an additional heartbeat without that check is sent ahead of them.
+   * Sends an empty AppendEntries to every follower. This heartbeat carries the commit slot and the
+   * heartbeat round. The follower also uses it to check for missing entries, so it must be sent
+   * after any queued entries. If many bytes are in flight, an additional heartbeat without that
+   * check is sent ahead of them.
    *
    * @param pauseNanos the extra delay before the next heartbeat
    */
@@ -167,7 +168,8 @@ public final class Replicator {
       if (follower.mode() != Progress.Mode.SNAPSHOT && compacted && !followers.isPaused(follower)) {
         startSnapshot(follower, now, out);
       }
-      // A follower that needs a snapshot gets a heartbeat at slot 0, where all logs match.
+      // If the follower needs a snapshot, use prevSlot 0 so that the heartbeat passes its log
+      // consistency check.
       boolean waits = follower.mode() == Progress.Mode.SNAPSHOT || compacted;
       long prev = waits ? 0 : follower.next() - 1;
       ChainHash hash = prev == 0 ? ChainHash.ROOT : log.hashAt(prev);
@@ -194,7 +196,8 @@ public final class Replicator {
       if (follower.match() >= log.base().slot()) {
         follower.probe(follower.match() + 1);
       } else if (follower.match() >= sending.slot()) {
-        // The follower was unresponsive for so long that the log was compacted past this snapshot.
+        // Send a newer snapshot. The log was compacted past the previous one while the follower was
+        // unresponsive.
         startSnapshot(follower, now, out);
       }
     }

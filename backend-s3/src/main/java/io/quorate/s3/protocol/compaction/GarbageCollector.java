@@ -86,8 +86,9 @@ final class GarbageCollector {
 
   /**
    * Returns true if the snapshot object can be deleted. An upload in progress is kept, because it
-   * is newer than the published snapshot. In a log that was created from a snapshot, the watermark
-   * also covers abandoned uploads of that snapshot.
+   * is newer than the published snapshot. If the log was created from a snapshot, other replicas
+   * may have left duplicate uploads of it. These are deleted because their slot is below the
+   * truncation watermark.
    */
   private boolean isUnreferenced(ObjectKeys.ParsedKey.SnapshotKey key) {
     RootManifest root = view.known();

@@ -29,7 +29,10 @@ final class EpochSealer {
 
   /** Receives the result of sealing. */
   interface Listener {
-    /** Called when the slot after the last committed one holds a seal. */
+    /**
+     * Called when the end of the segment has been found: the slot after the last committed entry
+     * holds a seal.
+     */
     void onSealedEnd(Now now, Effects out);
 
     /** Called when a slot holds neither the next entry nor a seal. */
@@ -165,8 +168,8 @@ final class EpochSealer {
   }
 
   /**
-   * Processes the completed seal attempts in slot order, committing the entries that they found
-   * until the first seal is reached.
+   * Processes the completed seal attempts in slot order, up to the first seal. If a slot already
+   * held an entry, that entry is committed locally.
    */
   private void scan(Now now, Effects out) {
     while (!stopped) {

@@ -20,9 +20,10 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica's view of the membership. It contains the registered replicas, plus the configured
- * ones for as long as they might be running an older release that does not register. A replica
- * without an address knows only the configured members.
+ * One replica's view of the membership. It contains the replicas that have registered in the
+ * bucket. Older releases do not register, so the members from the configuration file are also
+ * included while they might be running such a release. A replica without an address knows only the
+ * configured members.
  */
 public final class MembershipView {
 
@@ -226,8 +227,8 @@ public final class MembershipView {
   }
 
   /**
-   * Returns true if the leader is registered or is this replica. A leader on an older release does
-   * not register other members on their behalf.
+   * Returns true if the leader is this replica or has registered in the bucket. Otherwise, the
+   * leader may run an older release, in which case the registrations may not list all members.
    */
   private boolean isRegistered(@Nullable RootManifest root) {
     return root != null

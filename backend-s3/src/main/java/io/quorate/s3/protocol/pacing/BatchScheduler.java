@@ -6,10 +6,11 @@ import io.quorate.s3.S3Config;
 
 /**
  * Decides when the leader sends its next batch. Every batch must fit within the limit on in-flight
- * slots and needs a token from the rate limiter. A batch that is not full also waits for recently
- * answered callers to submit again ({@link ArrivalEstimator}) and, if a slot is in flight, until
- * the linger time has passed since the last batch. The first command after a pause is therefore
- * sent immediately, and a single synchronous client never waits for the linger time.
+ * slots and needs a token from the rate limiter. A batch that is not full also waits for callers
+ * that have just received results to submit their next commands ({@link ArrivalEstimator}). If
+ * another batch is in flight, it also waits until the linger time has passed since the last batch
+ * was sent. The first command after a pause is therefore sent immediately, and a single synchronous
+ * client never waits for the linger time.
  */
 public final class BatchScheduler {
   private final long bytesInFlightMax;

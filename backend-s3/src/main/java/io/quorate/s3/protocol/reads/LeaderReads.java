@@ -80,9 +80,9 @@ public final class LeaderReads {
   }
 
   /**
-   * Makes reads wait for pending writes until a backend switch is committed, regardless of the
-   * configured barrier. Followers may read the switch from the bucket first, and accept writes in
-   * the new backend.
+   * Makes reads wait for pending writes until the entry that switches the backend is committed,
+   * regardless of the configured read barrier. Followers may read that entry from the bucket before
+   * the leader knows that it is stored, and may then accept writes in the new backend.
    */
   public void onSwitchProposed(long slot) {
     switchSlot = slot;
@@ -127,8 +127,9 @@ public final class LeaderReads {
   }
 
   /**
-   * Returns true if a slot has been in flight for at least the staleness bound. Another replica may
-   * have been serving its entry to readers for that long.
+   * Returns true if a write has been in flight for at least the read's staleness bound. A follower
+   * may have been serving that entry for just as long, so the leader's state may be too stale for
+   * this read.
    */
   private boolean isOlderThanBound(ReadConsistency consistency, Now now) {
     long oldest = oldestSentNanos.getAsLong();
@@ -168,8 +169,8 @@ public final class LeaderReads {
   }
 
   /**
-   * Rejects pending reads and discards the last leadership confirmation. Followers will retry
-   * elsewhere.
+   * Rejects pending reads and discards the last leadership confirmation. Followers get no reply to
+   * their pending ReadIndex requests, and retry them later.
    */
   public void end(Refusal reason, Effects out) {
     ended = true;

@@ -125,8 +125,8 @@ public final class EntryPusher {
   private void onCredit(
       FollowerProgress follower, S3Message.PushCredit credit, Now now, Effects out) {
     follower.heardNanos = now.monotonicNanos();
-    // If the follower reports the same position twice while entries are in flight, either a pushed
-    // entry was lost or the report was sent before it arrived. Sending an entry twice is harmless.
+    // Resend the entries in flight if the follower reports the same position twice, because one of
+    // them may have been lost. If they were only delayed, the duplicates are harmless.
     boolean stuck =
         follower.known && credit.slot() == follower.matchSlot && follower.sent > follower.matchSlot;
     follower.known = true;

@@ -185,9 +185,9 @@ public final class LogFetcher {
 
   private boolean hasCapacity(long next) {
     if (nextFetch == next) {
-      // Count only unapplied entries against the memory limit for the next slot, since applying
-      // them frees space. Prefetched slots must not count, because they cannot be consumed until
-      // this slot is read.
+      // When fetching the next slot, count only unapplied entries against the memory limit.
+      // Counting prefetched slots could deadlock, because they cannot be applied until this slot
+      // has been read.
       return log.unappliedBytes() < bytesMax;
     }
     return inFlight < readsMax
@@ -306,7 +306,7 @@ public final class LogFetcher {
       return;
     }
     if (!confirmation.isConfirmed(fetched.key, fetched.sentNanos)) {
-      // The slot may have been truncated between the two reads. Read it again to confirm.
+      // Read the slot again before halting, because the fault may be transient.
       fetchLater(now);
       return;
     }
@@ -343,8 +343,8 @@ public final class LogFetcher {
     LogPosition mark = log.committed();
     EpochSegment segment = root.segmentOf(mark.slot());
     if (mark.slot() < root.truncateSlot() || segment == null) {
-      // The snapshot's last entry may have been deleted from the bucket. The parent hash of the
-      // next entry provides the same check.
+      // Skip the check, because the snapshot's last entry may have been deleted from the bucket. A
+      // mismatch is still detected when the parent hash of the next entry is verified.
       localSnapshotVerified = true;
       return true;
     }

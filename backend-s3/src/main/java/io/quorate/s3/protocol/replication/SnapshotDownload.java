@@ -28,8 +28,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Downloads the latest published snapshot into the local store, part by part. If a part is missing
  * because a newer snapshot has replaced this one, the download restarts with the newer snapshot.
- * After two failures it falls back to the previous snapshot. The log is never truncated past that
- * snapshot.
+ * After two failures it falls back to the previous snapshot, which is usable because the bucket
+ * retains all entries that follow it.
  */
 public final class SnapshotDownload {
   private static final int FAILURES_MAX = 2;
@@ -182,7 +182,10 @@ public final class SnapshotDownload {
         out);
   }
 
-  /** Records that a local snapshot was taken, which discards the partial download. */
+  /**
+   * Called when this replica has taken its own snapshot. The local store discards any partial
+   * download at that point.
+   */
   public void onOwnSnapshot() {
     discarded = active;
   }

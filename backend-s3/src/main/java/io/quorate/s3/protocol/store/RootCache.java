@@ -49,7 +49,10 @@ public final class RootCache {
   private @Nullable String etag;
   private boolean startedFromSnapshot;
 
-  /** The ID of the log according to the local snapshot, if a backend switch created the log. */
+  /**
+   * The log ID that is recorded in the local snapshot, or null if the log was not created by a
+   * backend switch.
+   */
   private @Nullable UUID snapshotLog;
 
   /** Creates an empty cache. */
@@ -62,7 +65,10 @@ public final class RootCache {
     floor = seen;
   }
 
-  /** Records the snapshot that the replica starts from, which implies that the log exists. */
+  /**
+   * Records the snapshot that the replica starts from. A replica can have a snapshot only if the
+   * group's log has already been created.
+   */
   public void startFrom(SnapshotRef snapshot) {
     startedFromSnapshot = true;
     Seal seal = Seal.of(snapshot);

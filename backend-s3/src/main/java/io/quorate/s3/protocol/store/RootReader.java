@@ -227,8 +227,9 @@ public final class RootReader {
   }
 
   /**
-   * Stops the replica after its log was replaced. If a backend switch replaced it, the log has an
-   * archived tombstone. If the lookup fails, the next read of the root repeats it.
+   * Stops the replica because the root manifest belongs to a different log. It first looks for the
+   * expected log's archived tombstone, which exists if a backend switch replaced the log. If that
+   * lookup fails transiently, it is repeated after the next read of the root manifest.
    */
   private void onOtherLog(UUID found, UUID expected, Now now, Effects out) {
     ObjectKeys keys = context.keys();

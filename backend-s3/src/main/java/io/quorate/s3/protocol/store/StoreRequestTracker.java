@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks this replica's outstanding requests to the bucket by IDs that are never reused. It also
+ * Tracks this replica's outstanding requests to the bucket, each of which has a unique ID. It also
  * keeps the latest store error for status output.
  */
 public final class StoreRequestTracker {
@@ -29,7 +29,7 @@ public final class StoreRequestTracker {
     void on(ObjectResult result, long sentNanos, Now now, Effects out);
   }
 
-  /** Receives the number of failures so far after each failed attempt. */
+  /** A callback that is invoked after each failed attempt, with the number of failures so far. */
   public interface FailureListener {
     void on(int failures, Now now);
   }

@@ -115,7 +115,8 @@ public final class ReplicaGroup {
    * {@code view}. The initial voters normally use the first range, but a group restored from a
    * backup starts in a later range that its log does not record. The replica's own view identifies
    * that range, because a replica enters only views of its own configuration. The result has a slot
-   * above 0, so that it is sent to replicas that have not entered a view yet.
+   * above 0, so that it counts as newer than the initial configuration of replicas that have not
+   * entered a view yet.
    *
    * @return {@code members} itself if the voters have changed, or the view is in the first range
    */

@@ -31,10 +31,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The log of the last normal view consists of the stored entries up to {@link #last}, followed
  * by the missing ops that {@link #target} describes. The stored entries are always a prefix of that
- * log: the write that installs it also truncates conflicting entries, and no others are ever
- * truncated. Rule: Keep the old log until the new one is installed. The exception is a {@link
- * #recovering} replica, whose entries may be from an earlier view until it has installed its
- * primary's log.
+ * log, because conflicting entries are truncated in the same write that installs the log. Entries
+ * are never truncated otherwise. Rule: Keep the old log until the new one is installed. The
+ * exception is a {@link #recovering} replica, whose entries may be from an earlier view until it
+ * has installed its primary's log.
  *
  * <p>Invariants: last normal view ≤ view; last ≤ op; view, last normal view and commit never
  * decrease; no entry at or below {@link #everCommitted} is ever truncated.
@@ -89,9 +89,9 @@ public final class VsrLog implements ReplicaLog {
 
   private void restoreTarget(@Nullable LogSummary targetLog) {
     if (targetLog != null && targetLog.op() > last() && targetLog.base() <= last()) {
-      // A snapshot from a later view may have been stored before that view's log was installed.
-      // Target ops that conflict with it were never committed, and this replica never stored or
-      // acknowledged them.
+      // The replica may have crashed after storing a snapshot from a later view, but before
+      // installing that view's log. Ops in the target summary that conflict with the snapshot can
+      // be dropped, because they were never committed and this replica never acknowledged them.
       boolean fits = targetLog.viewAt(last()) == viewAt(last());
       Check.that(
           fits || isSnapshot(last()),
@@ -198,7 +198,10 @@ public final class VsrLog implements ReplicaLog {
     return targetLog == null ? last() : targetLog.op();
   }
 
-  /** Returns the last op that may be acknowledged once this step's changes are durable. */
+  /**
+   * Returns the last op that may be acknowledged once the pending changes are durable. The result
+   * stops before any damaged op that is not known to be committed.
+   */
   public long acknowledgeable() {
     return Math.min(last(), entries.soundThrough());
   }
@@ -368,7 +371,10 @@ public final class VsrLog implements ReplicaLog {
     return entries.matches(received.slot(), received.epoch());
   }
 
-  /** Sends a message as soon as the current view is durable. */
+  /**
+   * Sends a message immediately if the superblock is durable, and otherwise after it has been
+   * synced.
+   */
   public void send(Outgoing message, Effects out) {
     if (superblockDurable()) {
       out.send(message);
@@ -377,7 +383,7 @@ public final class VsrLog implements ReplicaLog {
     }
   }
 
-  /** Returns true if this step has changed any persistent state so far. */
+  /** Returns true if any persistent state has changed since the last flush. */
   public boolean changed() {
     return superblockChanged || incarnations.changed() || entries.changed();
   }

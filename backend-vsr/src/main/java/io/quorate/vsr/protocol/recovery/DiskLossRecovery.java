@@ -21,8 +21,8 @@ import java.util.TreeMap;
 
 /**
  * Implements the requesting and responding sides of the recovery protocol for a replica that has
- * lost its disk (VRR §4.3). It determines the latest view in which the replica may have made a
- * promise. {@link LogTailRecovery} then fetches the log of that view or a later one.
+ * lost its disk (VRR §4.3). It determines the latest view in which the replica may have taken part
+ * before the loss. {@link LogTailRecovery} then fetches the log of that view or a later one.
  *
  * <p>Rule: Recover a lost disk from a quorum. Rule: Assign a new incarnation number to each
  * recovery.

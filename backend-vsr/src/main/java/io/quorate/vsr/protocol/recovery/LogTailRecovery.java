@@ -14,9 +14,9 @@ import io.quorate.vsr.protocol.log.VsrLog;
 /**
  * Recovers a replica whose disk may have lost acknowledged ops. The replica asks the primary for
  * the log of its view, and counts in quorums again once that entire log is durable locally. It then
- * has every op that it may have helped to commit before the loss: the log of a view has all ops
- * committed in earlier views, and any op that the primary may still commit with an old
- * acknowledgement was in its log when it replied.
+ * has every op that it may have helped to commit before the loss. This holds because the primary's
+ * log contains all committed ops, as well as any op that the primary could still commit by counting
+ * an acknowledgement from before the loss.
  *
  * <p>Rule: Do not count toward a quorum until log recovery completes.
  */
@@ -42,9 +42,9 @@ public final class LogTailRecovery {
   }
 
   /**
-   * Notifies the primary of an earlier view of the current view-number while this replica is
-   * recovering. Otherwise recovery could wait forever, because a recovering replica can neither
-   * return to that view nor start a view change.
+   * Sends this recovering replica's view-number to a primary that is still in an earlier view,
+   * which triggers a view change. Otherwise recovery could wait forever, because a recovering
+   * replica can neither return to that view nor start a view change.
    */
   public void onEarlierPrimary(NodeId primary, Now now, Effects out) {
     if (log.isRecovering() && now.monotonicNanos() >= nextRequestNanos) {

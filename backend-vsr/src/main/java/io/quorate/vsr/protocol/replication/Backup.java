@@ -63,7 +63,7 @@ public final class Backup {
     }
   }
 
-  /** Sends PrepareOk once this step's changes are durable, unless this replica is recovering. */
+  /** Sends PrepareOk once the pending changes are durable, unless this replica is recovering. */
   public void acknowledge(NodeId primary) {
     Check.that(
         log.lastNormalView() == log.view(),

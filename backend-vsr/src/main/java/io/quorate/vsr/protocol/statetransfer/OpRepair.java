@@ -19,7 +19,8 @@ import java.util.List;
 /**
  * Repairs ops that are damaged on the local disk. It asks the other members in turn, regardless of
  * role, and accepts only an entry with the expected hash. Ops covered by a local snapshot are
- * compacted instead. Damage never causes an op to be nacked or truncated.
+ * compacted instead. A damaged op is never reported as missing or truncated because of the damage,
+ * since this replica may have acknowledged it.
  */
 public final class OpRepair {
   private static final int BATCH_SIZE = 64;
@@ -91,8 +92,8 @@ public final class OpRepair {
 
   /**
    * Returns true if repeated requests to all peers have failed to repair an op that this replica or
-   * one of its backups still needs. In that case, this replica must receive a snapshot from another
-   * primary.
+   * one of its backups still needs. A primary must then step down, so that it can receive a
+   * snapshot from its successor.
    *
    * @param applied the op up to which the log is no longer needed
    */

@@ -50,7 +50,10 @@ public final class SnapshotChunkHandler {
     return true;
   }
 
-  /** Handles a written chunk. Returns the snapshot if it is now complete, otherwise null. */
+  /**
+   * Called when a snapshot chunk has been written to disk. Returns the snapshot if it is now
+   * complete, and null otherwise.
+   */
   public @Nullable SnapshotRef onWritten(
       Event.SnapshotReceived received, @Nullable NodeId primary, Effects out) {
     return receiver.onWritten(received, primary, out);

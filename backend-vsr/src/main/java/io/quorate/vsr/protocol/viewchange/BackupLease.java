@@ -13,7 +13,8 @@ import io.quorate.vsr.message.VsrMessage.StartView;
 /**
  * A backup's side of the primary's lease. After each message from the primary, the backup promises
  * not to help start another view for half the view-change timeout. While a quorum is bound by this
- * promise, the primary can serve reads locally. It has no effect without {@code lease-reads}.
+ * promise, the primary can serve reads locally. This class has no effect unless {@code lease-reads}
+ * is enabled.
  */
 final class BackupLease {
   private final long lengthNanos;
@@ -39,9 +40,9 @@ final class BackupLease {
   /**
    * Returns true if this backup must wait for the lease to expire before entering the message's
    * view, because entering a view helps to start it. There is no need to wait if the primary itself
-   * has entered a later view, or if the later view has already started, which means that a quorum
-   * has already waited for the lease to expire. Rule: Wait for lease expiry before entering a later
-   * view.
+   * has entered a later view. The same holds if the later view has already started, because a
+   * quorum has then waited for the lease to expire. Rule: Wait for lease expiry before entering a
+   * later view.
    */
   boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
     if (now.monotonicNanos() >= untilNanos

@@ -51,8 +51,8 @@ public final class LogSelector {
     for (DoViewChange change : changes) {
       commit = Math.max(commit, change.commit());
     }
-    // A replication quorum acknowledged each committed op. It intersects every view-change quorum,
-    // so the op is in the log of every later view.
+    // Each committed op was acknowledged by a replication quorum, which intersects every
+    // view-change quorum. The selected log must therefore contain all committed ops.
     Check.that(
         log.op() >= commit,
         "the selected log ends at op %s, but op %s is committed",
@@ -79,8 +79,8 @@ public final class LogSelector {
   }
 
   /**
-   * Keeps the logs with the highest last normal view. A log from an earlier view may lack committed
-   * ops even if it is longer.
+   * Returns the messages with the highest last normal view. A log from an earlier view may lack
+   * committed ops even if it is longer.
    */
   private static List<DoViewChange> ofLatestNormalView(List<DoViewChange> changes) {
     long latest = 0;

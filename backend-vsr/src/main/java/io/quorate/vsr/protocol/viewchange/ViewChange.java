@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The view change protocol (VRR §4.2): votes for a new view, enters it, and installs its log. The
- * caller takes over once this replica may serve as primary.
+ * caller creates the primary's state once this replica may serve as primary.
  *
- * <p>Voting does not change the voter's view. A replica advances only on a quorum of votes, or on a
- * message from a view that such a quorum has established. A replica that cannot receive messages
- * therefore cannot force repeated view changes.
+ * <p>Voting does not change the voter's view. A replica advances only on a quorum of votes, or when
+ * it receives a message from a later view. A replica that cannot receive messages therefore cannot
+ * force repeated view changes.
  */
 public final class ViewChange {
   private final VsrLog log;
@@ -69,7 +69,8 @@ public final class ViewChange {
 
   /** Determines the initial status from the restored state. */
   public void start(Now now, Effects out) {
-    // This replica may have granted a lease just before the restart.
+    // Assume that a lease is active, because this replica may have granted one just before it
+    // restarted.
     lease.renew(now);
     timer.start(now);
     if (log.isRecovering()) {
@@ -174,8 +175,8 @@ public final class ViewChange {
         log.view());
     proposedView = view;
     resendNanos = Math.min(resendNanos, now.monotonicNanos() + heartbeatNanos);
-    // The flag lets backups join the view change without waiting for their timeout. This is safe
-    // because the primary has already given up its lease.
+    // A primary that is stepping down sets this flag, so that backups join the view change without
+    // waiting for their timeout. This is safe because the primary has already given up its lease.
     boolean yields =
         group.leads(log.view()) && (collector.gaveUp() || state.status() == ViewStatus.PRIMARY);
     StartViewChange vote = new StartViewChange(log.view(), view, yields);

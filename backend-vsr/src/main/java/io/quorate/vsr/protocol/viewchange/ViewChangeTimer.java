@@ -113,9 +113,9 @@ final class ViewChangeTimer {
    * primary starts or joins a view change immediately. If the primary is alive, its heartbeats soon
    * resume.
    *
-   * <p>This applies only after following the primary for a full view-change timeout, so that
-   * flapping connections do not keep the group without a primary. It is disabled with lease reads,
-   * which depend on the timeout.
+   * <p>The disconnect is ignored unless this replica has followed the primary for a full
+   * view-change timeout, so that flapping connections do not keep the group without a primary. It
+   * is also ignored if lease reads are enabled, because the primary may still hold a lease.
    */
   void onDisconnected(Now now) {
     long nowNanos = now.monotonicNanos();

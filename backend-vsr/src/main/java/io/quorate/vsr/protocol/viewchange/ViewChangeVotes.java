@@ -6,7 +6,10 @@ import io.quorate.api.NodeId;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The StartViewChange votes received. Only each replica's latest vote counts, until it expires. */
+/**
+ * Collects StartViewChange votes. Only the latest vote of each replica counts, and votes expire
+ * after a timeout.
+ */
 final class ViewChangeVotes {
   private record Vote(long view, long untilNanos) {}
 

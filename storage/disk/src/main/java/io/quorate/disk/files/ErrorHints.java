@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 /** Suggested fixes for operators, appended to this module's error messages. */
 public final class ErrorHints {
   /**
-   * The suggested fix for a log that cannot be trusted. Emptying the directory erases the replica's
-   * votes and acknowledged entries, so a committed command could be lost. It is safe only once all
-   * other members have those entries and have moved past the terms in which the replica voted. The
-   * message states this condition, and {@code docs/operating/recovery.md} explains it.
+   * The suggested fix for a log that cannot be trusted. Emptying the data directory erases the
+   * replica's votes and acknowledged entries, so a committed command could be lost. It is safe only
+   * once all other members have those entries and have moved past the terms in which the replica
+   * voted. The message states this condition, and {@code docs/operating/recovery.md} explains it.
    */
   public static final String REPLACE =
       "keep the directory and leave this replica stopped. The group stays available while a"

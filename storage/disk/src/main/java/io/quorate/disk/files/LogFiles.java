@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  */
 public interface LogFiles extends AutoCloseable {
 
-  /** Visits entries in ascending order. Returns false to stop. */
+  /**
+   * A callback that receives entries in ascending slot order. It returns false to stop the
+   * iteration.
+   */
   interface Visitor {
     boolean visit(long slot, byte[] frame);
   }
@@ -112,8 +115,8 @@ public interface LogFiles extends AutoCloseable {
   long sequence();
 
   /**
-   * Returns the highest sequence number that is known from the files to have been synced. It
-   * exceeds {@code sequence()} if synced data has been lost.
+   * Returns the highest sequence number that must have been synced, judging by the contents of the
+   * files. It exceeds {@code sequence()} if synced data has been lost.
    */
   long syncedSequence();
 

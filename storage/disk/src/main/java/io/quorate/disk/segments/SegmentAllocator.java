@@ -44,8 +44,9 @@ import org.jspecify.annotations.Nullable;
  * idle log uses little space. The next file is allocated incrementally as the active one fills, so
  * that writing zeros never delays a sync for long.
  *
- * <p>When space is low, new files are limited to the space available to commands. The reserve file
- * is used last. It lets a replica vote even if another process filled the disk.
+ * <p>When space is low, new files are limited to the space available to commands. {@code
+ * reserve.spare} is used only as a last resort, so that a replica can still persist a vote if
+ * another process has filled the disk.
  *
  * <p>Only the log's writer thread uses this class. At most one allocation step runs in the
  * background, with exclusive access to its file.
@@ -301,8 +302,9 @@ final class SegmentAllocator {
   }
 
   /**
-   * Preallocates the next file at a pace that completes it when the active one is half full. Never
-   * blocks or fails: errors are reported when the file is needed.
+   * Preallocates part of the next segment file, so that the file is ready by the time the active
+   * segment is half full. This method never blocks or throws. Any error is reported later, when the
+   * file is needed.
    */
   void preallocate(long used, long of) {
     if (!step.isDone() || preallocationFailed || options.spares() == 0) {
@@ -356,9 +358,9 @@ final class SegmentAllocator {
   }
 
   /**
-   * Recycles obsolete segments as spare files. If this call frees more segments than the configured
-   * limit on spare files, the limit is raised to that number, because the log will need as many
-   * again before the next compaction.
+   * Recycles obsolete segments as spare files. All of them may be kept even if they exceed the
+   * configured number of spare files, because the log will probably need that many segments again
+   * before the next compaction.
    */
   void recycle(List<Segment> segments) throws IOException {
     for (Segment segment : segments) {

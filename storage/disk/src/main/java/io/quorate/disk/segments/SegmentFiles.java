@@ -219,8 +219,8 @@ public final class SegmentFiles implements LogFiles {
                 index.locations(next, through, false, SLOTS_AT_ONCE, BYTES_AT_ONCE);
             try {
               if (version >= 0 && version != locations.version()) {
-                // The log was truncated concurrently, so later slots may not match those already
-                // visited.
+                // Stop, because the log was truncated concurrently. Later slots may now hold
+                // entries that do not follow those already visited.
                 return false;
               }
               version = locations.version();
@@ -330,7 +330,8 @@ public final class SegmentFiles implements LogFiles {
   }
 
   /**
-   * Returns the length of one read that covers the location at {@code begin} and nearby later ones.
+   * Returns how many bytes to read so that a single read covers the location at index {@code begin}
+   * and the locations that closely follow it.
    */
   private static int spanFrom(List<@Nullable Location> all, int begin) {
     Location first = Objects.requireNonNull(all.get(begin));
@@ -469,7 +470,10 @@ public final class SegmentFiles implements LogFiles {
     return guarded("check the free space", () -> plusActiveSegment(directory.freeBytes()));
   }
 
-  /** Adds the space left in the active segment to {@code beyond}. */
+  /**
+   * Returns {@code beyond} plus the number of unused bytes in the active segment, avoiding
+   * overflow.
+   */
   private long plusActiveSegment(long beyond) {
     @Nullable Segment segment = active;
     long left = segment == null ? 0 : segment.size() - position;

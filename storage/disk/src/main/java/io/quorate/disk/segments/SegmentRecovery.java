@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If both metadata blocks of a group are unreadable and later groups follow in the same segment,
  * the group's contents are unknown, which is a storage fault. However, if another segment follows,
- * the log restarts there, since each segment begins with all metadata records. Log verification
- * then detects any missing entry.
+ * recovery continues with that segment, since each segment begins with all metadata records. Log
+ * verification then detects any missing entry.
  */
 final class SegmentRecovery {
   private static final int CRC_STEP_BYTES = 128 << 10;
