@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// The menus of servers, links and messages. Each item holds the script lines that it adds.
+// Builds the context menus of servers, links and messages. Selecting an item adds lines to the script.
 import {line} from './message-faults.js';
 import {faultsAt} from './script.js';
 
@@ -7,7 +7,7 @@ function serverMenu(run, {name}, ms, value) {
   const item = (label, ...faults) => ({label, ...faultsAt(ms, ...faults)});
   const {life} = run.at(name, ms);
   if (life === 'down') return {title: name, items: [item('Restart', `restart ${name}`)]};
-  // Each protocol may have a different leader, and a comparison should hit all of them.
+  // When protocols are compared, an action on the leader must apply to the leader of each protocol.
   const leaders = run.replicas.filter(each => run.at(each, ms).role === 'leader');
   const target = life === 'up' && leaders.join() === name ? 'leader' : name;
   const peers = run.replicas.filter(peer => peer !== name);
@@ -53,7 +53,7 @@ function messageMenu(run, {message}, ms) {
   return {title: run.explain(message), items: [item('Drop', 0), item('Delay by 50 ms', 50), item('Delay by 500 ms', 500)]};
 }
 
-/** Returns the menu for a target in the picture. `value` is the next value to write. */
+/** Returns the menu for a clicked part of the diagram. `value` is the next value to write. */
 export function actionsFor(run, target, ms, value) {
   const {title, items} = (target.message ? messageMenu : target.name ? serverMenu : linkMenu)(run, target, ms, value);
   return {title, items: items.filter(Boolean)};

@@ -56,7 +56,7 @@ export class Cluster {
     this.flights.draw(ms);
   }
 
-  /** Draws each side of a partition as an island. */
+  /** Draws a background shape behind the servers on each side of a network partition. */
   drawSides(sides) {
     const key = sides.join('|');
     if (key === this.drawnSides) return;

@@ -25,11 +25,12 @@ export async function call(method, ...args) {
   return result;
 }
 
-/** Runs a script on the given protocols, or by default on those that it names. */
+/** Runs a script on the given protocols, or by default on the protocols that the script lists. */
 export async function simulate(script, protocols) {
   const lesson = await call('lesson', script);
   const judged = lesson.questions.length ? lesson.protocols : [];
-  // The answers depend on exactly the lesson's own runs, so queue these calls without a gap.
+  // The worker computes the quiz answers from its most recent runs. Queue all calls at once, so that
+  // no run of another script can come in between.
   const [, recordings, answers] = await Promise.all([
     call('lesson', script),
     Promise.all(judged.map(protocol => call('record', protocol, script))),

@@ -6,7 +6,7 @@ import {canChange} from './message-faults.js';
 
 const CHARACTER_WIDTH = 8.6;
 
-/** Returns how far a message has come. A lost or delayed message stops on the way. */
+/** Returns the fraction of its path that a message has covered. Lost and delayed ones stop early. */
 function progress({ms, travelMs, goneMs, lost}, nowMs) {
   const sent = (nowMs - ms) / travelMs;
   return lost ? Math.min(sent, .4) : Math.max(Math.min(sent, .5), 1 - (goneMs - nowMs) / travelMs);
@@ -33,7 +33,7 @@ export class Flights {
     this.trails = svg('path', {class: 'trail'}); // the client has no permanent links
   }
 
-  /** Of the messages that would cover each other, returns the latest that is not a heartbeat. */
+  /** Returns the messages to draw. If several overlap, prefers the latest non-heartbeat message. */
   visible(ms) {
     const isMinor = message => message.category === 'heartbeat';
     const shown = [];

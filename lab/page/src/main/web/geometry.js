@@ -1,12 +1,12 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Positions in the picture of a cluster.
+// Computes the layout of the cluster diagram.
 
 export const WIDTH = 600;
 export const HEIGHT = 460;
 export const SERVER_RADIUS = 48;
 const MARGIN = 72;
 
-/** Places the servers clockwise on a ring that fills the picture, with the bucket in the middle. */
+/** Places the servers clockwise on a ring that fills the diagram, with the bucket in the middle. */
 export function layOut(names) {
   const angles = names.map((_, i) => 2 * Math.PI * i / names.length);
   const stretch = (values, size) => {
@@ -22,7 +22,7 @@ export function layOut(names) {
   };
 }
 
-/** Returns a point on the way between the edges of two nodes. */
+/** Returns the point at the given fraction of the line between the edges of two nodes. */
 export function between(from, to, fraction) {
   const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
   const [dx, dy] = [(to.x - from.x) / length, (to.y - from.y) / length];

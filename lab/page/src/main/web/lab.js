@@ -2,7 +2,7 @@
 // Connects the parts of the page.
 //
 // A session describes everything on screen: a script, the protocols shown, and the position in the
-// run. Every change opens a new session, so undo and links only need to store one.
+// run. Every change opens a new session, so an undo step or a URL only stores a session.
 import {actionsFor} from './actions.js';
 import {Course} from './course.js';
 import {$} from './dom.js';
@@ -76,7 +76,7 @@ function showGroups(runs) {
   tools.setRuns(runs);
 }
 
-/** Simulates and shows a session. One with a time stays paused there, unless `resume` is set. */
+/** Simulates and shows a session. If it specifies a time, pauses there unless `resume` is set. */
 async function open(next, {resume = false} = {}) {
   const own = ++generation;
   player.pause();
@@ -107,7 +107,7 @@ async function open(next, {resume = false} = {}) {
   }
 }
 
-/** Applies a user's action. It replaces whatever the script would have done from now on. */
+/** Adds a user's action to the script, and removes all script lines scheduled after it. */
 function apply({lines, ms}, resume = true) {
   const past = withDuration(truncate(session.script, player.runs, player.nowMs), ms + LOOKAHEAD_MS);
   open({script: `${past}${lines.join('\n')}\n`, sandbox: true, protocols: session.protocols, ms, undo: snapshot()}, {resume});
@@ -192,7 +192,7 @@ async function start() {
   $('reset').onclick = showSandboxSizes;
   $('rule').onchange = () => setRule($('rule').value);
   $('restore').onclick = () => {
-    $('play').focus(); // the clicked button is about to be hidden
+    $('play').focus(); // move the focus, because the clicked button is about to be hidden
     setRule('');
   };
   addEventListener('hashchange', () => followLink().catch(fail));

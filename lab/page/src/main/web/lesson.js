@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// The lesson panel: narration, questions and verdicts, one step at a time.
+// The lesson panel: shows narration, questions and answers, one step at a time.
 import {$, button, element, set} from './dom.js';
 
 const LEAD_IN_MS = 25;
@@ -75,7 +75,7 @@ export class LessonPanel {
     if (ms === undefined) this.player.start(); else this.player.seek(ms);
   }
 
-  /** Reveals the verdict once playback reaches the end of the step. */
+  /** Shows whether the student's answer was correct once playback reaches the end of the step. */
   update() {
     if (!this.step || this.revealed || this.isAsking || this.player.nowMs < this.step.untilMs) return;
     this.revealed = true;

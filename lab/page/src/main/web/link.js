@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Converts between a session and the fragment of a URL.
+// Encodes the page state (a session, see lab.js) as a URL fragment, and decodes it.
 import {TERMINOLOGY} from './run.js';
 
 function decode(value) {

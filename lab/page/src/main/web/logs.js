@@ -7,7 +7,7 @@ import {latest} from './timeline.js';
 const COMMAND_COLUMNS_MIN = 4;
 const COLUMNS_MAX = 40;
 
-/** Counts the entries that a new cluster writes before its first command. They are drawn narrow. */
+/** Counts the entries that precede the first command, which are drawn in narrower columns. */
 function countSetupEntries({labels}) {
   let count = 0;
   while (count < 3 && /^(no-op|config|setup)$/.test(labels[`1/${count + 1}`])) count++;

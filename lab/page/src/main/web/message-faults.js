@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Turns a manual message drop or delay into a scenario line, so that links reproduce it.
+// Turns a manual message drop or delay into a scenario line, so that a shared URL reproduces it.
 
 const micros = event => Math.floor(Math.round(event.ms * 1e6) / 1000);
 

@@ -73,7 +73,10 @@ export function parseRequest(what) {
   return {command: value ? `x=${value}` : 'read x', result: !returned ? failure : value ? 'OK' : `x is ${returned}`};
 }
 
-/** The trace has only the client's end of a request, so the other end is one latency away. */
+/**
+ * Returns the messages to and from the client. The trace has only the times at the client, so the
+ * times at the server are estimated from the network latency.
+ */
 function withClient(run) {
   const servers = new Map();
   return run.events.filter(({at}) => at === 'c0').map(event => {
@@ -91,7 +94,7 @@ function withClient(run) {
 
 /**
  * Returns all messages in sending order. A message moves for `travelMs` and is shown until
- * `goneMs`, so a delayed one waits on its link.
+ * `goneMs`, so a delayed message stays visible on its link.
  */
 export function messagesOf(run) {
   return [...betweenServers(run), ...withBucket(run), ...withClient(run)].map(message => {

@@ -80,7 +80,7 @@ const NARRATORS = {
   life: (run, {what, meaning, ms}) => (ms > 10 && /^(starts|crashes|freezes|thaws)/.test(what) ? meaning : ''),
 };
 
-/** Returns the sentences of a run. Those marked `explains` could give away an answer. */
+/** Returns the narration of a run. Sentences marked `explains` may reveal a quiz answer. */
 export function storyOf(run) {
   return run.events.flatMap(event => {
     const text = NARRATORS[event.kind]?.(run, event);

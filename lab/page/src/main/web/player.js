@@ -21,7 +21,7 @@ export class Player {
     set($('slider'), {min: minMs, max: endMs});
   }
 
-  /** Plays the range. If the user prefers reduced motion, a step shows its result instead. */
+  /** Starts playback. If the user prefers reduced motion, jumps to the end of a lesson step. */
   start() {
     this.seek(reducedMotion.matches && this.isStep ? this.endMs : this.startMs);
     if (!reducedMotion.matches && this.nowMs < this.endMs) this.play();

@@ -1,5 +1,5 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Selects the disabled rule. It is stored in the scenario text, so that links include it.
+// Lets the user disable a protocol rule. The choice is stored in the script, so URLs include it.
 
 const LINE = /^#[ \t]*without:.*\n?/gm;
 

@@ -1,5 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
-// Edits scenario scripts. Every action becomes a line, so that links and undo can replay it.
+// Edits scenario scripts. Each user action is stored as a script line, so that it can be undone or
+// shared in a URL.
 
 export const TIME_MAX_MS = 300000;
 const UNIT_MS = {ns: 1e-6, us: 1e-3, ms: 1, s: 1000, m: 60000, min: 60000};
@@ -31,7 +32,7 @@ export function truncate(script, runs, ms) {
   }).map(line => `${line}\n`).join('');
 }
 
-/** Sets the duration, unless the script has random options, which depend on it. */
+/** Sets the script's duration, unless that would change its randomly generated options. */
 export function withDuration(script, ms) {
   if (/^base\s+(?!calm)/im.test(script)) return script;
   const line = `time ${Math.min(TIME_MAX_MS, Math.ceil(ms))}ms`;
@@ -45,7 +46,8 @@ export function nextValue(script) {
 
 /** Returns the lines that apply faults just after `ms`, and a time at which they are visible. */
 export function faultsAt(ms, ...faults) {
-  // In an odd millisecond, a simulated crash closes no connections, so the timers must detect it.
+  // Schedule a crash at an odd millisecond. The simulator then leaves the connections open, so the
+  // other servers detect the crash through their election timers.
   const micros = faults[0].startsWith('crash') ? ((Math.floor(ms) + 1) | 1) * 1000 : Math.floor(ms * 1000) + 1;
   return {lines: faults.map(fault => `at ${micros}us ${fault}`), ms: (micros + 50) / 1000};
 }

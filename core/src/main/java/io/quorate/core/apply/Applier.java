@@ -161,7 +161,10 @@ public final class Applier {
     return seal().configuration();
   }
 
-  /** Returns the state that shows whether a backend switch has sealed the log. Thread-safe. */
+  /**
+   * Returns the seal state, which records whether a backend switch has closed the log to further
+   * commands. Thread-safe.
+   */
   public SealState seal() {
     return commands.seal;
   }
@@ -279,8 +282,8 @@ public final class Applier {
       hasher.begin(entry);
     }
     if (entry.firstIndex() != appliedIndex + 1) {
-      // A forced recovery discarded the end of the log, so watchers may have seen events from
-      // commands that no longer exist.
+      // A forced recovery discarded the end of the log. Reset the event buffer, because watchers
+      // may have seen events from commands that no longer exist.
       events.restart(entry.firstIndex() - 1);
     }
     events.expire(entry.timeNanos());

@@ -88,7 +88,8 @@ public final class CapturedSnapshot implements AutoCloseable, SnapshotStore.Cont
     try (section) {
       state.writeTo(section);
     } catch (Throwable e) {
-      // Either the user's code failed, or it wrapped an I/O error from the underlying stream.
+      // Rethrow the underlying stream's I/O error if there was one, because the user's code may
+      // have wrapped it. Otherwise the user's code itself failed.
       IOException ours = section.failure();
       if (ours != null) {
         throw ours;

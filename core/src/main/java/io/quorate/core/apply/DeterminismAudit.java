@@ -154,8 +154,9 @@ public final class DeterminismAudit implements StateMachine {
     repeat(copies.get(), before, command, replayed, first, after, digest);
     applied++;
     if (reloadClasses && Long.bitCount(applied) == 1) {
-      // With few keys, two iteration orders may match by chance, so repeat the check as the state
-      // grows. Reloading classes is slow, so do it only when the command count is a power of two.
+      // Repeat the command with reloaded classes to detect a dependence on hash order. Small maps
+      // may have the same order by chance, so the check must recur as the state grows. Reloading is
+      // slow, so it runs only when the command count is a power of two.
       StateMachine other = ReloadingClassLoader.newInstanceOf(audited);
       if (other != null) {
         repeat(other, before, command, replayed, first, after, digest);

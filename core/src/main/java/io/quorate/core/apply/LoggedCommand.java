@@ -66,7 +66,8 @@ public record LoggedCommand(
     try {
       return typed.commands().decode(payload.clone()).getClass().getSimpleName();
     } catch (RuntimeException | Error e) {
-      // The decoder itself may have caused the crash that is being reported.
+      // Ignore the exception, because the decoder itself may have caused the crash that is being
+      // reported.
       return "unknown";
     }
   }

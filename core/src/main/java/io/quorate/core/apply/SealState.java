@@ -18,7 +18,10 @@ public final class SealState {
   public static final Refusal SWITCHING =
       Refusal.of(RefusalCode.NOT_READY, "the group is switching to another backend");
 
-  /** The generation of the running backend. */
+  /**
+   * The generation of the running backend, which is the number of backend switches that preceded
+   * it.
+   */
   private volatile int generation;
 
   private volatile @Nullable Seal latest;
@@ -51,7 +54,8 @@ public final class SealState {
     if (proposed.generation() != Seal.generationOf(latest) + 1) {
       return "another backend switch completed first. Check the status of the group";
     }
-    // A log in an object store does not record membership changes.
+    // Reject the seal if the membership has changed since it was proposed. Skip this check for a
+    // log in an object store, which does not record membership changes.
     if (proposed.predecessorLog() == null
         && configuration.length > 0
         && !Configuration.decode(configuration).members().equals(proposed.members().members())) {

@@ -69,9 +69,9 @@ final class StateMachineInvoker {
           ? fail("the result has " + result.length + " bytes, more than " + resultBytesMax)
           : result;
     } catch (Exception e) {
-      // Catch Exception, because other JVM languages can throw checked exceptions here. Earlier
-      // releases logged commands without validation. If such a command is malformed, it fails on
-      // all replicas instead of halting them.
+      // Catch Exception, because other JVM languages can throw checked exceptions here. If the
+      // leader could decode the command but this replica cannot, the replica must halt. Commands
+      // that earlier releases logged without validation just fail, because they may be malformed.
       if (record.wasValidated()) {
         requireDecodable(LoggedCommand.at(record, context.index()));
       }

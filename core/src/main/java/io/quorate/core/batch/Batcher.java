@@ -68,8 +68,8 @@ public final class Batcher {
   }
 
   /**
-   * Rejects all commands of a batch returned by {@code cut()}, and releases the bytes that were
-   * reserved for them.
+   * Rejects all commands of a batch returned by {@link #pollBatch}, and releases the bytes that
+   * were reserved for them.
    */
   public void refuse(Batch batch, Refusal why) {
     batch.refuseAll(why);

@@ -35,8 +35,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client side of a session. It sends the commands in its {@link SendWindow}, handles replies,
- * and resends unanswered commands in order when the {@link ResendTimer} fires. Futures are
- * completed and gateways are flushed outside the lock.
+ * and resends unanswered commands in order when the {@link ResendTimer} fires. It never completes a
+ * future or flushes a gateway while holding the session's lock.
  */
 final class ClientSession implements Session {
   /**
@@ -538,7 +538,8 @@ final class ClientSession implements Session {
                 RefusalCode.INDETERMINATE,
                 "timed out waiting for a response; the command is still being retried");
         call.timedOut = true;
-        call.command = call.command.clone(); // The caller may reuse its array after the timeout.
+        // Copy the command, because the caller may reuse its array after the timeout.
+        call.command = call.command.clone();
       }
     }
     complete(call, sentTo, null, failure);

@@ -17,7 +17,8 @@ import io.quorate.core.protocol.RefusalCode;
 final class CommandResubmission implements RetryingCall.Request {
   /**
    * The number of {@code OUT_OF_ORDER} errors after which the client stops waiting for the
-   * session's earlier commands and skips them. With backoff, this takes a few seconds.
+   * session's earlier commands and skips them. With backoff, reaching this limit takes a few
+   * seconds.
    */
   static final int REFUSALS_MAX = 32;
 
@@ -59,7 +60,8 @@ final class CommandResubmission implements RetryingCall.Request {
     }
 
     @Override
-    @SuppressWarnings("NonAtomicVolatileUpdate") // Attempts are serial; a lost update is harmless.
+    // Attempts run one at a time, and a lost increment would be harmless.
+    @SuppressWarnings("NonAtomicVolatileUpdate")
     public void refused(long tag, Refusal refusal) {
       if (refusal.code() == RefusalCode.OUT_OF_ORDER) {
         refusals++;

@@ -124,7 +124,8 @@ final class EventWatch implements Watch {
     }
     try {
       while (true) {
-        wakeups.drainPermits(); // Drain before checking, so that no wakeup is lost.
+        // Drain the permits before checking for a response, so that no wakeup is lost.
+        wakeups.drainPermits();
         ConsensusException end = terminalError.get();
         if (end != null) {
           throw end;
@@ -234,8 +235,8 @@ final class EventWatch implements Watch {
 
   /**
    * Switches to the next replica after a backoff. Replicas may retain different events, so the
-   * watch fails only if none has the requested ones. Unreachable replicas get two attempt timeouts
-   * to respond.
+   * watch fails only if none has the requested ones. Before failing, the watch waits for
+   * unreachable replicas for twice the attempt timeout.
    */
   private void failOver(long now) {
     List<NodeId> nodes = directory.nodes();

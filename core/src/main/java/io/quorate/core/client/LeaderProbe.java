@@ -11,9 +11,10 @@ import io.quorate.core.session.KeepAlive;
 import java.util.function.Consumer;
 
 /**
- * Asks the other replicas for the leader when the presumed leader stops responding. Its machine may
- * have failed without closing the connection. The probe is a session keep-alive: a follower rejects
- * it with a leader hint, and on a leader it is harmless.
+ * Looks for a new leader when the presumed leader stops responding, because that replica's machine
+ * may have failed without closing the connection. It sends a session keep-alive to each of the
+ * other replicas. A follower rejects the keep-alive and names the leader, and a leader accepts it
+ * with no harmful effect.
  */
 final class LeaderProbe {
   private final LeaderTracker route;

@@ -75,7 +75,8 @@ final class LeaderTracker {
         current = hint;
         return true;
       }
-      directory.unreachable(hint); // The hinted replica joined after this client started.
+      // The suggested leader is unknown to this client, so refresh the list of replicas.
+      directory.unreachable(hint);
     }
     current = nodes.get((nodes.indexOf(contacted) + 1) % nodes.size());
     return false;

@@ -188,7 +188,8 @@ public final class LogClient implements ReplicatedLog, Actor {
       closedReason = closedReason();
     }
     if (closedReason != null) {
-      session.abort(closedReason); // The client closed while the session was being opened.
+      // Abort the session, because the client was closed while it was being opened.
+      session.abort(closedReason);
     }
     wake();
     return session;
@@ -216,8 +217,8 @@ public final class LogClient implements ReplicatedLog, Actor {
     RetryTicket kept = RetryTicket.decode(ticket);
     long until = clock.now().monotonicNanos() + timeoutNanos;
     ResponseFuture<Receipt> answer = new ResponseFuture<>(options.callbacks());
-    // Reopen the session to look it up by nonce. If the group was recreated, the same id could
-    // belong to another client's session.
+    // Look up the session by repeating its open request, which contains a unique nonce. The session
+    // id alone is not enough: in a recreated group, it could belong to another client.
     CompletableFuture<OpenSession.OpenResult> unused =
         call(
                 submission(CommandKind.OPEN_SESSION, kept.opening().request()),

@@ -48,7 +48,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
    */
   private final @Nullable CompletableFuture<T> outcome;
 
-  @SuppressWarnings("UnusedVariable") // Accessed through WAITING.
+  @SuppressWarnings("UnusedVariable") // This field is accessed only through WAITING.
   private volatile int waiting;
 
   private volatile boolean linked;
@@ -81,7 +81,8 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
     } else if (outcome.complete(result)) {
       dispatch();
     } else if (lateResultHandler != null && outcome.state() != State.SUCCESS) {
-      lateResultHandler.accept(result); // The call timed out, or was cancelled.
+      // The call has already timed out or been cancelled, so the caller will not see this result.
+      lateResultHandler.accept(result);
     }
   }
 
@@ -162,7 +163,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
       try {
         T unused = beginWait(answer).join();
       } catch (CompletionException | CancellationException e) {
-        // The superclass call below throws the same exception.
+        // Ignore the exception here, because the superclass call below throws it again.
       } finally {
         endWait(answer);
       }
@@ -177,7 +178,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
       try {
         T unused = beginWait(answer).get();
       } catch (ExecutionException | CancellationException e) {
-        // The superclass call below throws the same exception.
+        // Ignore the exception here, because the superclass call below throws it again.
       } finally {
         endWait(answer);
       }
@@ -196,7 +197,7 @@ public final class ResponseFuture<T> extends CompletableFuture<T> {
       try {
         T unused = beginWait(answer).get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
-        // The superclass call below throws the same exception.
+        // Ignore the exception here, because the superclass call below throws it again.
       } finally {
         endWait(answer);
       }

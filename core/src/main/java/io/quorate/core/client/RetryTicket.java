@@ -24,7 +24,8 @@ import java.util.Arrays;
  */
 record RetryTicket(
     OpenSession opening, long session, long sequence, long acknowledgedBelow, byte[] command) {
-  private static final int MAGIC = 0x016b7471; // "qtk", 1
+  // The characters "qtk" and format version 1, in little-endian order.
+  private static final int MAGIC = 0x016b7471;
   private static final int COMMAND_AT = 64;
 
   byte[] encode() {

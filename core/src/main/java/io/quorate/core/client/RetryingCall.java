@@ -16,11 +16,12 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call without a session, such as a read, an idempotent command, or a request to open a session,
- * which its nonce makes idempotent. It is retried until it is answered or times out.
+ * A call that does not belong to a session, such as a read, an idempotent command, or a request to
+ * open a session (which is safe to repeat because of its nonce). The call is retried until it is
+ * answered or times out.
  *
  * <p>Each request is tagged with its attempt number. A result from an abandoned attempt is
- * accepted, but a refusal from one causes no retry.
+ * accepted, but an error from such an attempt does not trigger a retry.
  *
  * @param <T> the result type
  */
@@ -185,7 +186,8 @@ final class RetryingCall<T> implements ReplySink {
       if (tag != attempt || isDone()) {
         return;
       }
-      attempt++; // Stop waiting for this attempt.
+      // Advance the attempt number, so that a late error from this attempt causes no further retry.
+      attempt++;
       inFlight = false;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
@@ -275,7 +277,8 @@ final class RetryingCall<T> implements ReplySink {
   private static boolean retryable(RefusalCode code) {
     return requiresFailover(code)
         || code == RefusalCode.OVERLOADED
-        || code == RefusalCode.OUT_OF_ORDER // The missing earlier commands may still arrive.
+        // A retry can succeed once the session's earlier commands have arrived.
+        || code == RefusalCode.OUT_OF_ORDER
         || code == RefusalCode.WINDOW_FULL;
   }
 }

@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SendWindow {
   /**
-   * The maximum number of bytes in flight, which only a single large command may exceed. A replica
-   * would queue or reject further commands, and each rejection makes the client resend all later
-   * commands.
+   * The maximum number of bytes in flight, which only a single large command may exceed. Sending
+   * more would not help, because the replica would queue or reject the excess, and each rejection
+   * makes the client resend all later commands.
    */
   static final long SENT_BYTES_MAX = 8L << 20;
 
@@ -83,8 +83,9 @@ final class SendWindow {
     for (unsent = Math.max(unsent, low); unsent < next; unsent++) {
       SessionCall call = at(unsent);
       if (call.held || call.isGap()) {
-        // After a skipped sequence number, the replica rejects further commands until all earlier
-        // ones have been answered.
+        // Do not send past a command that is waiting for its ticket to be stored, or past a skipped
+        // sequence number. After a skipped number, the replica rejects further commands until all
+        // earlier ones have been answered.
         return null;
       }
       if (!call.answered) {

@@ -67,8 +67,8 @@ public final class EntryLog {
   }
 
   /**
-   * Restores the state from disk, and reconciles the log with the snapshot in case of a crash
-   * between their writes.
+   * Restores the state from disk. The log and the snapshot are written separately, so this also
+   * reconciles them in case the replica crashed between the two writes.
    */
   public void restore(DurableState state) {
     base = state.base();

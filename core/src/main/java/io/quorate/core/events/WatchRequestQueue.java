@@ -39,8 +39,8 @@ public final class WatchRequestQueue {
   /**
    * Creates an empty queue.
    *
-   * @param hasLeader whether this replica knows a leader; if not, it may be missing events that
-   *     others have
+   * @param hasLeader returns true if this replica knows a leader. A replica without a leader may be
+   *     missing events that other replicas have.
    * @param touch called with each sink that received a response and needs a flush
    */
   public WatchRequestQueue(

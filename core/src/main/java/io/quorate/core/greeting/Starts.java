@@ -15,8 +15,8 @@ import java.util.List;
  */
 public record Starts(long generation, long first, List<Long> ids) {
   /**
-   * The maximum number of startup ids in the history. If a peer reports an older startup, it is
-   * assumed to be valid.
+   * The maximum number of startup ids in the history. If a peer refers to a startup that is too old
+   * to be listed, the startup is assumed to belong to this history.
    */
   public static final int KEPT_MAX = 256;
 

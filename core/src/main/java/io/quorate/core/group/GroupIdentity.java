@@ -34,7 +34,7 @@ public record GroupIdentity(long value) {
     return new GroupIdentity(HexFormat.fromHexDigitsToLong(text));
   }
 
-  /** Returns false for {@link #UNKNOWN}. */
+  /** Returns true unless this is {@link #UNKNOWN}. */
   public boolean isKnown() {
     return value != 0;
   }

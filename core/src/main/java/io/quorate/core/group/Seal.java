@@ -52,8 +52,9 @@ public record Seal(
   }
 
   /**
-   * Returns this seal with its position in the log. The new backend skips one range of epochs,
-   * because the old backend may hold further elections before all replicas have stopped it.
+   * Returns a copy of this seal with its slot and epoch floor set. The floor leaves a whole epoch
+   * range unused, because the old backend may hold further elections before all replicas have
+   * stopped it.
    */
   public Seal appliedAt(long atSlot, long epoch) {
     long floor = (epoch / EPOCH_RANGE + 2) * EPOCH_RANGE;

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest complete snapshot, if any; it is at or after the base
  * @param memory whether synced data may have been lost, in which case the replica must not vote or
  *     campaign until it has recovered. The store reports a loss at every start until the protocol
- *     writes a hard state, which must then record it.
+ *     writes a hard state, so that hard state must record the loss.
  * @param committed the last slot recorded as committed. The group may have committed more, and this
  *     log may lack that slot or have different entries up to it; see {@link #headCertain}.
  */

@@ -58,7 +58,8 @@ public final class FaultySlots {
    * none.
    */
   public long firstFrom(long slot) {
-    if (faulty.isEmpty()) { // Fast path: this runs for every acknowledgement.
+    // Skip the map lookup in the common case, because this method runs for every acknowledgement.
+    if (faulty.isEmpty()) {
       return Long.MAX_VALUE;
     }
     Long first = faulty.ceilingKey(slot);

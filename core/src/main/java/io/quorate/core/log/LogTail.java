@@ -20,9 +20,9 @@ public final class LogTail implements LogView {
   private ChainHash lastHash;
 
   /**
-   * Creates an empty window that starts after {@code base}.
+   * Creates an empty buffer that starts after {@code base}.
    *
-   * @param windowBytesMax the size to which {@link #evict} shrinks the window
+   * @param windowBytesMax the size to which {@link #evict} shrinks the buffer
    */
   public LogTail(LogBase base, long windowBytesMax) {
     this.windowBytesMax = windowBytesMax;
@@ -31,7 +31,7 @@ public final class LogTail implements LogView {
     this.last = base.slot();
   }
 
-  /** Resets to an empty window that starts after {@code base}. */
+  /** Empties the buffer, so that the next entry follows {@code base}. */
   public void reset(LogBase base) {
     for (long slot = first; slot <= last; slot++) {
       ring[at(slot)] = null;
@@ -75,7 +75,7 @@ public final class LogTail implements LogView {
     return lastHash;
   }
 
-  /** Returns the total size of the entries in the window. */
+  /** Returns the total size of the entries in the buffer. */
   public long sizeBytes() {
     return bytes;
   }
@@ -85,7 +85,9 @@ public final class LogTail implements LogView {
     return slot < first || slot > last ? null : ring[at(slot)];
   }
 
-  /** Appends the entry that follows the last one and links to it by hash. */
+  /**
+   * Appends an entry, which must have the next slot and the last entry's hash as its parent hash.
+   */
   public void append(Entry entry) {
     Check.that(entry.slot() == last + 1, "slot %s does not follow %s", entry.slot(), last);
     Check.that(
@@ -104,7 +106,7 @@ public final class LogTail implements LogView {
 
   /**
    * Removes {@code slot} and all later entries. {@code hashBefore} is the hash of the previous
-   * entry, which need not be in the window.
+   * entry, which need not be in the buffer.
    */
   public void truncateFrom(long slot, ChainHash hashBefore) {
     Check.that(slot <= last + 1, "cannot truncate from slot %s: last slot is %s", slot, last);
@@ -125,8 +127,8 @@ public final class LogTail implements LogView {
   }
 
   /**
-   * Evicts the oldest entries until the window is within its limit. Keeps the last entry and all
-   * entries after {@code durable}.
+   * Evicts the oldest entries until the buffer is within its size limit. Keeps the last entry and
+   * all entries after {@code durable}.
    */
   public void evict(long durable) {
     while (bytes > windowBytesMax && first <= durable && first < last) {

@@ -6,15 +6,15 @@ package io.quorate.core.log;
  * Chooses the first index and epoch that a group uses after a restore or a forced recovery.
  *
  * <p>Indexes, epochs and session ids (which are indexes) are fencing tokens. The group that was
- * lost has issued tokens that the surviving data does not contain, and so may other groups that
- * were recovered from the same or from other data. These groups share only the wall clock. Indexes
- * and epochs therefore continue above a <em>floor</em>: the time of the recovery in microseconds
- * since 1970, in whole seconds. Adding a fixed offset to the surviving numbers is not enough: after
- * two recoveries, restoring an older backup would reuse tokens.
+ * lost has issued tokens that the surviving data does not contain, and groups created by earlier
+ * recoveries may have done the same. The only reference that all these groups share is the wall
+ * clock. Indexes and epochs therefore continue above a <em>floor</em>: the time of the recovery in
+ * microseconds since 1970, rounded to a whole second. Adding a fixed offset to the surviving
+ * numbers is not enough: after two recoveries, restoring an older backup would reuse tokens.
  *
  * <p>The floor is above all earlier tokens unless a group has, since its last recovery, averaged
- * more than a million commands or, with VSR, one change of voters per second. It stays below 2^53,
- * and thus exact in JSON and Prometheus, until the year 2255.
+ * more than a million commands per second or, with VSR, more than one change of voters per second.
+ * It stays below 2^53, and thus exact in JSON and Prometheus, until the year 2255.
  */
 public final class PostRecoveryIndexes {
   /** The number of indexes and epochs reserved for each second of wall clock time. */
@@ -40,9 +40,9 @@ public final class PostRecoveryIndexes {
    * @param index the last index in the data
    */
   public static long floor(long nowSecond, long writtenSecond, long epoch, long index) {
-    // An earlier recovery with a wrong clock may have put the epochs ahead of the wall clock. Only
-    // the offset that remained when the data was written is known, so later data gives a lower
-    // floor.
+    // An earlier recovery with a wrong clock may have put the epochs ahead of the wall clock, so
+    // add that offset to the current time. The offset is measured at the time when the data was
+    // written. It shrinks over time, so newer data gives a lower floor.
     long lead = Math.max(0, epoch / PER_SECOND - writtenSecond);
     long clock = nowSecond + lead;
     long reached = Math.max(writtenSecond + lead, index / PER_SECOND);

@@ -92,8 +92,8 @@ public final class WriteQueue {
   }
 
   /**
-   * Completes the writes up to the token. Returns the last slot that they made durable, or 0 if
-   * none was pending.
+   * Completes all writes up to and including the one with the given token. Returns the last slot
+   * that they made durable, or 0 if none was pending.
    */
   public long done(long token) {
     Check.that(

@@ -60,7 +60,8 @@ public final class RoleHistory {
       return;
     }
     if (last >= 1 && leader == null && isSame(moments.get(last - 1).change(), change)) {
-      // Do not let repeated elections push the cause of the outage out of the history.
+      // Collapse repeated failed elections, so that they do not push the cause of the outage out of
+      // the history.
       moments.remove(last);
       return;
     }

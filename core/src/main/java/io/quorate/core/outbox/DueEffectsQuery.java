@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A query for the side effects that are due. The caller may read the fields after the response,
- * whose delivery establishes a happens-before relation.
+ * A query for the side effects that are due. The apply loop stores the results in this object's
+ * fields. The caller may read them once it has received the response, because delivering the
+ * response establishes a happens-before relationship.
  */
 final class DueEffectsQuery implements OutboxQuery {
   private static final byte[] NOTHING = {};

@@ -78,7 +78,9 @@ public final class WaitingEffects {
     Origin first = waiting.isEmpty() ? null : waiting.first();
     waiting.add(effect.origin());
     if (waiting.first().equals(effect.origin())) {
-      if (first != null) { // An older effect, such as a retried dead letter, is the new head.
+      // This effect is older than the head of the queue, as happens when a dead letter is
+      // retried, so it replaces that head in the ready set.
+      if (first != null) {
         unready(existing(first));
       }
       ready(effect).add(effect);

@@ -11,9 +11,9 @@ import io.quorate.core.protocol.Now;
 public interface Actor {
 
   /**
-   * Collects the inputs for the next run of this actor. This is called before the clock is read, so
-   * that no input is given a timestamp from before its arrival, even if the process is paused.
-   * Inputs that arrive later must wake the actor again.
+   * Collects the inputs for the next {@link #turn}. The host calls this method before it reads the
+   * clock, so the time passed to the turn is never earlier than the arrival of an input, even if
+   * the process is paused. Inputs that arrive later must wake the actor again.
    */
   default void gather() {}
 

@@ -9,8 +9,9 @@ import io.quorate.core.session.Nonce;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Traces individual session commands. Clients and replicas identify a command by the same numbers,
- * so spans from different processes can be correlated without sending a trace context.
+ * Traces individual session commands. Clients and replicas identify a command by the same session
+ * and sequence number, so spans from different processes can be correlated without sending a trace
+ * context.
  *
  * <p>Methods run on the threads that process the command, and clients call them with the session
  * lock held. They must not block or throw.
@@ -28,7 +29,7 @@ public interface CommandTracer {
 
   /** Receives the outcome of a call once, on the thread that delivers the response. */
   interface Ending {
-    /** Reports the outcome. Exactly one argument is non-null. */
+    /** Called when the command completes. Exactly one of the arguments is non-null. */
     void ended(@Nullable Receipt receipt, @Nullable Throwable failure);
   }
 

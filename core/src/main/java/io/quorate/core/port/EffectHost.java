@@ -30,17 +30,19 @@ public interface EffectHost {
    */
   interface Listener {
     /**
-     * Reports that the effect succeeded. {@code answer} is a command to apply to the state machine,
+     * Called when the effect succeeds. {@code answer} is a command to apply to the state machine,
      * or null if there is none.
      */
     void done(byte @Nullable [] answer);
 
-    /** Reports a failure. If {@code permanent} is true, the effect must not be retried. */
+    /**
+     * Called when the attempt fails. If {@code permanent} is true, the effect must not be retried.
+     */
     void failed(String trouble, boolean permanent);
 
     /**
-     * Reports that the attempt failed and that the external system asked for a delay before the
-     * next attempt.
+     * Called when the attempt fails and the external system asks for a delay before the next
+     * attempt.
      */
     default void retryAfter(String trouble, Duration delay) {
       failed(trouble, false);
@@ -56,7 +58,10 @@ public interface EffectHost {
   /** Returns the options of each effect type that has a handler. The result never changes. */
   Map<String, EffectOptions> types();
 
-  /** Returns the age after which effects of a type need an operator's approval, if there is one. */
+  /**
+   * Returns the maximum age of effects of the given type, or empty if there is no limit. Older
+   * effects are not executed without an operator's approval.
+   */
   default Optional<Duration> maxAge(String type) {
     return Optional.empty();
   }

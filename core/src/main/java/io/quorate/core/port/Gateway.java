@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client interface of one replica, local or remote. Methods are thread-safe and never block.
- * Every call is answered exactly once on its sink, possibly before the call returns.
+ * Every call receives exactly one response through its {@link ReplySink}, possibly before the call
+ * returns.
  */
 public interface Gateway {
 
@@ -23,15 +24,15 @@ public interface Gateway {
    */
   interface ReplySink {
     /**
-     * Delivers the result of a command or read. For a read, the epoch is 0 and the index is that of
-     * the state that was read.
+     * Called with the result of a command or read. For a read, the epoch is 0 and the index is that
+     * of the state that was read.
      */
     void done(long tag, long index, long epoch, byte[] result);
 
-    /** Reports that the request failed or was rejected. */
+    /** Called when the request fails or is rejected. */
     void refused(long tag, Refusal refusal);
 
-    /** Marks the end of a batch of responses. */
+    /** Called after the last response of a batch. */
     void flush();
   }
 

@@ -98,9 +98,9 @@ public interface LogStore extends AutoCloseable {
   /**
    * Reads and verifies the whole log. Called once, before any other method.
    *
-   * <p>A damaged entry whose header copy is intact is reported as faulty until a write repairs it.
-   * If synced writes were lost, {@link DurableState#headCertain} is false, regardless of the log's
-   * length.
+   * <p>The store keeps a second copy of each entry's header. If an entry is damaged but that copy
+   * is intact, the entry is reported as faulty until a write repairs it. If synced writes were
+   * lost, {@link DurableState#headCertain} is false, regardless of the log's length.
    *
    * @param snapshot the newest complete snapshot, which is passed through to the result
    * @param tailBytesMax how many bytes of entries to return from the end of the log; the last entry

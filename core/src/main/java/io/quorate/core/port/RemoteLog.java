@@ -28,12 +28,13 @@ public interface RemoteLog {
   /**
    * Checks that a log can be created at this location.
    *
-   * @throws IOException if the store fails the probe or holds a live log of this group
+   * @throws IOException if the store fails the compatibility check or already holds a live log of
+   *     this group
    */
   void checkVacant() throws IOException;
 
   /**
-   * Returns true if the log exists, or if it has since been retired or superseded.
+   * Returns true if the log has been created, even if it has since been retired or superseded.
    *
    * @param id the ID that is passed to {@link #create}
    * @param epoch the epoch that is passed to {@link #create}
@@ -45,7 +46,7 @@ public interface RemoteLog {
    * Creates a log that continues from a snapshot. Does nothing if {@link #wasCreated} is true.
    *
    * @param id the ID of the new log
-   * @param epoch a bound below the epochs of all leaders of the new log
+   * @param epoch a lower bound; all leaders of the new log use higher epochs
    * @param members the initial members, of which the first becomes the leader if it is running
    * @param snapshot the snapshot that the log continues from
    * @param content writes the content of the snapshot
@@ -63,7 +64,8 @@ public interface RemoteLog {
    * Fences a log permanently, and then deletes its objects. Never modifies another log.
    *
    * @param id the ID of the log to retire
-   * @param epoch a bound above the epochs of that log; the successor's epochs continue above it
+   * @param epoch an epoch that is higher than all epochs of the retired log, and lower than those
+   *     of the log that replaces it
    * @param successor the name of the backend that replaces the log, for use in messages
    * @throws IOException if the store fails; calling this method again completes the work
    */

@@ -24,8 +24,8 @@ public interface SnapshotStore extends AutoCloseable {
   List<SnapshotRef> list();
 
   /**
-   * Lists the snapshots like {@link #list}, but may skip verifying the content. Startup uses this
-   * to avoid reading all snapshots, since it reads the newest one anyway.
+   * Lists the snapshots like {@link #list}, but may skip verifying the content. This avoids reading
+   * every snapshot at startup, where the newest one is verified anyway while it is restored.
    */
   default List<SnapshotRef> found() {
     return list();

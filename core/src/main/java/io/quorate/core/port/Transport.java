@@ -22,12 +22,12 @@ public interface Transport extends AutoCloseable {
    * otherwise.
    */
   interface Listener {
-    /** Delivers a message. Processing may be deferred until {@link #flush}. */
+    /** Called when a message arrives. Processing may be deferred until {@link #flush}. */
     void onMessage(NodeId from, ProtocolMessage message);
 
     /**
-     * Marks the end of a batch of messages. The listener may process them on the calling thread if
-     * that does not block.
+     * Called after the last message of a batch. The listener may process the messages on the
+     * calling thread if that does not block.
      */
     default void flush() {}
 

@@ -24,22 +24,23 @@ public interface Effects {
   void send(Outgoing message);
 
   /**
-   * Makes a change durable, then sends the messages in {@code releases} and reports {@link
+   * Makes a change durable, then sends the messages in {@code releases} and delivers {@link
    * Event.Persisted}. Writes take effect in order; several may share one sync. A failed write halts
    * the replica.
    */
   void persist(DurableWrite write, List<Outgoing> releases);
 
   /**
-   * Makes one attempt at an object store request, and reports {@link Event.ObjectDone}.
+   * Makes one attempt at an object store request. The core receives the result as {@link
+   * Event.ObjectDone}.
    *
    * @param timeoutNanos how long to wait for the response
    */
   void object(long requestId, ObjectRequest request, long timeoutNanos);
 
   /**
-   * Reads entries from the log asynchronously, and reports {@link Event.Loaded}. The entries must
-   * be durable on this replica.
+   * Reads entries from the log asynchronously. The core receives the result as {@link
+   * Event.Loaded}. The entries must be durable on this replica.
    *
    * @param bytesMax the size limit, which only the first entry may exceed
    */
@@ -94,20 +95,21 @@ public interface Effects {
   default void expectLeader(NodeId candidate) {}
 
   /**
-   * Reads up to {@code bytesMax} bytes of a snapshot for a peer, and reports {@link
-   * Event.SnapshotChunk}.
+   * Reads up to {@code bytesMax} bytes of a snapshot for a peer. The core receives the result as
+   * {@link Event.SnapshotChunk}.
    */
   void readSnapshot(NodeId to, SnapshotRef snapshot, long offset, int bytesMax);
 
   /**
-   * Writes a chunk received from a peer, and reports {@link Event.SnapshotReceived}. Offset 0
-   * restarts the transfer. The last chunk ends at {@link SnapshotRef#sizeBytes()}.
+   * Writes a snapshot chunk that was received from a peer. The core receives the result as {@link
+   * Event.SnapshotReceived}. Offset 0 restarts the transfer. The last chunk ends at {@link
+   * SnapshotRef#sizeBytes()}.
    */
   void writeSnapshot(SnapshotRef snapshot, long offset, byte[] bytes);
 
   /**
-   * Restores the state machine from a fully received snapshot, and reports {@link Event.Applied}
-   * with its slot. All entries up to that slot count as committed.
+   * Restores the state machine from a fully received snapshot. The core then receives {@link
+   * Event.Applied} with the snapshot's slot. All entries up to that slot count as committed.
    */
   void install(SnapshotRef snapshot);
 

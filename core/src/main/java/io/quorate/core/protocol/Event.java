@@ -26,8 +26,8 @@ public sealed interface Event {
 
   /**
    * The connection to a peer was lost. The kernel reports this immediately if the peer's process
-   * dies. It is only a hint: connections to healthy peers also break, and a machine that loses
-   * power does not close its connections.
+   * dies. The event is only a hint that the peer has failed: connections to healthy peers also
+   * break, and a machine that loses power does not close its connections.
    */
   record Disconnected(NodeId peer) implements Event {}
 

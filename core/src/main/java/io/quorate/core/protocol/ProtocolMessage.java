@@ -17,7 +17,7 @@ public interface ProtocolMessage {
   }
 
   /**
-   * Returns true if the message carries log entries, which a replica with a full disk cannot store.
+   * Returns true if the message carries log entries. A replica with a full disk cannot store them.
    */
   default boolean bringsEntries() {
     return false;
@@ -25,8 +25,8 @@ public interface ProtocolMessage {
 
   /**
    * Returns true if the transport may deliver this message ahead of earlier ones. Such a message
-   * must be small and valid in any order. Heartbeats need this, or large entries would delay them
-   * and make a healthy leader look dead.
+   * must be small and valid in any order. Heartbeats use this, because waiting behind large entries
+   * could make a healthy leader look dead.
    */
   default boolean mayOvertake() {
     return false;

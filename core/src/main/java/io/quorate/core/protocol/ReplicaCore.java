@@ -26,7 +26,11 @@ public interface ReplicaCore {
    */
   long deadlineNanos();
 
-  /** Reports how many commands are waiting to be submitted. Called before {@link #saturated}. */
+  /**
+   * Called by the runtime before {@link #saturated}, with the number of commands that are waiting
+   * to be proposed. The core can use this number to decide whether to wait for a larger batch. The
+   * default implementation does nothing.
+   */
   default void gathered(int commands) {}
 
   /**
@@ -41,7 +45,7 @@ public interface ReplicaCore {
   /**
    * Returns an error message if the leader cannot commit because remote storage is full, such as
    * the disks of too many followers. Otherwise returns an empty string. The runtime rejects
-   * commands while it is not empty.
+   * commands for as long as this method returns a message.
    */
   default String withoutRoom() {
     return "";

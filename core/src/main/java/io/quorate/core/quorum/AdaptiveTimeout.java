@@ -13,7 +13,8 @@ import io.quorate.core.protocol.Now;
  * recent delay, up to a limit. Operators therefore need not know in advance how slow the machines
  * are. The recorded delay decays with a half-life of about 20 s.
  *
- * <p>The timeout is never shorter than configured, because leases and votes rely on that.
+ * <p>The timeout is never shorter than configured, because leader leases and the voting rules
+ * assume that minimum.
  */
 public final class AdaptiveTimeout {
   private static final long DELAY_MULTIPLIER = 3;
@@ -23,9 +24,9 @@ public final class AdaptiveTimeout {
   private static final long DECAY_SECONDS = 900;
 
   /**
-   * The length of the warm-up period after the first heartbeat. Heartbeat delays during warm-up are
-   * mostly caused by class loading, so they stop affecting the timeout once twice this time has
-   * passed.
+   * The length of the warm-up period that starts with the first heartbeat. Heartbeat delays in this
+   * period are mostly caused by class loading, so they are discarded once a second period of the
+   * same length has passed.
    */
   private static final long WARMUP_NANOS = 3 * SECOND;
 

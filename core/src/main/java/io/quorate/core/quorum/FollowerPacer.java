@@ -59,8 +59,8 @@ final class FollowerPacer {
 
   /**
    * Updates the time budget for waiting, and returns true if proposals should be delayed. No timer
-   * is needed to end the delay: it ends at the next heartbeat at the latest, and any overrun is
-   * deducted from the future budget.
+   * is needed to end the delay, because this method is called again by the next heartbeat. Any time
+   * waited beyond the budget is deducted from the future budget.
    */
   boolean shouldWait(long uncommittedBytes, Now now) {
     long elapsedNanos = now.monotonicNanos() - updatedNanos;

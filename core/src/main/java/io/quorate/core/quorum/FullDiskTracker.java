@@ -11,9 +11,10 @@ import java.util.stream.Collectors;
  * Tracks which members have a full disk, including the leader. A leader creates a new instance for
  * each epoch.
  *
- * <p>While a quorum has free space, a follower with a full disk gets no new entries. This preserves
- * its reserved disk space for votes, and for entries that cannot be committed without it. A leader
- * with a full disk transfers leadership. If no quorum has space, new commands are rejected.
+ * <p>While a quorum has free space, a follower with a full disk gets no new entries. Its reserved
+ * disk space thus remains available for votes, and for entries that the other members cannot commit
+ * on their own. A leader with a full disk transfers leadership. If no quorum has space, new
+ * commands are rejected.
  */
 final class FullDiskTracker {
 

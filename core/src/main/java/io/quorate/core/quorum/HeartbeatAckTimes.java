@@ -21,7 +21,7 @@ public final class HeartbeatAckTimes {
 
   /**
    * The first heartbeat round seen in this epoch. Its acknowledgement time is not recorded, because
-   * the replica may already have acknowledged that round before a restart.
+   * the replica may already have acknowledged that round, at an unknown time, before it restarted.
    */
   private long firstRound;
 

@@ -104,8 +104,8 @@ public final class LeaderCoordinator<F extends Follower> {
   }
 
   /**
-   * Adds an entry to the uncommitted bytes that trigger back-pressure. Call this for every entry
-   * that the leader appends.
+   * Adds the entry's size to the total of uncommitted bytes, which is used for back-pressure. Call
+   * this for every entry that the leader appends.
    */
   public void onAppended(Entry entry) {
     uncommittedBytes += entry.sizeBytes();
@@ -229,8 +229,8 @@ public final class LeaderCoordinator<F extends Follower> {
    * Aborts a leadership transfer that has timed out, and starts a new one if the leader's disk is
    * stalled or full. Call this at the start of each tick.
    *
-   * @return true if the abandoned transfer had been started because the leader's disk is full,
-   *     stalled or damaged
+   * @return true if this call aborted a transfer that had been started because the leader's disk is
+   *     full, stalled or damaged
    */
   public boolean checkTransfer(boolean diskStalled, boolean diskFull, Now now, Effects out) {
     boolean failed = transfer.abortIfTimedOut(now, out);

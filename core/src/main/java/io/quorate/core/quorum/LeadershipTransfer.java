@@ -138,10 +138,10 @@ final class LeadershipTransfer {
   }
 
   /**
-   * Abandons the transfer if it has timed out.
+   * Aborts the transfer if it has timed out.
    *
-   * @return true if it was abandoned and had been started because the leader's disk is full,
-   *     stalled or damaged
+   * @return true if this call aborted a transfer that had been started because the leader's disk is
+   *     full, stalled or damaged
    */
   boolean abortIfTimedOut(Now now, Effects out) {
     NodeId late = target;

@@ -11,8 +11,9 @@ import io.quorate.core.protocol.Effects;
 import java.util.List;
 
 /**
- * Compacts the log up to a slot that the protocol chooses and that a snapshot covers. The log must
- * retain the hash of the last removed entry, so that entry may have to be read from disk first.
+ * Compacts the log by removing entries that a snapshot covers. The protocol chooses the last slot
+ * to remove. The log must retain the hash of the last removed entry, so that entry may have to be
+ * read from disk first.
  */
 public final class LogCompactor {
   private final ReplicaLog log;

@@ -8,7 +8,7 @@ package io.quorate.core.quorum;
 public final class LogReadIdGenerator {
   private long last;
 
-  /** Creates a generator whose ids start at 1, so that 0 can mean "no load". */
+  /** Creates a generator whose ids start at 1, so that 0 can mean that no read is in progress. */
   public LogReadIdGenerator() {}
 
   /** Returns an unused id. */

@@ -15,8 +15,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repairs entries that are damaged on this replica's disk by asking the other voters in turn. It
- * runs in every role. The protocol decides when an entry that no replica has can be discarded.
+ * Repairs entries that are damaged on this replica's disk by requesting intact copies from the
+ * other voters, one voter at a time. Repair runs regardless of the replica's role. If no replica
+ * has a copy of an entry, the protocol decides whether the entry can be discarded.
  */
 public final class LogRepair {
   private static final int SLOTS_PER_REQUEST_MAX = 64;
@@ -133,8 +134,8 @@ public final class LogRepair {
   }
 
   /**
-   * Returns and clears the replica to which leadership should be transferred, or null if there is
-   * none.
+   * Returns the replica to which {@link #requestSnapshot} decided to transfer leadership, or null
+   * if there is none. Each decision is returned only once.
    */
   public @Nullable NodeId takeSuccessor() {
     NodeId next = successor;

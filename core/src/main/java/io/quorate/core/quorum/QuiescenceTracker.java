@@ -21,7 +21,7 @@ public final class QuiescenceTracker {
   public static final Duration NONE = Duration.ZERO;
 
   /**
-   * The maximum extra delay between the heartbeats of an idle group. A longer one would interfere
+   * The maximum extra delay between the heartbeats of an idle group. A longer delay would interfere
    * with consensus time and client timeouts.
    */
   public static final Duration MAX_PAUSE = Duration.ofSeconds(5);

@@ -147,7 +147,8 @@ public interface ReplicaLog {
   }
 
   /**
-   * Records that writes up to the token are durable. Returns true if any of them repaired an entry.
+   * Records that all writes up to and including the one with the given token are durable. Returns
+   * true if any of them repaired an entry.
    */
   default boolean persisted(long token) {
     return entries().persisted(token);

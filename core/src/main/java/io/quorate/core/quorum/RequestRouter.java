@@ -69,8 +69,9 @@ public final class RequestRouter {
   }
 
   /**
-   * Restores the normal heartbeat interval on an idle leader, unless the input is only an
-   * acknowledgement or the completion of earlier work.
+   * Restores the normal heartbeat interval if this replica is an idle leader and the event
+   * represents new activity. Acknowledgements and completions of earlier work do not count as
+   * activity.
    */
   public void wake(Event event, Predicate<ProtocolMessage> isAcknowledgement, Now now) {
     if (leader == null) {
@@ -165,7 +166,9 @@ public final class RequestRouter {
   }
 
   /** Reports the members to the runtime if they have changed. */
-  @SuppressWarnings("ReferenceEquality") // Runs in every step; a duplicate report is harmless.
+  // Comparing references is cheap enough for every step, and at worst reports the same members
+  // twice.
+  @SuppressWarnings("ReferenceEquality")
   public void announceMembers(Configuration members, Effects out) {
     if (members != announced) {
       announced = members;

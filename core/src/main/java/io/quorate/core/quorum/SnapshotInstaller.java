@@ -14,8 +14,8 @@ import java.util.function.BiConsumer;
 /** Receives a snapshot from the leader and resets the log to start after it (Raft paper §7). */
 public final class SnapshotInstaller {
   /**
-   * A log that needs nothing but a snapshot to be reset. VSR does not implement this interface,
-   * because a VSR replica must also fetch the log of the current view.
+   * A log that can be reset from a snapshot alone. VSR does not implement this interface, because a
+   * VSR replica must also fetch the log of the current view.
    */
   public interface Log extends ReplicaLog {
     /** Returns true if an entry of another epoch is known to be committed at the slot. */
@@ -38,7 +38,8 @@ public final class SnapshotInstaller {
    * Creates an installer for the log.
    *
    * @param rule the protocol's name for snapshots in traces
-   * @param onInstalled acknowledges the snapshot to the leader with {@link ReplicaLog#release}
+   * @param onInstalled called when a snapshot is installed; it must acknowledge the snapshot to the
+   *     leader with {@link ReplicaLog#release}
    */
   public SnapshotInstaller(
       String rule,

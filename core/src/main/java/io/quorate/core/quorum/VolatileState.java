@@ -85,8 +85,8 @@ public abstract class VolatileState {
   }
 
   /**
-   * Records that this replica's commit slot was up to date with a confirmed leader at the given
-   * time.
+   * Records a time at which this replica's commit slot is known to have been up to date.
+   * Bounded-staleness reads measure their staleness from this time.
    */
   public final void freshAt(long nanos) {
     freshNanos = Math.max(freshNanos, nanos);

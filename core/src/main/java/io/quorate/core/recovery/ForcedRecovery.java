@@ -29,11 +29,11 @@ import org.jspecify.annotations.Nullable;
  * log is committed, and indexes and epochs continue above a {@linkplain PostRecoveryIndexes floor}
  * derived from the current time.
  *
- * <p>The entries after the last known commit are kept, because they may have been acknowledged. But
- * the lost majority may also have replaced them, and given their indexes to other commands. So the
- * sessions that these entries open or use are closed. Otherwise two clients could have the same
- * session id, or a retry could be answered with an index that was already reported to another
- * client.
+ * <p>The entries after the last known commit are kept, because they may have been acknowledged.
+ * However, the lost majority may also have replaced them and given their indexes to other commands.
+ * The recovery therefore closes the sessions that these entries open or use. Otherwise two clients
+ * could have the same session id, or a retry could be answered with an index that was already
+ * reported to another client.
  */
 public final class ForcedRecovery {
   private static final int READ_BYTES_MAX = 4 << 20;

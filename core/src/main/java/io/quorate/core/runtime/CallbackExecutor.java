@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
  * The default executor for callbacks. One virtual thread runs a whole batch of tasks, but a
  * blocking task does not delay the other tasks.
  *
- * <p>Invariant: outside {@link #collect}, while a task is queued, a standby thread has been started
- * and has not taken a task yet. The scheduler runs it as soon as a carrier is free, which is at the
- * latest when a running task blocks. No timer is needed to detect a stall. As with any virtual
- * threads, tasks that compute or are pinned on all carriers do delay the others.
+ * <p>Invariant: whenever a task is queued, except during {@link #collect}, a standby thread has
+ * been started that has not taken a task yet. If the running task blocks, its carrier thread
+ * becomes free and runs the standby thread, so no timer is needed to detect blocking. As with any
+ * virtual threads, queued tasks must still wait if all carrier threads are busy or pinned.
  */
 public final class CallbackExecutor implements Executor {
   /** The shared instance. */
@@ -71,7 +71,8 @@ public final class CallbackExecutor implements Executor {
       try {
         threads.newThread(this::runBatch).start();
       } catch (OutOfMemoryError e) {
-        standby.set(false); // The next submitted task tries to start a thread again.
+        // Clear the flag, so that the next submitted task tries to start a thread again.
+        standby.set(false);
         throw e;
       }
     }

@@ -38,7 +38,8 @@ public final class LoggingObserver implements ReplicaObserver {
         && before.epoch() == change.epoch()
         && Objects.equals(before.leader(), change.leader())) {
       LOG.debug("{} is still {}: {}", replicaName, change.role(), change.reason());
-      return; // A candidate without a quorum would otherwise flood the log.
+      // Do not log repeats at info level, or a candidate without a quorum would flood the log.
+      return;
     }
     lastLogged = change;
     Object leader = change.leader() == null ? "unknown" : change.leader();

@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  * inline ({@link ActorHost.Handle#wakeHere}), because on machines with few processors, waking a
  * thread often costs more than the actor's work.
  *
- * <p>A thread exits after an idle period, and a new one starts when there is work again. A process
- * may host a thousand mostly idle replicas, and even a busy replica has mostly idle actors.
+ * <p>A thread exits after an idle period, and a new one starts when there is work again. This keeps
+ * the thread count low, since a process may host a thousand mostly idle replicas, and even a busy
+ * replica has mostly idle actors.
  */
 public final class ThreadHost implements ActorHost {
   /**
@@ -32,8 +33,8 @@ public final class ThreadHost implements ActorHost {
   private static final int INLINE_TURNS_MAX = 2;
 
   /**
-   * The idle time before a thread exits. Restarting one takes about 0.1 ms, which is negligible at
-   * this rate.
+   * How long a thread stays idle before it exits. Starting a new thread takes about 0.1 ms, which
+   * is negligible compared with this period.
    */
   private static final Duration LINGER = Duration.ofSeconds(10);
 
@@ -116,8 +117,8 @@ public final class ThreadHost implements ActorHost {
     /** A latch that is released when the actor has stopped. */
     private final CountDownLatch stopped = new CountDownLatch(1);
 
-    @SuppressWarnings("UnusedVariable") // Accessed through STATE.
-    private volatile int state = OWNED; // The dedicated thread runs the actor first.
+    @SuppressWarnings("UnusedVariable") // This field is accessed only through STATE.
+    private volatile int state = OWNED; // Initially, the dedicated thread owns the actor.
 
     /**
      * The time at which the actor must run next. The thread that owns the actor writes this field
@@ -268,7 +269,9 @@ public final class ThreadHost implements ActorHost {
           }
         }
         if (!hasWork(untilNanos) && isLongIdle(untilNanos) && tryRetire(untilNanos)) {
-          return false; // asleepUntilNanos stays set, because other threads still read it.
+          // Leave asleepUntilNanos set, because other threads still use it to decide whether to
+          // start a new thread.
+          return false;
         }
       }
       asleepUntilNanos = Long.MIN_VALUE;
@@ -301,7 +304,8 @@ public final class ThreadHost implements ActorHost {
     private boolean tryRetire(long untilNanos) {
       setAlarm(untilNanos);
       retired = true;
-      // If this thread was paused, the wakeup timer may have fired before the retired flag was set.
+      // Check the deadline again. If this thread was paused, the wakeup timer may have fired before
+      // the retired flag was set, and would then not have started a new thread.
       boolean wanted = hasWork(untilNanos) || clock.now().monotonicNanos() >= untilNanos;
       return !(wanted && RETIRED.compareAndSet(this, true, false));
     }
@@ -319,9 +323,9 @@ public final class ThreadHost implements ActorHost {
 
     @Override
     public void wake() {
-      // Do not test with a plain read first. Queued input must be visible to the next turn, and
-      // only the atomic update is a full fence. With a plain read, the actor could park and miss
-      // the input.
+      // Always use the atomic update, even if the flags are already set, because it is a full fence
+      // that makes queued input visible to the actor. With a plain read, the actor could miss the
+      // input and park.
       if (((int) STATE.getAndBitwiseOr(this, OWNED | WOKEN) & OWNED) == 0) {
         handedOff = true;
         wakeThread();

@@ -34,7 +34,8 @@ public final class RowAttachment {
   /** Converts an encoded row into the prefix of a row with an attachment of the given size. */
   public static byte[] prefix(byte[] row, int attachedBytes) {
     ByteWriter out = new ByteWriter(PREFIX_BYTES).putRaw(header(row, 1));
-    out.putLong(1).putLong(0).putLong(0); // The sequence number, index and epoch.
+    // Write the outcome's sequence number (1), index (0) and epoch (0).
+    out.putLong(1).putLong(0).putLong(0);
     return out.putInt(EntryState.RESULT_DROPPED.number()).putInt(attachedBytes).toBytes();
   }
 

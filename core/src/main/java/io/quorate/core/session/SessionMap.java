@@ -40,7 +40,7 @@ final class SessionMap {
     return session;
   }
 
-  /** Replaces the session at a position by another of the same id. */
+  /** Replaces the session at the given position with one that has the same id. */
   void replace(int position, Session session) {
     rows[position] = session;
   }

@@ -383,7 +383,10 @@ public final class SessionTable {
     return Bytes.getInt(header, 8);
   }
 
-  /** Adds a session of a snapshot; throws {@link IllegalArgumentException} if it is malformed. */
+  /**
+   * Adds a session that was read from a snapshot; throws {@link IllegalArgumentException} if it is
+   * malformed.
+   */
   public void load(byte[] encoded) {
     Session row = SessionCodec.decode(encoded, generation);
     if (has(row.id) || byNonce.containsKey(row.nonce)) {

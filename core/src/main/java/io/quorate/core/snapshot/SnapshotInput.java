@@ -168,8 +168,8 @@ public final class SnapshotInput {
     @Override
     public void close() throws IOException {
       if (tail != null && sections == SnapshotSection.STATE.number()) {
-        // Read a few blocks before seeking. This also detects corruption again if the state machine
-        // swallowed the first exception.
+        // Read a few more blocks, because seeking is not worthwhile if the section ends soon.
+        // Reading also reports corruption again if the state machine swallowed the first exception.
         for (int i = 0; i < SKIP_BLOCKS_MIN && !ended; i++) {
           nextBlock();
         }

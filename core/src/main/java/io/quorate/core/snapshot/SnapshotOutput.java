@@ -56,8 +56,8 @@ public final class SnapshotOutput {
   static final int FORMAT_PLAIN = 1;
 
   /**
-   * The format version of snapshots with timers or side effects. Releases that do not support them
-   * reject the snapshot instead of dropping them.
+   * The format version of snapshots that contain timers or side effects. A separate version makes
+   * older releases reject such a snapshot instead of silently losing that data.
    */
   static final int FORMAT_OUTBOX = 2;
 

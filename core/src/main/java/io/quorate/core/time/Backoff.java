@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff. The ceiling starts at a minimum and doubles after each failure, up to a
- * maximum. Delays are random, so that callers that failed together do not retry together. All
- * results are in nanoseconds. Not thread-safe.
+ * Exponential backoff. The upper bound of the delay starts at a minimum and doubles after each
+ * failure, up to a maximum. Delays are random, so that callers that failed together do not retry
+ * together. All results are in nanoseconds. Not thread-safe.
  */
 public final class Backoff {
   private static final int ELECTION_RETRIES = 12;
@@ -49,8 +49,8 @@ public final class Backoff {
   }
 
   /**
-   * Records a lost or failed connection, and returns a random delay between half the current
-   * ceiling and the ceiling.
+   * Records a lost or failed connection, and returns a random delay between 50% and 100% of the
+   * current upper bound.
    *
    * @param lastedNanos how long the connection was usable; more than a second resets the backoff
    */

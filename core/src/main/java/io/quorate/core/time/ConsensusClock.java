@@ -5,8 +5,8 @@ package io.quorate.core.time;
 import io.quorate.core.protocol.Now;
 
 /**
- * A replica's estimate of consensus time. All its threads share one instance, so the time never
- * decreases between them.
+ * A replica's estimate of consensus time. All threads of the replica share one instance, so the
+ * time is monotonic across threads.
  *
  * <p>It starts from the wall clock, and then advances with the monotonic clock. Later wall clock
  * changes affect it only gradually. It is never behind the time of the applied log.

@@ -18,7 +18,7 @@ public record Digest(long slot, long index, int value) {
   /** The placeholder for a missing digest. */
   public static final Digest NONE = new Digest(0, 0, 0);
 
-  /** Returns false for {@link #NONE}. */
+  /** Returns true unless this is {@link #NONE}. */
   public boolean exists() {
     return slot != 0;
   }

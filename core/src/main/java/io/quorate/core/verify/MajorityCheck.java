@@ -125,9 +125,9 @@ public final class MajorityCheck {
   }
 
   /**
-   * Handles a new connection. The peer may have restarted, so its results are requested again. An
-   * earlier mismatch remains until the peer responds. Otherwise a diverged replica could lead or
-   * save a snapshot in the meantime.
+   * Handles a new connection. The peer may have restarted, so its results are requested again. Any
+   * mismatch with this peer stays in effect until it responds, because a diverged replica could
+   * otherwise become the leader or save a snapshot in the meantime.
    */
   public void connected(NodeId peer, boolean comparesResults) {
     unanswered.remove(peer);

@@ -108,7 +108,8 @@ public final class ReplayCheck {
       difference = expected.differenceFrom(history, version);
     }
     if (atEnd && difference == null) {
-      // If a majority disagreed with this replica, the saved samples end at the first mismatch.
+      // The replay is verified only up to the last saved sample. If a majority disagreed with this
+      // replica, that sample is at the first mismatch.
       verifiedIndex = samples.isEmpty() ? 0 : samples.getLast().index();
       record = null;
     }

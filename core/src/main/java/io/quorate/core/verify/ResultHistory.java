@@ -84,7 +84,8 @@ public final class ResultHistory {
    */
   public synchronized void append(Entry entry, int[] hashes, Digest digest) {
     if (entry.firstIndex() != index + 1) {
-      restartAt(entry.firstIndex() - 1); // A forced recovery left a gap in the indexes.
+      // Restart the history, because a forced recovery left a gap in the indexes.
+      restartAt(entry.firstIndex() - 1);
     }
     int[] sums = new int[entry.count()];
     for (int i = 0; i < sums.length; i++) {

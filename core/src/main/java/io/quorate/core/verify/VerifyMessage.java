@@ -9,8 +9,8 @@ import java.util.List;
 public sealed interface VerifyMessage extends ProtocolMessage {
 
   /**
-   * Requests hash samples for a range of commands. The receiver answers once it has applied the
-   * slot.
+   * Requests hash samples for a range of commands. The receiver answers once it has applied {@code
+   * slot}.
    *
    * @param digestSlot the slot whose digest is wanted; 0 for none
    */

@@ -31,9 +31,11 @@ import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a scenario one event at a time, with the same events as {@code ./quorate sim --scenario} up
- * to the script's end time. Runs are deterministic, so rewinding replays the script, and forking
- * replays it with an extra line.
+ * Runs a scenario one event at a time. Up to the script's end time, the events are the same as
+ * those of {@code ./quorate sim --scenario}.
+ *
+ * <p>A player can only move forward. Runs are deterministic, so a caller can return to an earlier
+ * point by running the same script in a new player.
  */
 public final class ScenarioPlayer {
   private static final long EVENTS_MAX = 3_000_000;
@@ -227,8 +229,8 @@ public final class ScenarioPlayer {
   }
 
   /**
-   * Returns the time at which a replica's election timer expires, or 0 if it has none. An S3
-   * replica has none, because it polls the bucket instead.
+   * Returns the time at which a replica's election timer expires, or 0 if it has none. S3 replicas
+   * have no election timer, because they poll the bucket to detect a failed leader.
    */
   long timerNanos(ReplicaView replica) {
     NodeId id = NodeId.of(replica.name());

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Explains why a group is not making progress, using a global view of all disks and links. Replicas
- * report their own rejections in the trace.
+ * Explains why a group is not making progress, using a global view of all disks and links. This
+ * supplements the trace, in which each replica reports only what it can observe.
  */
 final class StallExplainer {
   /** How long an entry must remain uncommitted before the delay is explained. */

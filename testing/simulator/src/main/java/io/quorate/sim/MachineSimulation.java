@@ -201,7 +201,10 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
                 .toList());
   }
 
-  /** Raises the randomly chosen limits, which may be too small for the user's commands. */
+  /**
+   * Returns a copy of the plan with higher size and session limits, because the randomly chosen
+   * limits may be too small for the user's commands.
+   */
   private SimPlan withRaisedLimits(SimPlan plan) {
     ClusterOptions drawn = plan.cluster();
     SimPlan raised =
@@ -240,7 +243,9 @@ public final class MachineSimulation<M extends StateMachine, C, Q> {
     StateMachineDefect found = seedRun.last == null ? null : seedRun.last.diagnose();
     SimResult smaller =
         new Minimiser(seedRun.simulation, MINIMIZE_RUNS_MAX, MINIMIZE_TIMEOUT).minimise(failed);
-    SimResult reported = smaller.passed() ? failed : smaller; // The bug may be nondeterministic.
+    // If the bug is nondeterministic, the minimized run may pass. Report the original run in that
+    // case.
+    SimResult reported = smaller.passed() ? failed : smaller;
     StateMachineDefect again = seedRun.last == null ? null : seedRun.last.diagnose();
     StateMachineDefect finding = again == null ? found : again;
     int clients = reported.plan().workload().clients();

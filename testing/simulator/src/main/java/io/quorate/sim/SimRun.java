@@ -83,7 +83,8 @@ final class SimRun {
       workload.start();
       injector.plan(plan.faults());
       world.runUntil(plan.timeNanos());
-      if (world.failure() == null) { // after a failure, stop here so that the trace ends with it
+      // Skip this phase after a failure, so that the failure is the last event in the trace.
+      if (world.failure() == null) {
         injector.stop();
         checkLiveness();
       }

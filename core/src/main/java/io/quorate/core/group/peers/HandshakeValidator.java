@@ -12,8 +12,8 @@ import io.quorate.core.group.GroupIdentity;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Validates one handshake without side effects. The peer is validated first. Its claim that this
- * replica was removed or has lost data is trusted only if the peer passes.
+ * Validates one handshake without side effects. A peer may claim that this replica was removed or
+ * has lost data. Such a claim is trusted only after the peer itself has passed validation.
  *
  * @param stored this replica's persisted membership record
  * @param inForce the latest configuration in the log, committed or not

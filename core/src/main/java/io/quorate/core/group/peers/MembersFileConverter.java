@@ -49,8 +49,8 @@ public final class MembersFileConverter {
     old.peers()
         .forEach((peer, known) -> {
           if (keepPeers && members.configuration().has(peer)) {
-            // The peer may have acknowledged slots after the seal, which the new log does not
-            // contain.
+            // Reset the acknowledged slot, because the peer may have acknowledged slots after the
+            // seal, which the new log does not contain.
             peers.put(peer, new Met(known.last(), 0));
           }
         });

@@ -133,7 +133,7 @@ record MembershipState(
     }
     return admission.slot() > since
         ? NonMemberOutcome.REMOVED
-        : NonMemberOutcome.AHEAD; // Always AHEAD if the join slot is unknown.
+        : NonMemberOutcome.AHEAD; // If the join slot is unknown, the result is always AHEAD.
   }
 
   /**

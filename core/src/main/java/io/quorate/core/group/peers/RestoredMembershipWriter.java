@@ -19,11 +19,12 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Writes the members files of a group that is restored from a backup. Each file lists a synthetic
- * first startup for every member, derived from the backup and the restore number. A replica whose
- * directory did not come from the same restore has no record of that startup and is excluded from
- * quorums. A majority therefore cannot continue without the restored state while a restored member
- * can reach it.
+ * Writes the members files of a group that is restored from a backup.
+ *
+ * <p>Each file records a synthetic first startup for every member, derived from the backup and the
+ * restore number. A replica that was not part of the same restore has no record of that startup, so
+ * it is excluded from quorums as soon as it connects to a restored member. This prevents replicas
+ * without the restored state from outvoting a reachable member that has it.
  */
 public final class RestoredMembershipWriter {
   private RestoredMembershipWriter() {}

@@ -35,8 +35,8 @@ public final class EntryBacklog {
   private Task.@Nullable Range range;
   private int rangeDone;
 
-  // Whether applying is blocked by a damaged entry, and the repair counter at that time. The entry
-  // is read again when the counter changes.
+  // Whether applying is blocked by a damaged entry, and the number of repairs that had completed
+  // when it became blocked. The entry is read again after the next repair.
   private boolean stalled;
   private long repairsWhenStalled;
 
@@ -100,7 +100,7 @@ public final class EntryBacklog {
         }
         case Task.Install install -> {
           if (applier.install(install.snapshot())) {
-            stalled = false; // The snapshot may cover the damaged entry.
+            stalled = false; // Resume applying, because the snapshot may cover the damaged entry.
           }
         }
         case Task.Request request -> requests.accept(request, now);
@@ -120,7 +120,7 @@ public final class EntryBacklog {
     }
     long from = work.fromSlot() + rangeDone;
     long through = work.fromSlot() + work.batches().length - 1;
-    // Read the counter before the entries, so that no concurrent repair is missed.
+    // Read the repair counter before the entries, so that a repair during the read is not missed.
     long repairsBefore = queue.repairs();
     List<Entry> entries;
     try {

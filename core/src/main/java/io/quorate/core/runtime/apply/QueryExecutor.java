@@ -96,7 +96,9 @@ public final class QueryExecutor {
   }
 
   private void serve(PendingReadRequest call, PendingReadRequest.Preconditions terms) {
-    if (applier.seal().isSealed()) { // The new backend may already have accepted writes.
+    // Reject reads after a backend switch has sealed the log. This state may be stale, because the
+    // new backend may already have accepted writes.
+    if (applier.seal().isSealed()) {
       refuse(call, SealState.SWITCHING);
       return;
     }

@@ -58,7 +58,7 @@ public final class ReplyBuffer implements Applier.ReplyHandler {
   public void refused(int ordinal, Refusal why) {
     answered = ordinal + 1;
     if (why.code().outcome() == Outcome.NOT_APPLIED) {
-      // The command was admitted but not applied, so its retry must be logged again.
+      // The command was admitted but not applied, so its retry must not be treated as a duplicate.
       batcher.resetDuplicateDetection();
     }
     Batch current = batch;

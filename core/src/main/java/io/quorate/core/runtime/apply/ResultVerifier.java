@@ -39,14 +39,14 @@ public final class ResultVerifier implements Actor {
   private static final long ROUND_DELAY_NANOS = 250_000_000;
 
   /**
-   * The delay before verifying a failed command. It is short because an exception on one replica is
-   * the most common cause of divergence.
+   * The delay between a failed command and the next verification round. It is short because an
+   * exception on one replica is the most common cause of divergence.
    */
   private static final long FAILURE_DELAY_NANOS = 20_000_000;
 
   /**
-   * The number of commands that triggers a verification round. It is small enough that all replicas
-   * still have the hash of every command in the round.
+   * The number of unverified commands that triggers a verification round. It is small enough that
+   * all replicas still have the hash of every command in the round.
    */
   private static final long ROUND_COMMANDS_MAX = ResultHistory.RECENT_COMMANDS / 4;
 
@@ -287,7 +287,8 @@ public final class ResultVerifier implements Actor {
     long due = Math.min(save(nowNanos), Math.min(check.deadlineNanos(), roundDueNanos(nowNanos)));
     long commands = unverifiedSinceNanos == NEVER ? 1 : ROUND_COMMANDS_MAX;
     wakeIndex = check.inRound() ? NEVER : check.confirmedIndex() + commands;
-    // The apply loop may have passed the wakeup thresholds before they were set.
+    // Check the progress again, because the apply loop may have passed wakeSlot or wakeIndex before
+    // they were set, and would then not wake this actor.
     AppliedPosition last = history.last();
     if (last.slot() >= wakeSlot || last.index() >= wakeIndex) {
       return nowNanos;

@@ -92,7 +92,8 @@ public final class SnapshotManager {
    */
   long turn(Now now) {
     if (applier.seal().isSealed() && !sealCaptured) {
-      // The next backend starts from this snapshot.
+      // A backend switch has sealed the log. Take a final snapshot, from which the next backend
+      // starts.
       onSealed.run();
       if (writer.busy()) {
         return now.monotonicNanos() + WRITER_POLL_NANOS;
@@ -107,7 +108,8 @@ public final class SnapshotManager {
     if (!writer.busy() && (due || isRetryDue(lowSpace, failed, now))) {
       take(now, ReplyUtils.IGNORED, 0);
     }
-    // No entries wake a sealed replica, so it must poll to notice that its snapshot failed.
+    // Keep polling after the log is sealed. No further entries will wake the apply loop, so it
+    // would otherwise not notice if the final snapshot fails.
     return isWorthwhile(lowSpace, failed) || sealCaptured
         ? Math.max(retryNanos, now.monotonicNanos() + PAUSE_MIN_NANOS)
         : Long.MAX_VALUE;
@@ -115,8 +117,8 @@ public final class SnapshotManager {
 
   /**
    * Returns true if a snapshot should be attempted because the disk is full or the last attempt
-   * failed. A snapshot lets the log be compacted. If it does not fit, it is retried with backoff,
-   * because deletions may shrink the state.
+   * failed. A snapshot frees space by allowing the log to be compacted. If the snapshot does not
+   * fit on the disk, it is retried with backoff, because deletions may shrink the state.
    */
   private boolean isRetryDue(boolean lowSpace, boolean failed, Now now) {
     if (!lowSpace && !failed) {

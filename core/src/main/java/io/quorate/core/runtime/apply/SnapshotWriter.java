@@ -154,7 +154,8 @@ public final class SnapshotWriter implements Actor {
         String epoch = HexFormat.of().toHexDigits(draft.epoch());
         String id = slot + "-" + epoch + "-" + self + "-" + work.nonce;
         if (lowSpace) {
-          store.prune(1, leases.pinned(now)); // Frees space for the new snapshot.
+          // Delete older snapshots first, to free space for the new one.
+          store.prune(1, leases.pinned(now));
         }
         saved = store.save(capture.draft(id), capture);
         store.prune(disk.hasSpace() ? keep : 1, leases.pinned(now));

@@ -36,7 +36,8 @@ public final class CommitPipeline {
   /** Batches that this replica proposed and has not passed to the apply loop, in slot order. */
   private final ArrayDeque<ProposedBatch> waiting = new ArrayDeque<>();
 
-  // The last slot committed, and the last one passed to the apply loop: fed ≤ committed.
+  // The last committed slot, and the last slot passed to the apply loop. Invariant: lastQueuedSlot
+  // ≤ committed.
   private long committed;
   private long lastQueuedSlot;
 

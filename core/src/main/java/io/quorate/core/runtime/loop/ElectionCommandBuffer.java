@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * immediately. Otherwise it redirects the clients as soon as it knows the new leader or the likely
  * winner. Without this, clients would keep polling all replicas during the election.
  *
- * <p>A deposed leader holds no commands, because the others may have elected a new leader long ago.
- * The replica loop writes this state, and any thread may read it.
+ * <p>A deposed leader does not buffer commands, because the other replicas may have elected a new
+ * leader long ago. The replica loop writes this state, and any thread may read it.
  */
 final class ElectionCommandBuffer {
   /**
@@ -71,7 +71,7 @@ final class ElectionCommandBuffer {
     return open;
   }
 
-  /** Returns the time at which this replica stops holding commands for the current election. */
+  /** Returns the time at which this replica stops buffering commands for the current election. */
   long deadlineNanos() {
     return open ? untilNanos : Long.MAX_VALUE;
   }

@@ -20,8 +20,8 @@ import io.quorate.core.runtime.shared.ReplyUtils;
 
 /**
  * Runs a replica's background tasks: monitors the state machine and, on the leader, proposes
- * internal commands. A method that returns a time must be called again by that time. Confined to
- * the replica loop.
+ * internal commands. Methods that return a deadline must be called again by that deadline. Confined
+ * to the replica loop.
  */
 public final class MaintenanceTasks {
   /**

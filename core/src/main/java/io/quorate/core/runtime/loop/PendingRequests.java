@@ -116,7 +116,7 @@ public final class PendingRequests {
    */
   void answerReads(long readId, long slot, long freshUntilNanos) {
     List<PendingReadRequest> group = reads.remove(readId);
-    if (group != null) { // Skip reads that have already timed out.
+    if (group != null) { // The group is null if its reads have already timed out.
       apply.offer(
           new Task.Reads(group, new PendingReadRequest.Preconditions(slot, 0, freshUntilNanos)));
     }

@@ -17,8 +17,8 @@ import io.quorate.core.session.ExpireSessions;
  * replicas expire the same sessions. Confined to the replica loop.
  *
  * <p>Inactivity counts only while a leader is available. A new leader starts with a grace period. A
- * leader that was paused or unable to lead delays expiry by the length of the outage, and then
- * reduces that delay by half a second per second, so that live clients can send keep-alives first.
+ * leader that was paused or unable to lead delays expiry by the length of the outage, so that live
+ * clients can send keep-alives first. The delay then shrinks by half a second every second.
  */
 final class SessionExpirer {
   private static final long PROPOSE_EVERY_NANOS = 1_000_000_000;

@@ -58,7 +58,8 @@ public final class VersionManager {
     this.machine = machine;
     this.version = Math.max(VersionRecords.INITIAL, machine.version());
     this.automatic = automatic;
-    // With an object store, a replica can become the leader before it has discovered all peers.
+    // With an object store, delay the first activation, because a replica can become the leader
+    // before it has discovered all peers and their versions.
     this.startDelayNanos = onObjectStore ? RETRY_NANOS : 0;
     this.peers = new PeerVersions(self, version);
     this.group = group;

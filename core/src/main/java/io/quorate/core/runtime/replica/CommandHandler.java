@@ -188,7 +188,10 @@ final class CommandHandler {
     return true;
   }
 
-  /** Proposes a seal that the caller has validated. */
+  /**
+   * Proposes the command that seals the log for a backend switch. The caller must have validated
+   * it.
+   */
   void seal(Seal seal, ReplySink sink, long tag) {
     byte[] payload = seal.encode();
     if (admit(refusalOf(CommandKind.SEAL, 0, 0), payload.length, sink, tag)) {

@@ -84,7 +84,8 @@ final class PeerListener implements Transport.Listener {
 
   private @Nullable String afterHandshake(NodeId from, Greeting theirs, @Nullable String refused) {
     onHandshake.run();
-    // A restarted S3 replica connects to itself if the store still names it as the leader.
+    // Ignore connections from this replica to itself. They occur if an S3 replica restarts while
+    // the store still names it as the leader.
     if (refused == null && !from.equals(self)) {
       connected.put(from, true);
       versions.peers().connected(from, theirs.stateMachine().version());

@@ -410,7 +410,8 @@ public final class Replica implements AutoCloseable {
 
   private void snapshotSaved(SnapshotRef snapshot) {
     if (Seal.generationOf(Seal.of(snapshot)) > generation.number()) {
-      // The snapshot has the next backend's membership, so this backend must not use it.
+      // This is the final snapshot before a backend switch. Do not report it to the current
+      // protocol, because it contains the next backend's membership.
       generation.onChange().run();
     } else {
       queue.report(new Event.SnapshotSaved(snapshot));
@@ -501,7 +502,10 @@ public final class Replica implements AutoCloseable {
     return disk.health();
   }
 
-  /** Returns true if the replica has halted because of a fault, rather than been excluded. */
+  /**
+   * Returns true if the replica has halted because of a fault, as opposed to being excluded from
+   * its group.
+   */
   public boolean hasFailed() {
     return halt.halted() && !halt.excluded();
   }

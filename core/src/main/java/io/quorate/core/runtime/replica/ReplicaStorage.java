@@ -51,7 +51,7 @@ public record ReplicaStorage(
       try (InputStream in = snapshots.open(snapshot)) {
         applier.restore(snapshot, new SnapshotInput(in, tailOf(snapshot)));
         // A store that does not support deferred verification verifies its snapshots in list().
-        // Call it now, so that the replica does not block on it later.
+        // Call list() now, so that the replica does not block on it later.
         LOG.debug("restored {} ({} snapshots available)", snapshot, snapshots.list().size());
         return snapshot;
       } catch (SnapshotMismatchException e) {

@@ -36,7 +36,9 @@ public final class IdentityTracker implements ReplySink {
    * Records the group ids in the session table after an entry or snapshot has been applied. May
    * block on disk I/O.
    */
-  @SuppressWarnings("ReferenceEquality") // The instance changes only when the rows change.
+  // Comparing references is enough, because the session table returns the same instance until the
+  // group ids change.
+  @SuppressWarnings("ReferenceEquality")
   public void applied(GroupIdRecords latest) {
     if (latest != rows) {
       rows = latest;
@@ -54,7 +56,7 @@ public final class IdentityTracker implements ReplySink {
 
   /**
    * Proposes a group id, unless the group has one or a proposal is in flight. Called before a
-   * session is opened, so that the session learns the id.
+   * session is opened, so that the response to the client can include the id.
    */
   public void proposeIfMissing() {
     if (isMissing()) {

@@ -89,7 +89,8 @@ public final class LogScrubber implements Actor {
       return;
     }
     if (entries.isEmpty()) {
-      // The log has been compacted or truncated in the meantime.
+      // The entries were compacted or truncated during the scan. Continue at the new start of the
+      // log, or end the scan.
       long first = status.get().firstSlot();
       next = first > next ? first : through + 1;
     } else {

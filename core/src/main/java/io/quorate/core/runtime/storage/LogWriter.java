@@ -119,7 +119,8 @@ public final class LogWriter implements Actor {
     if (queue.isEmpty()) {
       loop.reportInline(new Event.Persisted(token));
     } else {
-      // Running the replica loop on this thread would delay the next write.
+      // More writes are queued, so do not run the replica loop on this thread, which would delay
+      // them.
       loop.report(new Event.Persisted(token));
     }
     return queue.isEmpty() ? disk.nextCheckNanos() : now.monotonicNanos();

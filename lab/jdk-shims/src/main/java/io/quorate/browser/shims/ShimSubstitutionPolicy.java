@@ -12,7 +12,8 @@ public final class ShimSubstitutionPolicy implements SubstitutionPolicy {
   private static final String SHIM_PACKAGE = "io.quorate.browser.shims";
 
   /**
-   * The protobuf shims. Their helper classes are included so that all references map consistently.
+   * The names of the classes that replace the protobuf runtime. The helper classes are listed too,
+   * so that TeaVM renames all references consistently.
    */
   private static final Set<String> PROTOBUF =
       Set.of(

@@ -38,7 +38,8 @@ public final class ClockScenarios {
       s.await(s.client(2).get(1, consistency));
       s.run(Duration.ofMillis(300));
       SimNode old = s.leader();
-      s.await(s.client(1).put(2, 5)); // The leader has just confirmed its leadership.
+      // Commit a write so that the leader has heard from a quorum just before it is paused.
+      s.await(s.client(1).put(2, 5));
       s.isolate(old);
       s.pause(old);
       s.untilAnotherLeads(TIMEOUT, old);
@@ -71,11 +72,12 @@ public final class ClockScenarios {
         s.pause(stopped);
         s.run(Duration.ofMillis(250));
         s.resume(stopped);
-        s.run(Duration.ofNanos(450_000)); // let its acknowledgement reach the leader
+        // Give the resumed follower time to send an acknowledgement to the leader.
+        s.run(Duration.ofNanos(450_000));
         s.isolate(old);
         Pending write = s.client(3).put(1, 11);
         for (int i = 0; i < 100; i++) {
-          // s.check() verifies the result.
+          // The result is not needed here, because s.check() fails if any read was stale.
           Pending unused = s.client(2).get(1, ReadConsistency.LEASE);
           s.run(Duration.ofMillis(2));
         }
@@ -87,8 +89,9 @@ public final class ClockScenarios {
   }
 
   /**
-   * Checks that active sessions stay alive and abandoned sessions expire while all wall clocks are
-   * stepped and then corrected, and after the group restarts with wrong clocks.
+   * Checks that sessions do not depend on wall clocks: active sessions must stay alive, and
+   * abandoned sessions must expire. The scenario steps all wall clocks, corrects them, and also
+   * restarts the group with wrong clocks.
    */
   public static void steppedClocks(Supplier<SimBackend> backend, Duration by) {
     Scenario s = Scenario.of(backend.get()).seed(7).start();

@@ -22,8 +22,8 @@ import java.util.TreeMap;
  *   <li>{@code fail WORD} appends a word and then throws.
  * </ul>
  *
- * <p>The queries are {@code get NAME} for a counter, {@code appendedWords} for the words separated
- * by spaces, and {@code index} for the index of the last command.
+ * <p>The queries are {@code get NAME} for a counter, {@code diary} for the words separated by
+ * spaces, and {@code index} for the index of the last command.
  */
 public final class ContractTestStateMachine implements StateMachine {
   private final TreeMap<String, Long> numbers = new TreeMap<>();

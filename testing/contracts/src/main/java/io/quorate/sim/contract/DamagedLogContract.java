@@ -62,7 +62,7 @@ public abstract class DamagedLogContract {
           // A read that reaches its byte limit before the damaged entry succeeds.
           LogStoreContract.assertSame(store.read(1, 9, 1), log.entries(1, 1));
         }
-        // Recovery also detects a damaged entry outside the tail that it returns.
+        // Recovery must detect the damaged entry even if it is asked to return only the last entry.
         try (LogStore store = disk.open()) {
           DurableState state = store.recover(null, 1);
           assertFaulty(state, log, 5);
@@ -246,8 +246,8 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Checks that the store detects a lost truncation, whether the log that reappears is longer than,
-   * as long as or shorter than the log that was lost.
+   * Checks that the store detects when the disk loses a truncation, so that the truncated entries
+   * reappear. The test replaces them with fewer, equally many and more entries.
    */
   @Test
   public void aLostTruncationMakesTheHeadUncertainWhateverTheLength() throws IOException {
@@ -269,8 +269,8 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Checks that the store detects a lost truncation when a later log compaction was also lost but
-   * its snapshot survived.
+   * Checks that the store detects a lost truncation even if a snapshot was taken after the
+   * truncation. The snapshot survives, but the log compaction that followed it is also lost.
    */
   @Test
   public void lostTruncationMakesHeadUncertainWithNewerSnapshot() throws IOException {

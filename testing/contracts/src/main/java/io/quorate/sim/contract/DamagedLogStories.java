@@ -146,8 +146,9 @@ public final class DamagedLogStories {
   }
 
   /**
-   * Starts the replica the given number of times and checks that it recovers. After the first
-   * start, the loss is recorded only in the hard state, and the store no longer reports it.
+   * Restarts the replica the given number of times and checks that it recovers. The store reports
+   * lost log writes only on the first start, so later starts must learn of the loss from the hard
+   * state.
    */
   private static void recover(Scenario s, SimNode node, int starts) {
     s.isolate(node);

@@ -46,7 +46,7 @@ final class DisasterRecoveryClients {
    */
   private final Map<Long, String> acknowledged = new HashMap<>();
 
-  /** The acknowledged writes that the current group must contain, by index. */
+  /** The acknowledged writes that the current group must contain, keyed by log index. */
   private NavigableMap<Long, String> expected = new TreeMap<>();
 
   private final TreeSet<Long> recoveryFloors = new TreeSet<>();

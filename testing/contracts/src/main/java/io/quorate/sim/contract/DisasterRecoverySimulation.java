@@ -186,9 +186,9 @@ public final class DisasterRecoverySimulation {
   }
 
   /**
-   * Returns the time on the operator's clock, which is sometimes far behind. With a wrong clock,
-   * new indexes are only guaranteed to exceed those of the group being recovered. The simulation
-   * therefore discards the existing backups in that case.
+   * Returns the time on the operator's clock, which is sometimes far behind. After a recovery with
+   * a wrong clock, new indexes are only guaranteed to exceed those of the group being recovered.
+   * This method therefore discards the existing backups whenever it returns a wrong time.
    */
   private long operatorSecond(long second, boolean ofLastGroup) {
     if (!ofLastGroup || !random.chance(0.2)) {

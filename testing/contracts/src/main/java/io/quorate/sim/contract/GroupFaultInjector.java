@@ -122,8 +122,8 @@ final class GroupFaultInjector {
   }
 
   /**
-   * Changes the membership. This takes over a second, because the epoch numbering after a recovery
-   * assumes that a VSR reconfiguration takes at least a second.
+   * Changes the membership and lets more than a second pass. A disaster recovery derives its epoch
+   * from the clock, and assumes that VSR reconfigures at most once per second.
    */
   private void change(MemberChange change, NodeId added, int size) {
     world.coverage().hit("disaster.members changed");

@@ -93,8 +93,8 @@ final class LogStoreFuzzer implements AutoCloseable {
   }
 
   /**
-   * Corrupts random entries, checks that recovery reports them, and repairs them in one batch with
-   * a random write.
+   * Corrupts random entries and checks that recovery reports them. Then submits the repairs and a
+   * random write in a single batch.
    */
   private void recoverDamaged() throws IOException {
     TreeSet<Long> damaged = new TreeSet<>();

@@ -70,8 +70,8 @@ public interface LogStoreHarness extends AutoCloseable {
   }
 
   /**
-   * Saves the current log for {@link #rollBackLog}. No store may be open. The test truncates the
-   * log in its next write, and never after that.
+   * Saves the current log for {@link #rollBackLog}. No store may be open. Implementations may
+   * assume that the next write truncates the log and that later writes do not.
    *
    * @return false if the adapter does not support this
    */

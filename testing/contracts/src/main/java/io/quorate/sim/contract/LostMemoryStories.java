@@ -44,7 +44,7 @@ public final class LostMemoryStories {
     s.crash(leader);
     s.crash(damaged);
     s.heal();
-    s.crash(leader); // Crash it again before it can send a message.
+    s.crash(leader); // heal() restarted the leader, so crash it again before it can send a message.
     s.run(Duration.ofSeconds(5));
     assertThat(s.cluster().leader())
         .as("elected leader while the only replica with a complete log is down")

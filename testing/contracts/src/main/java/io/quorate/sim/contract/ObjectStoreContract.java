@@ -72,7 +72,7 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
     assertThat(second).isNotEqualTo(first);
     assertThat(calls.read(key).bytes()).isEqualTo(bytes("two"));
 
-    // The ETag from a read must work as well as the ETag from a write.
+    // A conditional write must also accept an ETag that was returned by a read.
     String third = calls.stored(new Replace(key, bytes("three"), calls.read(key).etag()));
     assertThat(calls.read(key).etag()).isEqualTo(third);
   }
@@ -98,7 +98,8 @@ public abstract class ObjectStoreContract extends ObjectStoreConcurrencyContract
     String etag = calls.create(key, bytes("one"));
     assertThat(calls.callWithRetries(new Delete(key))).isEqualTo(new Deleted());
 
-    // Servers differ in which error they return. Both mean that nothing was written.
+    // Depending on the server, replacing a missing object returns Absent or PreconditionFailed.
+    // Both mean that nothing was written.
     assertThat(calls.callWithRetries(new Replace(key, bytes("two"), etag)))
         .isIn(new Absent(), new PreconditionFailed());
     assertThat(calls.callWithRetries(new Get(key, null))).isEqualTo(new Absent());

@@ -41,8 +41,8 @@ public interface QuorumContract extends BackendContract, MemberStories, Disaster
   @Test // Rule: Throttle writes when a voter lags
   default void slowerFollowerStaysOnTheLog() {
     SaturatedClusterFixture.Result result = new SaturatedClusterFixture(withDefaults()).run(0.65);
-    // The lag must stay well below the amount of log that the leader retains. Raft has the smallest
-    // default, 64 MiB.
+    // The lag must stay well below the amount of log that the leader retains, which is at least 64
+    // MiB with the default settings of every backend.
     assertThat(result.lagBytesMax()).as("lag of the slower follower").isLessThan(34L << 20);
     assertThat(result.throughput()).isGreaterThan(0.4);
   }

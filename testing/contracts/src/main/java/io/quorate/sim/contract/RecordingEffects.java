@@ -91,7 +91,10 @@ public final class RecordingEffects implements Effects {
   /** The reasons for which the replica halted. */
   public final List<String> halts = new ArrayList<>();
 
-  /** The subset of {@link #halts} for which the replica was excluded but kept running. */
+  /**
+   * The subset of {@link #halts} after which the replica was excluded from the quorum but kept
+   * running.
+   */
   public final List<String> exclusions = new ArrayList<>();
 
   /** The emitted trace events. */

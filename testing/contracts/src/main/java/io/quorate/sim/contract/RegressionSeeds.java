@@ -15,8 +15,8 @@ public final class RegressionSeeds {
   private RegressionSeeds() {}
 
   /**
-   * Asserts that a seed passes. Omits the newer fault families, which would prevent it from
-   * reproducing its bug.
+   * Asserts that the simulation passes without the fault families in {@code LATER_FAMILIES}. Those
+   * faults would change the run, so that the seed would no longer trigger the original bug.
    */
   public static void assertPasses(Simulation simulation) {
     SimResult result =

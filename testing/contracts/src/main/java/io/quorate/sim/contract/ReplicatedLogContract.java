@@ -222,7 +222,8 @@ public abstract class ReplicatedLogContract {
   @Test
   public void submitAsAppliesOnlyInGivenEpoch() {
     ReplicatedLog log = group.client();
-    // Use another counter, because a command without a session may be applied twice.
+    // Submit a command to learn the current epoch. It may be applied twice because it has no
+    // session, so it updates y and not the counter under test.
     long epoch = group.get(log.submitIdempotent(bytes("add y 1"))).epoch();
     assertThat(failureOf(group, log.submitAs(epoch + 1000, bytes("add x 1"))))
         .isInstanceOf(NotLeader.class)

@@ -321,7 +321,8 @@ public abstract class SnapshotStoreContract {
     assertThat(readAll(store, first)).isEqualTo(content);
     assertThat(store.readChunk(first, 0, 100)).hasSize(100);
     assertThat(store.readChunk(second, 0, 100)).isEmpty();
-    store.prune(2, List.of(first)); // A pinned snapshot does not displace a newer one.
+    // Pinning an old snapshot must not cause a newer one to be pruned.
+    store.prune(2, List.of(first));
     assertThat(store.list()).containsExactly(first, third);
     store.prune(1);
     assertThat(store.list()).containsExactly(third);

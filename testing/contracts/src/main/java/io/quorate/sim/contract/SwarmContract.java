@@ -111,7 +111,10 @@ public interface SwarmContract {
     return coverage;
   }
 
-  /** Runs sixteen election storms, checks the result, and returns the coverage counters. */
+  /**
+   * Runs a scenario with sixteen periods of repeated elections, asserts that it passes, and returns
+   * the coverage counters.
+   */
   static Map<String, Long> electionStorms(Simulation simulation) {
     StringBuilder script = new StringBuilder("time 160s\nclients 1\n");
     for (int storm = 0; storm < 16; storm++) {

@@ -93,8 +93,8 @@ public abstract class TransportContract {
     }
 
     /**
-     * Sends probes until one arrives, because messages may be lost before the connection is
-     * established.
+     * Sends test messages to the peer until one arrives, because messages may be lost before the
+     * connection is established.
      */
     private void awaitConnection(Endpoint peer) {
       boolean reached =

@@ -45,8 +45,8 @@ public final class ClientMutants {
   }
 
   /**
-   * Returns a mutant that reports a command as applied, although it was skipped when a later
-   * command of the session was resubmitted with its ticket.
+   * Returns a mutant that reports a skipped command as applied. A command can be skipped when
+   * another client resubmits a later command of the same session with a ticket.
    */
   public static SourceMutant skippedIsApplied() {
     return SourceMutant.named("report a skipped command as applied")

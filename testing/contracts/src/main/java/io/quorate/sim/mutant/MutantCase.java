@@ -21,13 +21,14 @@ public record MutantCase(SourceMutant mutant, Scene scene, String found) {
   public sealed interface Scene {}
 
   /**
-   * A range of simulation seeds, tried in ascending order.
+   * A test that runs the simulator with consecutive seeds until the mutant causes a failure.
    *
-   * @param noticed a function that runs a seed and returns its failure message, or null if it
-   *     passed
-   * @param firstSeed a seed known to detect the mutant, so that one run is usually enough
-   * @param seeds the maximum number of seeds to try, since changes to the simulator alter what a
-   *     seed does
+   * @param noticed the class of a function that runs the simulation for a given seed and returns
+   *     the failure message, or null if the simulation passes
+   * @param firstSeed the first seed to try. Choose one that is known to detect the mutant, so that
+   *     one run is usually enough.
+   * @param seeds the maximum number of seeds to try. After a change to the simulator, the first
+   *     seed may no longer detect the mutant.
    */
   public record Worlds(
       Class<? extends LongFunction<@Nullable String>> noticed, long firstSeed, int seeds)

@@ -9,9 +9,9 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /**
- * Defines the source replacements that disable each {@link Rule}. They are used to build mutants,
- * in which a rule is always disabled. They are also used to build the instrumented classes for
- * {@code ./quorate sim --without} and the lab, in which a rule can be disabled at run time.
+ * Defines the source replacements that disable each {@link Rule}. Mutation tests use them to
+ * disable a rule permanently. The build uses them to generate the classes for {@code ./quorate sim
+ * --without} and the lab, which can disable a rule at run time.
  */
 public final class RuleMutants {
   private static final String PIPELINE = "io.quorate.s3.protocol.append.AppendPipeline";

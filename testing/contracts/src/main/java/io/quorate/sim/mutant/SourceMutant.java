@@ -84,7 +84,7 @@ public final class SourceMutant {
    * @deprecated Omit the module, which is now found from the class.
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency.
+  @SuppressWarnings("InlineMeSuggester") // @InlineMe would require a new dependency.
   public SourceMutant replace(String module, Class<?> type, String before, String after) {
     return replace(type, before, after);
   }
@@ -95,7 +95,7 @@ public final class SourceMutant {
    * @deprecated Omit the module, which is now found from the class.
    */
   @Deprecated
-  @SuppressWarnings("InlineMeSuggester") // Error Prone's annotations are not a dependency.
+  @SuppressWarnings("InlineMeSuggester") // @InlineMe would require a new dependency.
   public SourceMutant replace(String module, String className, String before, String after) {
     return replace(className, before, after);
   }

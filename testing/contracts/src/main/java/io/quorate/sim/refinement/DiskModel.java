@@ -26,7 +26,7 @@ public final class DiskModel {
     written.add(new DiskState(write.token(), hardState == null ? kept : hardState, log));
   }
 
-  /** Marks all writes up to the token as durable. */
+  /** Marks all writes up to and including the one with the given token as durable. */
   public void persisted(long token) {
     while (written.size() > 1 && written.getFirst().token < token) {
       written.removeFirst();

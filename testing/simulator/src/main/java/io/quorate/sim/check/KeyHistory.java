@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 record KeyHistory(List<Operation> operations, int[] events) {
 
   /**
-   * A linearization search that is ready to run, with the mapping from its operation numbers back
-   * to the history.
+   * A linearization search that is ready to run. The search identifies operations by number, and
+   * {@code positions} maps each number to a position in the history.
    */
   record PreparedSearch<S>(
       LinearizationSearch search,
@@ -96,12 +96,14 @@ record KeyHistory(List<Operation> operations, int[] events) {
       if (ended && !read && operation.index() == 0) {
         return false;
       }
-      // A read at index 0 saw the state before all commands.
+      // Include all completed operations, and indeterminate commands with a known index. For a
+      // read, index 0 is valid and denotes the initial state.
       if (ended || (!read && operation.index() > 0)) {
         order.add(operation);
       }
     }
-    // A read follows the command at its index. Reads at the same index are in invocation order.
+    // Sort by log index. At the same index, the command comes first, followed by the reads in
+    // invocation order.
     order.sort(
         Comparator.comparingLong(Operation::index)
             .thenComparing(operation -> model.isRead(operation.call(), null))

@@ -218,9 +218,10 @@ final class LinearizationSearch {
   }
 
   /**
-   * Returns the next operation to try, or {@code NONE} if there is none. This is the candidate with
-   * the lowest priority value above {@code after} that leads to an unvisited search state.
-   * Candidates that make a blocked operation valid are preferred.
+   * Returns the next operation to try, or {@code NONE} if there is none. Candidates are tried in
+   * ascending order of priority value, starting above {@code after}, and are skipped if they lead
+   * to a search state that was already visited. Candidates that unblock the result of {@link
+   * #blockedOperation} come first.
    */
   private int candidate(int after) {
     int above = after;

@@ -133,10 +133,7 @@ final class ValueLifetimes {
     return period == null ? Long.MAX_VALUE : period.leastIndex;
   }
 
-  /**
-   * Returns true if the operation wrote the value that it is associated with, rather than reading
-   * it.
-   */
+  /** Returns true if the operation is the write that starts the lifetime of a value. */
   boolean isWriter(int place, Operation operation) {
     ValueInterval period = periodOf.get(place);
     return period != null && operation.equals(period.writer);

@@ -16,7 +16,7 @@ final class VisitedStateSet {
    * present.
    */
   boolean add(long first, long second) {
-    // Two zeros mark an empty slot.
+    // A pair of zeros marks an empty table slot, so store the hash (0, 0) as (1, 0).
     long a = first == 0 && second == 0 ? 1 : first;
     int mask = slots.length / 2 - 1;
     int at = (int) (a ^ a >>> 32) & mask;

@@ -141,7 +141,8 @@ public final class SimDisk {
 
       @Override
       public void replace(byte[] bytes) {
-        members = bytes.clone(); // succeeds even on a full disk
+        // Unlike other writes, this one succeeds even if the simulated disk is full.
+        members = bytes.clone();
       }
     };
   }
@@ -382,8 +383,8 @@ public final class SimDisk {
    * more writes and fails the last of them, so the replica halts. On restart, the log is in the
    * state described in {@link #undoLastTruncation}.
    *
-   * <p>A loss at a random time rarely exposes a bug, because by then a snapshot has replaced the
-   * entries that reappear, on this disk or on the leader's.
+   * <p>The loss must occur soon after the truncation to expose a bug. Later, a snapshot on this
+   * replica or on the leader would usually cover the entries that reappear.
    */
   public void loseNextTruncation(int writes) {
     pendingLoss.arm(writes);
@@ -446,7 +447,7 @@ public final class SimDisk {
     return committed;
   }
 
-  // Operations for the stores.
+  // Methods used by SimLogStore and SimSnapshotStore.
 
   /** Marks the point at which a sync fails. Later writes exist only in the page cache. */
   void leaveInMemory() {
@@ -556,7 +557,9 @@ public final class SimDisk {
     if (state != null) {
       hardStateBefore = hardState;
       hardState = state.clone();
-      memory = Memory.WHOLE; // The protocol has now recorded any loss.
+      // The protocol records any data loss in its hard state, so the disk can stop reporting the
+      // loss.
+      memory = Memory.WHOLE;
     }
     committed = Math.max(committed, write.committed());
     for (Entry entry : write.repair()) {
@@ -576,7 +579,7 @@ public final class SimDisk {
           base.slot());
       if (truncateFrom <= lastSlot()) {
         beforeTruncation = new PreTruncationState(base, List.copyOf(log));
-        if (write.base() == null) { // Otherwise a snapshot replaces the log.
+        if (write.base() == null) { // Ignore truncations that are part of installing a snapshot.
           pendingLoss.onTruncation();
         }
       }

@@ -15,8 +15,8 @@ import java.util.Map;
  */
 final class DiskStallInjector {
   /**
-   * The increment by which a stall is extended. Increments are needed because a stall cannot be
-   * shortened once it is set.
+   * The time by which a disk stall is extended at each step. A stall cannot be ended early, so it
+   * is extended in small steps until enough messages have arrived.
    */
   private static final long STEP_NANOS = 4_000_000;
 

@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which messages an {@link ElectionStormInjector} delays. Only messages between replicas
- * that have no leader are eligible. There are two kinds of delay. A short hold reorders adjacent
- * steps of an election. A long hold delays a message until a random sequence of events has
- * occurred, so that the receiver's state has changed by the time it arrives. Each round has at most
- * one long hold.
+ * that have no leader are eligible. There are two kinds of delay, called holds. A short hold
+ * reorders adjacent steps of an election. A long hold delays a message until a random sequence of
+ * events has occurred, so that the receiver's state has changed by the time it arrives. Each
+ * election has at most one long hold.
  */
 final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.Listener {
   private static final long MILLI = 1_000_000;
@@ -150,7 +150,8 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       onLongHold.accept(true);
       return true;
     }
-    if (hasEntries(frame) && random.chance(0.7)) { // Smaller messages often overtake large ones.
+    // Messages with entries are large, so let a smaller message overtake them most of the time.
+    if (hasEntries(frame) && random.chance(0.7)) {
       holds.add(
           new HeldMessage(from, to, frame, List.of(ReleaseCondition.RECEIVER_RECEIVES)),
           300 * MILLI);
@@ -225,7 +226,8 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       }
     } else if (event == ReleaseCondition.SENDER_RECOVERS) {
       restarts.restart(cluster.node(hold.from));
-      disruptions.end(); // A replica can only recover while there is a leader.
+      // End the faults, because the sender can recover only if the group has a leader.
+      disruptions.end();
     }
   }
 

@@ -118,7 +118,8 @@ final class ElectionStormInjector implements World.Listener {
       disruptions.cutLinkFromLeader(leader, followers.remove(random.below(followers.size())));
     }
     if (followers.isEmpty()) {
-      awaitElection(random.chance(0.2)); // The delayed message usually blocks the election.
+      // Delay a message only occasionally, because doing so usually blocks this election.
+      awaitElection(random.chance(0.2));
     } else {
       await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));
     }
@@ -200,7 +201,8 @@ final class ElectionStormInjector implements World.Listener {
 
   private void signal(AwaitedEvent signal) {
     if (signal == awaited && --signalsLeft == 0) {
-      scheduleNext(0); // Defer until the current event is handled.
+      // Continue in a new simulator event, because a replica may still be handling the current one.
+      scheduleNext(0);
     }
   }
 

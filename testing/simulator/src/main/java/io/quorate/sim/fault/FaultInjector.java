@@ -91,8 +91,9 @@ public final class FaultInjector {
   public void apply(Fault fault) {
     currentFault = new FaultTraceMessage(fault);
     execute(fault);
-    currentFault =
-        new FaultTraceMessage(""); // The affected components trace any later consequences.
+    // The trace formats its messages lazily. Replace the message so that later actions, such as
+    // ending a fault, do not add details to this fault's trace line.
+    currentFault = new FaultTraceMessage("");
   }
 
   private void execute(Fault fault) {
@@ -175,7 +176,8 @@ public final class FaultInjector {
           STORE_HOLD ->
           store(fault, bucket(fault));
       case WIPE -> {
-        bucket(fault); // never wipe data that exists only on disks
+        // Throws if the backend has no object store, because wiping the disks would then lose data.
+        bucket(fault);
         forEachTarget(
             fault.place(),
             node -> {
@@ -346,7 +348,9 @@ public final class FaultInjector {
           switch (fault.kind()) {
             case CRASH -> {
               node.crash();
-              if (fault.atNanos() / 1_000_000 % 2 == 0) { // Otherwise the machine fails silently.
+              // Half of all crashes close the connections, as when a process is killed. The others
+              // leave them open, as when a machine loses power.
+              if (fault.atNanos() / 1_000_000 % 2 == 0) {
                 breakConnections(fault, node);
               }
               scheduleEnd(fault, node::start);
@@ -408,8 +412,8 @@ public final class FaultInjector {
       currentFault.addSkipReason("nothing was sent yet");
       return;
     }
-    // Generated schedules do not know the protocol's message names. They use "no.N" as an index
-    // into the message types seen so far.
+    // Random schedules are generated without knowing the protocol's message names. They use the
+    // placeholder "no.N", where N is an index into the message types seen so far.
     String kind =
         fault.place().startsWith("no.")
             ? seen.get(Integer.parseInt(fault.place().substring(3)) % seen.size())
@@ -461,7 +465,8 @@ public final class FaultInjector {
         if (cluster.bucket() == null) {
           node.loseDisk();
         } else {
-          node.wipe(); // no recovery needed: the state is in the object store
+          // The replica can start with an empty disk, because its state is in the object store.
+          node.wipe();
         }
         world.after(Math.max(1, fault.forNanos()), node::start);
       }

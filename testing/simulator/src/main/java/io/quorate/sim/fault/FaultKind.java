@@ -9,11 +9,17 @@ package io.quorate.sim.fault;
 public enum FaultKind {
   /** Cuts the power of a replica; it restarts when the fault ends. */
   CRASH("crash", "crash"),
-  /** Cuts the power of a replica at its {@code amount}-th I/O call from then on. */
+  /**
+   * Cuts the power of a replica at its n-th I/O call after the fault starts, where n is {@code
+   * amount}.
+   */
   CRASH_WITHIN("crash-within", "crash"),
   /** Starts a replica. */
   RESTART("restart", "crash"),
-  /** Pauses a process. If {@code amount} is 1, a sync in progress completes. */
+  /**
+   * Pauses a process. If {@code amount} is 1, a disk sync that is in progress still completes
+   * during the pause.
+   */
   PAUSE("pause", "pause"),
   /** Cuts a replica off from the others. */
   ISOLATE("isolate", "partition"),
@@ -57,8 +63,9 @@ public enum FaultKind {
   /** Flips a bit in the newest snapshot. */
   ROT_SNAPSHOT("rot-snapshot", "disk-rot"),
   /**
-   * Crashes a replica and drops its last {@code amount} synced entries, or all writes from the most
-   * recent truncation on. The next truncation is also lost, after {@code amount} further writes.
+   * Crashes a replica and drops its last {@code amount} synced entries. If the log has been
+   * truncated, drops the most recent truncation and all later writes instead. The disk also loses
+   * its next truncation, {@code amount} writes after it occurs.
    */
   LOSE_TAIL("lose-tail", "disk-tail"),
   /**
@@ -69,8 +76,9 @@ public enum FaultKind {
   /** Crashes a replica and destroys its disk. It restarts on a new disk prepared for recovery. */
   LOSE_DISK("lose-disk", "disk-lost"),
   /**
-   * Restarts a replica. When the fault ends, replaces its disk with a copy from before the restart,
-   * or with an empty disk if {@code amount} is 1. An operator recovers it later.
+   * Simulates restoring a replica's disk from an outdated copy. The fault copies the disk and
+   * restarts the replica. When the fault ends, it replaces the disk with the copy, or with an empty
+   * disk if {@code amount} is 1. A simulated operator recovers the replica later.
    */
   ROLL_BACK("roll-back", "old-copy"),
   /** Steps a wall clock by {@code amount} nanoseconds. */

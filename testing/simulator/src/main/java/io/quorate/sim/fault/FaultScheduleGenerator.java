@@ -54,9 +54,10 @@ public final class FaultScheduleGenerator {
           "store-deny");
 
   /**
-   * Families for protocols that repair lost data from other replicas. An entry is never corrupted
-   * on more disks than the group can lose, including disks that other families damaged permanently.
-   * These faults must not halt a replica.
+   * The fault families that apply only to protocols that repair lost data from other replicas.
+   * Replicas must survive these faults without halting. An entry is never corrupted on more disks
+   * than the group can afford to lose, counting the disks that other faults have damaged
+   * permanently.
    */
   public static final List<String> REPAIRED = List.of("log-rot", "disk-lost");
 
@@ -108,7 +109,9 @@ public final class FaultScheduleGenerator {
         faults.add(generateOne(family, random, nodes, clients, whole));
       }
       if (family.equals("store-deny")) {
-        break; // Repeated "not found" responses would look like data loss.
+        // Inject this fault only once, because repeated "not found" responses would look like data
+        // loss.
+        break;
       }
       at += 1_000_000 + random.exponential(meanGapNanos);
     }

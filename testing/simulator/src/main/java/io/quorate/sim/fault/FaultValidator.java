@@ -134,7 +134,8 @@ public final class FaultValidator {
 
   private static boolean takesDuration(FaultKind kind) {
     return switch (kind) {
-      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> true; // The time until the restart.
+      // For these faults, the duration is the time until the replica restarts.
+      case LOSE_TAIL, LOSE_MARKER, LOSE_DISK, ROLL_BACK -> true;
       default -> kind.lasts();
     };
   }

@@ -33,8 +33,8 @@ final class MessageDelayer implements World.Listener {
   /**
    * Creates an instance with no delayed messages.
    *
-   * @param onProgress called between turns when a delayed message starts waiting for its next
-   *     event, and when it is released
+   * @param onProgress called between simulator events when a delayed message starts waiting for its
+   *     next event, and when it is released
    */
   MessageDelayer(World world, SimNetwork network, Consumer<HeldMessage> onProgress) {
     this.world = world;
@@ -127,7 +127,9 @@ final class MessageDelayer implements World.Listener {
       if (hold.awaits(event, at)) {
         hold.awaited.removeFirst();
         world.coverage().hit("storm.held until " + event);
-        world.after(0, () -> proceed(hold)); // Defer until the current event is handled.
+        // Continue in a new simulator event, because a replica may still be handling the current
+        // one.
+        world.after(0, () -> proceed(hold));
       }
     }
   }

@@ -54,7 +54,8 @@ public final class ScriptDurations {
             number.contains(".")
                 ? Math.round(Double.parseDouble(number) * factor)
                 : Math.multiplyExact(Long.parseLong(number), factor);
-        if (nanos != Long.MAX_VALUE) { // Math.round saturates on overflow.
+        // Math.round returns Long.MAX_VALUE if the duration is too large.
+        if (nanos != Long.MAX_VALUE) {
           return nanos;
         }
       } catch (NumberFormatException | ArithmeticException e) {

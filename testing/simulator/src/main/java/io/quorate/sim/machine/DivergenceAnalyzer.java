@@ -101,8 +101,9 @@ final class DivergenceAnalyzer {
         captured.close();
         return finding;
       }
-      // Replay on the restored copy first. If a clock tick makes it differ from the model, it will
-      // also differ from the copies that are replayed later to classify the cause.
+      // Replay on the restored copy before the model. If the two differ only because the clock
+      // advanced, the copy will also differ from later replays, which identifies the clock as the
+      // cause.
       ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
       ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
       if (!Arrays.equals(before, StateSerializer.toBytes(captured))) {
@@ -170,7 +171,7 @@ final class DivergenceAnalyzer {
             applied);
   }
 
-  /** Returns true if one of the first queries modifies the state. */
+  /** Returns true if any of the first few recorded queries modifies the given state. */
   private boolean changedByQuery(byte[] state) {
     StateMachine machine = restored(factory.get(), state);
     byte[] before = StateSerializer.of(machine);

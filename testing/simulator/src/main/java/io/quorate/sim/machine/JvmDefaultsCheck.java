@@ -83,7 +83,9 @@ final class JvmDefaultsCheck {
   private @Nullable String compareWith(Supplier<ReplayResult> changed) {
     synchronized (LOCK) {
       ReplayResult usual =
-          replay(); // Run this first so that no class is initialized while a default is changed.
+          // Replay once with the real defaults, so that static initializers do not capture the
+          // changed ones.
+          replay();
       ReplayResult other = changed.get();
       String difference = difference(usual, other);
       for (int i = 0; difference != null && i < REPETITIONS; i++) {

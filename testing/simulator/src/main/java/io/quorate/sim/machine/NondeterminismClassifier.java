@@ -62,7 +62,8 @@ final class NondeterminismClassifier {
       if (atOneTime) {
         pairs++;
         if (first.isReordered(second)) {
-          reordered = true; // may be a coincidence, so check the other pairs too
+          // The reordering may be a coincidence, so keep comparing further pairs of copies.
+          reordered = true;
         } else if (first.difference(second) != null) {
           return DivergenceCause.RANDOMNESS;
         }

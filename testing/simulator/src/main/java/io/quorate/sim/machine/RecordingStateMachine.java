@@ -163,7 +163,8 @@ final class RecordingStateMachine<M extends StateMachine> implements StateMachin
         });
   }
 
-  @SuppressWarnings("unchecked") // M is erased, so only the invariant's own cast can test the type
+  // The type M is erased, so a mismatch shows up as a ClassCastException in the invariant.
+  @SuppressWarnings("unchecked")
   private boolean holds(Predicate<? super M> invariant) {
     try {
       return invariant.test((M) machine);

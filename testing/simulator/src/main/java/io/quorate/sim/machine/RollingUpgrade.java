@@ -145,7 +145,8 @@ final class RollingUpgrade {
     } else {
       upgraded.remove(node.id());
     }
-    if (node.isUp()) { // A replica that is down is restarted by the fault that stopped it.
+    // Leave a stopped replica alone. It restarts when the fault that stopped it ends.
+    if (node.isUp()) {
       node.crash();
       node.breakConnections(random);
       world.after(1_000_000L + random.below(DOWNTIME_NANOS_MAX), node::start);

@@ -185,7 +185,8 @@ final class StateMachineClient<C, Q> {
   }
 
   private void onFailure(Session open, byte[] command, Throwable cause) {
-    if (cause instanceof CommandFailed) { // The command was applied, although it threw.
+    // CommandFailed means that the command was applied and threw an exception.
+    if (cause instanceof CommandFailed) {
       completed++;
       recovered |= checkingLiveness;
     } else if (cause instanceof ReadRefused) {

@@ -31,8 +31,8 @@ final class ThreadTimeZone extends TimeZone {
   static <T> T call(String zone, Supplier<T> task) {
     TimeZone before = TimeZone.getDefault();
     ThreadTimeZone split = new ThreadTimeZone(TimeZone.getTimeZone(zone), before);
-    // Use a distinct ID. With the ID of the default zone, toZoneId() would delegate to the default
-    // and recurse.
+    // Use a distinct ID. If this zone had the ID of the default zone, toZoneId() would delegate to
+    // the default zone and recurse forever.
     split.setID("Quorate/Test");
     TimeZone.setDefault(split);
     split.installed = true;
@@ -53,7 +53,8 @@ final class ThreadTimeZone extends TimeZone {
 
   @Override
   public Object clone() {
-    return isOwner() && !installed ? this : current().clone(); // setDefault() also clones the zone.
+    // setDefault() calls clone() too, and must receive this instance in order to install it.
+    return isOwner() && !installed ? this : current().clone();
   }
 
   @Override

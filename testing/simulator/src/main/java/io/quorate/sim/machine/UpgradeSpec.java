@@ -100,7 +100,8 @@ public final class UpgradeSpec {
             + command.getClass().getName());
   }
 
-  @SuppressWarnings("unchecked") // The codec refuses a value of another type.
+  // The cast is safe because the codec rejects values of any other type.
+  @SuppressWarnings("unchecked")
   private static <C> byte[] encode(TypedStateMachine<C, ?, ?> machine, Object command) {
     try {
       return machine.commands().encode((C) command);

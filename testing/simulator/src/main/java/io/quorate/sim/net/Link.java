@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * A one-way link between two endpoints. Faults can overlap, so they are counted, and the link
- * recovers when all have ended.
+ * A one-way link between two endpoints. Faults can overlap, so the link counts its active faults
+ * and recovers only when all of them have ended.
  */
 public final class Link {
   /** A special delay value for {@link #single} that drops the message instead of delaying it. */

@@ -85,8 +85,8 @@ public final class SimTransport implements Transport {
     if (closed || messages.isEmpty()) {
       return;
     }
-    // Verification messages are always sent individually, so it is enough to check the first
-    // message.
+    // Send verification messages without tracing them. They are never batched, so it is enough to
+    // check the first message.
     if (messages.getFirst() instanceof VerifyMessage message) {
       network.sendUntraced(
           self,

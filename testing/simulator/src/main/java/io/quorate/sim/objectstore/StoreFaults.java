@@ -83,7 +83,8 @@ public final class StoreFaults {
   }
 
   /**
-   * Delays requests for some keys: a substring, a partition such as {@code p.3}, or "-" for all.
+   * Delays requests for the matching keys. The {@code keys} argument is a substring of the keys, a
+   * partition such as {@code p.3}, or "-" for all keys.
    */
   public void slow(String keys, long delayNanos) {
     slow.add(new LatencyRule(keys, delayNanos));

@@ -47,10 +47,10 @@ public final class Receiver {
 
   /** Receives the outcome of a call, unless the response is lost. */
   interface ResponseCallback {
-    /** Reports success. The response may be null. */
+    /** Called when the effect succeeds. The response may be null. */
     void done(byte @Nullable [] answer);
 
-    /** Reports failure. The effect may still have been executed. */
+    /** Called when the call fails. The effect may still have been executed. */
     void failed(String trouble, boolean permanent);
   }
 

@@ -15,7 +15,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** The effect handlers of one running replica. Each calls the receiver with a timeout. */
+/**
+ * The effect handlers of one running replica. Each handler calls the simulated {@link Receiver}
+ * with a timeout.
+ */
 public final class SimEffectHost implements EffectHost {
 
   private final NodeId self;

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  */
 public enum Rule {
   /**
-   * A leader counts replicas only for entries of its own term (Raft paper, §5.4.2 and Figure 8).
+   * A leader commits an entry by counting replicas only if the entry is from its own term (Raft
+   * paper, §5.4.2 and Figure 8).
    */
   OWN_TERM(
       "own-term",

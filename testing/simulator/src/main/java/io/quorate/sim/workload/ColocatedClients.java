@@ -18,8 +18,8 @@ import java.util.TreeMap;
 
 /**
  * Detects stale reads after a leader change, using one client pinned to each replica. After each
- * election, the new leader's client writes a value and the other clients then read it. A deposed
- * leader must not return the old value.
+ * election, the client pinned to the new leader writes a value, and the other clients then read it.
+ * A deposed leader must not return the old value.
  */
 final class ColocatedClients {
   private static final ClientOptions CLIENT_OPTIONS =
@@ -118,7 +118,7 @@ final class ColocatedClients {
     if (!write.isDone() && world.now() < untilNanos) {
       world.after(1_000_000, () -> readAfter(write, leader, key, untilNanos));
     } else if (!write.succeeded()) {
-      clients.remove(leader); // The client's session may have expired.
+      clients.remove(leader); // Discard the client, because its session may have expired.
     } else if (!stopped) {
       for (SimNode node : cluster.nodes()) {
         if (!node.id().equals(leader) && node.isLive()) {

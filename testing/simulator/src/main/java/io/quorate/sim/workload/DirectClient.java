@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class DirectClient {
   private static final String NAME = "c0";
 
-  /** The client number in operation IDs, which no other client uses. */
+  /**
+   * The client number used in operation IDs. It is high enough not to collide with other clients.
+   */
   private static final long NUMBER = 9_999;
 
   private final SimCluster cluster;

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client driven by a scenario. Its operations are recorded in the ledger, so every response is
- * checked.
+ * A client driven by a scenario. Its operations are recorded in the {@link Ledger}, which checks
+ * every response.
  */
 public final class KvClient {
   /** Options with a timeout that outlasts the faults of a scenario. */
@@ -38,7 +38,9 @@ public final class KvClient {
   private final CompletableFuture<Session> session;
   private long serial;
 
-  /** Creates a client on the production library and starts opening its session. */
+  /**
+   * Creates a client that sends its requests through the given log, and starts opening a session.
+   */
   public KvClient(
       World world, int number, ReplicatedLog log, Ledger ledger, SessionOptions options) {
     this.world = world;

@@ -19,9 +19,12 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The key-value workload: the clients, the operator and the ledger of their operations. */
+/**
+ * A workload that runs key-value clients and random admin requests, and checks the clients'
+ * responses with a {@link Ledger}.
+ */
 public final class KvWorkload implements SimWorkload {
-  /** The key reserved for the script's client. */
+  /** The key used by the {@code write} and {@code read} lines of a script. */
   private static final int SCRIPT_KEY = 99;
 
   private final World world;
@@ -93,8 +96,8 @@ public final class KvWorkload implements SimWorkload {
   }
 
   /**
-   * Makes events durable in half of the runs that have a watcher. The limit is low, so that the
-   * watcher reaches it and snapshots stay small.
+   * Chooses the event retention settings. Events are durable in half of the runs that have a watch
+   * client. The retention limit is low, so that the client reaches it and snapshots stay small.
    */
   private EventRetention chooseEventRetention() {
     SimRandom choice = world.random("events");
@@ -184,7 +187,8 @@ public final class KvWorkload implements SimWorkload {
   }
 
   /**
-   * Creates the script's client lazily, so that it does not affect the run before its first call.
+   * Returns the client that executes a script's {@code write} and {@code read} lines. It is created
+   * on first use, so that it does not affect the run before then.
    */
   private KvClient scriptClient() {
     KvClient client = scriptClient;

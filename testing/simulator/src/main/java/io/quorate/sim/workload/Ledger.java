@@ -38,8 +38,9 @@ import org.jspecify.annotations.Nullable;
  * {@code sim.check} verify the same history independently.
  */
 public final class Ledger implements SimKvStateMachine.ApplyListener {
+  // The time limit is high so that only the step limit applies, which keeps runs deterministic.
   private static final Linearizability.Limits SEARCH =
-      new Linearizability.Limits(300_000, Duration.ofHours(1)); // Limit steps, not time.
+      new Linearizability.Limits(300_000, Duration.ofHours(1));
 
   /**
    * The clock error tolerated when checking bounded reads. It covers the drift that accumulates

@@ -16,13 +16,16 @@ import io.quorate.sim.world.World;
 import java.time.Duration;
 
 /**
- * A client that opens a session and then goes silent. If the session never expires, consensus time
- * is not advancing.
+ * A client that opens a session and never uses it, to check that consensus time advances. The
+ * session must eventually expire.
  */
 public final class SessionExpiryProbe implements ReplySink {
   private static final long RETRY_DELAY_NANOS = 20_000_000;
 
-  /** Timeout before a retry, because the response is lost if the leader crashes. */
+  /**
+   * The time to wait before retrying the request. Retries are needed because no response arrives if
+   * the leader crashes.
+   */
   private static final long REQUEST_TIMEOUT_NANOS = 2_000_000_000;
 
   private final World world;
@@ -76,7 +79,7 @@ public final class SessionExpiryProbe implements ReplySink {
 
   @Override
   public void refused(long tag, Refusal why) {
-    // A retry is already scheduled.
+    // Nothing to do, because open() has already scheduled a retry.
   }
 
   @Override

@@ -164,7 +164,7 @@ final class SimClient {
     session = null;
     if (ended != null && random.chance(0.7)) {
       ended.close();
-    } // Otherwise the session is abandoned and must expire.
+    } // A session that is not closed is abandoned, which tests session expiry.
   }
 
   private long nextId() {
@@ -281,8 +281,8 @@ final class SimClient {
   }
 
   /**
-   * Submits a command that is valid only in the epoch of the last receipt. That epoch may already
-   * have ended.
+   * Submits a command that is valid only in the epoch in which this client's last command was
+   * applied. That epoch may already have ended.
    */
   private void submitWithEpoch() {
     world.coverage().hit("submitted.under an epoch");

@@ -31,30 +31,31 @@ public final class SimKvStateMachine implements StateMachine {
   /** Observes every state change on every replica. */
   interface ApplyListener {
     /**
-     * Reports an applied command.
+     * Called after a replica applies a command.
      *
      * @param repeated whether this is an at-most-once operation that had already been applied
      */
     void onApplied(
         NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated);
 
-    /** Reports the epoch in which a command was applied. */
+    /** Called with the epoch in which a command was applied. */
     default void onEpoch(long index, KvCommand command, long epoch) {}
 
-    /** Reports a migration of the state. */
+    /** Called when a replica migrates its state to a new version. */
     default void onUpgrade(NodeId node, long index, int from, int to) {}
 
     /**
-     * Reports, for each command, the highest version that the code supports, the version of the
+     * Called for each command with the highest version that the code supports, the version of the
      * state, and the version in the apply context.
      */
     default void onVersions(NodeId node, long index, int code, int state, int given) {}
 
-    /** Reports that the state was restored from a snapshot. */
+    /** Called after a replica restores its state from a snapshot. */
     void onRestored(NodeId node, long index, long digest);
 
     /**
-     * Reports a command that uses timers or effects, or that results from one.
+     * Called for a command that uses timers or effects, or that was submitted by a timer or an
+     * effect.
      *
      * @param cancelled whether the command cancelled a timer
      */

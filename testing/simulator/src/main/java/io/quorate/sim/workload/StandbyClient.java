@@ -18,8 +18,9 @@ final class StandbyClient {
   private static final long MILLI = 1_000_000;
 
   /**
-   * Client options with short retry delays. They make the standby quickly skip the session's
-   * missing earlier commands, while the original client is still waiting for their results.
+   * Client options with short retry delays. If earlier commands of the session are missing, the
+   * standby client then skips them quickly, while the original client is still waiting for their
+   * results.
    */
   private static final ClientOptions OPTIONS =
       new ClientOptions(

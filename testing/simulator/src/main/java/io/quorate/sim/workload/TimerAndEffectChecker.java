@@ -22,12 +22,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A reference model of timers and effects, derived only from the committed log. Fails the run if a
- * timer fires, or an effect is attempted or settled, when it must not.
+ * replica fires a timer, attempts an effect or records an effect's outcome when the model does not
+ * allow it.
  */
 public final class TimerAndEffectChecker implements Receiver.Watcher {
   /**
-   * The maximum number of pending effects. It ensures that they complete in bounded time at the end
-   * of the run.
+   * The maximum number of pending effects. The limit ensures that all effects can complete in
+   * bounded time at the end of the run.
    */
   private static final int WAITING_MAX = 8;
 

@@ -21,8 +21,9 @@ final class WatchClient {
   private static final long POLL_MEAN_NANOS = 50_000_000;
 
   /**
-   * The probability of reopening the watch after each event. Reopening at arbitrary times could
-   * starve the watch, because a new watch must first find a usable replica.
+   * The probability of reopening the watch after it delivers an event. The watch is never reopened
+   * at other times, because it might then be closed repeatedly before it has found a usable
+   * replica.
    */
   private static final double REOPEN_RATE = 0.01;
 

@@ -21,8 +21,8 @@ import java.time.Duration;
  * @param sessionEndRate probability that a client ends its session before a call
  * @param adminMeanNanos mean time between admin requests, or 0 for none
  * @param client timeouts and retry options of the clients
- * @param neighbours whether each replica has a co-located client that calls only that replica,
- *     whenever the leader changes
+ * @param neighbours whether each replica has a co-located client that sends requests to that
+ *     replica after each leader change
  * @param errands whether some commands set and cancel timers, and emit effects
  * @param advanced whether clients also use tickets, watches and {@code submitAs}, and limits and
  *     access rules may differ between replicas
@@ -45,7 +45,7 @@ public record WorkloadOptions(
     boolean errands,
     boolean advanced) {
 
-  /** Creates options with {@link #advanced} set to false. */
+  /** Creates options without tickets, watches and the other {@link #advanced} features. */
   public WorkloadOptions(
       int clients,
       long thinkMeanNanos,
@@ -156,7 +156,7 @@ public record WorkloadOptions(
     return with(clients, client, neighbours, some, advanced);
   }
 
-  /** Returns a copy with {@link #advanced} set. */
+  /** Returns a copy with the {@link #advanced} client features enabled or disabled. */
   public WorkloadOptions withAdvanced(boolean on) {
     return with(clients, client, neighbours, errands, on);
   }
