@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +107,12 @@ final class MemberDirectory implements GatewayDirectory {
   @Override
   public List<NodeId> nodes() {
     return nodes;
+  }
+
+  /** Chooses the local replica if there is one, and otherwise a random one to spread the load. */
+  @Override
+  public int chooseReadReplica(RandomGenerator random) {
+    return self == null ? random.nextInt(nodes.size()) : nodes.indexOf(self);
   }
 
   @Override

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -124,6 +125,27 @@ class MemberDirectoryTest {
     members.put(N3, OLD);
     return new MemberDirectory(
         new GroupConfig(GROUP, "", members, Optional.empty(), "", binder -> {}), replicas);
+  }
+
+  @Test
+  void remoteClientsReadFromDifferentReplicas() {
+    SplittableRandom random = new SplittableRandom(1);
+
+    assertThat(Stream.generate(() -> directory().chooseReadReplica(random)).limit(30))
+        .containsOnly(0, 1, 2);
+  }
+
+  @Test
+  void embeddedClientsReadFromTheLocalReplica() {
+    members.putAll(Map.of(N1, OLD, N2, NEW));
+    MemberDirectory directory =
+        new MemberDirectory(GROUP, members, replicas, N2, new FakeGateway(NEW));
+    SplittableRandom random = new SplittableRandom(1);
+
+    assertThat(
+            Stream.generate(() -> directory.nodes().get(directory.chooseReadReplica(random)))
+                .limit(30))
+        .containsOnly(N2);
   }
 
   @Test

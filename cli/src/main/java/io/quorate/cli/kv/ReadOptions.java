@@ -17,7 +17,7 @@ final class ReadOptions {
       converter = ConsistencyConverter.class,
       description =
           "Read consistency: linearizable (default), lease, bounded:<ms> (maximum staleness), or"
-              + " local (the nearest replica's state).")
+              + " local (any replica's state).")
   private ReadConsistency consistency = ReadConsistency.LINEARIZABLE;
 
   ReadConsistency consistency() {

@@ -6,6 +6,7 @@ import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Gateway;
 import java.util.List;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Locates the replicas of one group. Implementations must be thread-safe. */
@@ -18,6 +19,16 @@ public interface GatewayDirectory extends AutoCloseable {
 
   /** Returns the known replicas. The list is never empty, and may grow as more are discovered. */
   List<NodeId> nodes();
+
+  /**
+   * Chooses the replica for a new client's watches and its local and bounded reads. The client
+   * keeps that replica until it fails, so that successive reads do not return older state.
+   *
+   * @return an index into {@link #nodes}
+   */
+  default int chooseReadReplica(RandomGenerator random) {
+    return 0;
+  }
 
   /**
    * Returns a replica's gateway, which connects on first use. The instance stays the same until the

@@ -96,6 +96,7 @@ public final class LogClient implements ReplicatedLog, Actor {
     this.options = options;
     this.timeoutNanos = bounded(options.timeout());
     this.random = random;
+    this.nearest = directory.chooseReadReplica(random);
     this.route = new LeaderTracker(directory);
     this.leaderProbe = new LeaderProbe(route, this::redirectCalls);
   }

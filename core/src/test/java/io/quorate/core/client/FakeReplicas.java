@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /** Fake replicas that record requests and let the test respond to them. */
@@ -145,6 +146,9 @@ final class FakeReplicas implements GatewayDirectory {
   /** The result of {@link #followMembers}. */
   long followNanos = Long.MAX_VALUE;
 
+  /** The result of {@link #chooseReadReplica}. */
+  int readReplica;
+
   FakeReplicas(String... names) {
     for (String name : names) {
       fakes.put(NodeId.of(name), new FakeGateway());
@@ -174,6 +178,11 @@ final class FakeReplicas implements GatewayDirectory {
   @Override
   public Gateway gateway(NodeId node) {
     return at(node.value());
+  }
+
+  @Override
+  public int chooseReadReplica(RandomGenerator random) {
+    return readReplica;
   }
 
   @Override
