@@ -192,6 +192,7 @@ final class ConfigReader {
     @Nullable LimitSettings limits = checked(this::limits);
     Optional<BackupSchedule> backup =
         root.has("backup") ? Optional.ofNullable(checked(this::backup)) : Optional.empty();
+    LeaderSection leader = LeaderSection.read(root.section("leader"), members.keySet());
     ServeSettings serve = serve();
     ApplyOptions stateMachine =
         StateMachineSection.read(root.section("state-machine"))
@@ -229,6 +230,7 @@ final class ConfigReader {
         snapshot,
         disk,
         limits,
+        leader,
         warnings,
         List.of(protocol, transport, storage),
         backup,

@@ -199,7 +199,8 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         shared.observer(),
         shared.application().effects(),
         shared.application().tracer(),
-        config.stateMachine());
+        config.stateMachine(),
+        config.leader().preference(network()::sharesAddress));
   }
 
   private ObjectStore openObjectStore(Selection selected, int generation) {

@@ -34,6 +34,7 @@ public final class QuorateConfig {
   private final SnapshotSettings snapshot;
   private final DiskSettings disk;
   private final LimitSettings limits;
+  private final LeaderSection leader;
   private final List<String> warnings;
   private final List<Module> plugins;
   private final Optional<BackupSchedule> backup;
@@ -50,6 +51,7 @@ public final class QuorateConfig {
       SnapshotSettings snapshot,
       DiskSettings disk,
       LimitSettings limits,
+      LeaderSection leader,
       List<String> warnings,
       List<Module> plugins,
       Optional<BackupSchedule> backup,
@@ -65,6 +67,7 @@ public final class QuorateConfig {
     this.snapshot = snapshot;
     this.disk = disk;
     this.limits = limits;
+    this.leader = leader;
     this.warnings = List.copyOf(warnings);
     this.plugins = List.copyOf(plugins);
     this.backup = backup;
@@ -198,6 +201,10 @@ public final class QuorateConfig {
     return limits;
   }
 
+  LeaderSection leader() {
+    return leader;
+  }
+
   /** Returns the settings for scheduled backups, or empty if they are disabled. */
   public Optional<BackupSettings> backup() {
     return backup.map(BackupSchedule::settings);
@@ -264,6 +271,7 @@ public final class QuorateConfig {
         snapshot,
         disk,
         limits,
+        leader,
         warnings,
         modules,
         backup,

@@ -412,6 +412,10 @@ public final class QuorateNode implements AutoCloseable {
     if (stopping == null) {
       return;
     }
+    Replica replica = stopping.replica().replica();
+    if (replica != null) {
+      replica.stopBalancing();
+    }
     saveResults(stopping);
     handOver(stopping);
     leave(stopping);

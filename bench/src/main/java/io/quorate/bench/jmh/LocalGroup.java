@@ -5,6 +5,7 @@ package io.quorate.bench.jmh;
 import io.quorate.api.NodeId;
 import io.quorate.api.ReplicatedLog;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.client.ClientOptions;
 import io.quorate.core.client.GatewayDirectory;
 import io.quorate.core.client.LogClient;
@@ -80,7 +81,8 @@ final class LocalGroup implements BenchmarkCluster {
                   new ReplicaObserver() {},
                   EffectHost.NONE,
                   null,
-                  ApplyOptions.DEFAULT)));
+                  ApplyOptions.DEFAULT,
+                  LeaderPreference.NONE)));
     }
     client =
         LogClient.start(

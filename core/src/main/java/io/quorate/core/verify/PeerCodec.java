@@ -2,6 +2,7 @@
 
 package io.quorate.core.verify;
 
+import io.quorate.core.balance.BalanceMessage;
 import io.quorate.core.log.Bytes;
 import io.quorate.core.port.MessageCodec;
 import io.quorate.core.protocol.ProtocolMessage;
@@ -13,7 +14,8 @@ import java.nio.ByteOrder;
 import java.util.List;
 
 /**
- * Encodes all messages between replicas: those of a backend, and {@link VerifyMessage}.
+ * Encodes all messages between replicas: those of a backend, {@link BalanceMessage} and {@link
+ * VerifyMessage}. A verification message has this layout:
  *
  * <pre>
  * offset  bytes
@@ -24,9 +26,15 @@ import java.util.List;
  *     64      4  number of samples
  *     68         samples: index (8), sum (4)
  * </pre>
+ *
+ * <p>A balance message starts with a zero byte and "prefer1". An offer continues with its
+ * fingerprint (8) and slot (8).
  */
 public record PeerCodec(MessageCodec backend) implements MessageCodec {
   private static final long MAGIC = 0x31_79_66_69_72_65_76_00L;
+  private static final long BALANCE_MAGIC = 0x31_72_65_66_65_72_70_00L;
+  private static final int HOLD_BYTES = 8;
+  private static final int OFFER_BYTES = 24;
   private static final int REQUEST_BYTES = 40;
   private static final int SAMPLES_AT = 64;
 
@@ -47,6 +55,14 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
       HashSample.write(response.samples(), out);
       return new WireMessage(head, List.of());
     }
+    if (message instanceof BalanceMessage) {
+      byte[] head = new byte[message instanceof BalanceMessage.Offer ? OFFER_BYTES : HOLD_BYTES];
+      ByteBuffer out = ByteBuffer.wrap(head).order(ByteOrder.LITTLE_ENDIAN).putLong(BALANCE_MAGIC);
+      if (message instanceof BalanceMessage.Offer offer) {
+        out.putLong(offer.fingerprint()).putLong(offer.slot());
+      }
+      return new WireMessage(head, List.of());
+    }
     return backend.encode(message);
   }
 
@@ -61,6 +77,12 @@ public record PeerCodec(MessageCodec backend) implements MessageCodec {
   @Override
   public ProtocolMessage decode(WireMessage wire) throws MalformedMessage {
     byte[] head = wire.head();
+    if (head.length == HOLD_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
+      return new BalanceMessage.Hold();
+    }
+    if (head.length == OFFER_BYTES && Bytes.getLong(head, 0) == BALANCE_MAGIC) {
+      return new BalanceMessage.Offer(Bytes.getLong(head, 8), Bytes.getLong(head, 16));
+    }
     if (head.length < REQUEST_BYTES || Bytes.getLong(head, 0) != MAGIC) {
       return backend.decode(wire);
     }

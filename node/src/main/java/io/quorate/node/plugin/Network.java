@@ -89,6 +89,11 @@ public interface Network {
       return report;
     }
 
+    /** Returns true if a replica of another group listens at the same address. Never blocks. */
+    default boolean sharesAddress() {
+      return false;
+    }
+
     /** Disconnects remote clients after responding to their in-flight requests. */
     void stopServing();
 

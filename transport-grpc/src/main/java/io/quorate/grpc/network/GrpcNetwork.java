@@ -266,6 +266,11 @@ public final class GrpcNetwork implements Network {
     }
 
     @Override
+    public boolean sharesAddress() {
+      return server.sharesPort();
+    }
+
+    @Override
     public void stopServing() {
       try {
         server.drainClients().get(DRAIN_MAX.toNanos(), TimeUnit.NANOSECONDS);

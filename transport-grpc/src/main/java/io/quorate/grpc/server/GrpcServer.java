@@ -94,6 +94,11 @@ public final class GrpcServer implements AutoCloseable {
     return port.channels();
   }
 
+  /** Returns true if another group in this process uses the same port. */
+  public boolean sharesPort() {
+    return port.isShared();
+  }
+
   /** Passes new peer connections to a transport, which replaces any previous one. */
   public void servePeers(GrpcTransport to) {
     transport = to;

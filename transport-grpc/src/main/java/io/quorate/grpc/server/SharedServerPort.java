@@ -140,6 +140,11 @@ final class SharedServerPort {
     return new Endpoint(listen.host(), server.getPort());
   }
 
+  /** Returns true if more than one group uses this port. */
+  boolean isShared() {
+    return groups.size() > 1;
+  }
+
   /** Returns the server's TLS context, or null for plaintext. */
   @Nullable ServerTls tls() {
     return tls;

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.ReadConsistency;
 import io.quorate.core.metrics.ConsensusMetrics;
+import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Effects;
 import io.quorate.core.protocol.Event;
 import io.quorate.core.protocol.Now;
@@ -46,6 +47,7 @@ public final class PendingRequests {
   private long nextId = 1;
   private int adminsGathered;
   private int readsGathered;
+  private AdminCommand.@Nullable TransferLeadership manualTransfer;
 
   public PendingRequests(
       LoopQueue queue, ApplyQueue apply, Duration readTimeout, ConsensusMetrics metrics) {
@@ -131,11 +133,29 @@ public final class PendingRequests {
 
   void completeAdmin(long requestId, long epoch, @Nullable Refusal why) {
     AdminCall call = admins.remove(requestId);
+    if (call != null
+        && call.command() instanceof AdminCommand.TransferLeadership transfer
+        && !call.sink()
+            .equals(ReplyUtils.IGNORED) // The runtime ignores replies to its own requests.
+        && (why == null || why.code() == RefusalCode.INDETERMINATE)) {
+      manualTransfer = transfer;
+    }
     if (call != null && why != null) {
       ReplyUtils.refuse(call.sink(), call.tag(), why);
     } else if (call != null) {
       ReplyUtils.done(call.sink(), call.tag(), 0, epoch, new byte[0]);
     }
+  }
+
+  boolean hasPendingAdmin() {
+    return !admins.isEmpty();
+  }
+
+  /** Returns and clears the last manual leadership transfer that may have succeeded, if any. */
+  AdminCommand.@Nullable TransferLeadership takeManualTransfer() {
+    AdminCommand.TransferLeadership transfer = manualTransfer;
+    manualTransfer = null;
+    return transfer;
   }
 
   /** Rejects the reads that have timed out, and returns the next read deadline. */

@@ -6,6 +6,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
+import io.quorate.core.balance.BalanceMessage;
 import io.quorate.core.log.DurableState;
 import io.quorate.core.port.Actor;
 import io.quorate.core.protocol.Event;
@@ -36,6 +37,7 @@ public final class ReplicaLoop implements Actor {
   private final PendingRequests calls;
   private final CommitPipeline commits;
   private final MaintenanceTasks housekeeping;
+  private final LeaderBalancer balancer;
   private final ApplyProgress progress;
   private final DiskMonitor disk;
   private final ConsensusClock time;
@@ -59,6 +61,7 @@ public final class ReplicaLoop implements Actor {
       PendingRequests calls,
       CommitPipeline commits,
       MaintenanceTasks housekeeping,
+      LeaderBalancer balancer,
       ApplyProgress progress,
       DiskMonitor disk,
       ConsensusClock time,
@@ -69,6 +72,7 @@ public final class ReplicaLoop implements Actor {
     this.calls = calls;
     this.commits = commits;
     this.housekeeping = housekeeping;
+    this.balancer = balancer;
     this.progress = progress;
     this.disk = disk;
     this.time = time;
@@ -161,6 +165,7 @@ public final class ReplicaLoop implements Actor {
     }
     boolean needsIdentity = housekeeping.needsIdentity(out.role());
     due = Math.min(due, housekeeping.afterProposals(now, lateNanos, out.role()));
+    due = Math.min(due, balancer.turn(core, out.role(), now.monotonicNanos()));
     out.flush(core.log());
     boolean wantsApplied = backlogged || commits.hasUnqueuedCommits() || needsIdentity;
     queue.wantApplied(wantsApplied);
@@ -180,6 +185,11 @@ public final class ReplicaLoop implements Actor {
   private boolean stepMessages(Now now) {
     for (int left = Math.min(messagesGathered, MESSAGES_PER_TURN_MAX); left > 0; left--) {
       Event message = requireNonNull(queue.messages.poll());
+      if (message instanceof Event.Received received
+          && received.message() instanceof BalanceMessage balance) {
+        balancer.receive(received.from(), balance, core, now, out);
+        continue;
+      }
       leaderWait.onEvent(message, out.role());
       if (disk.isExhausted()
           && message instanceof Event.Received received

@@ -8,6 +8,7 @@ import io.quorate.api.Role;
 import io.quorate.api.statemachine.StateMachine;
 import io.quorate.core.apply.Applier;
 import io.quorate.core.apply.ApplyOptions;
+import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.batch.AdmissionLimiter;
 import io.quorate.core.batch.Batcher;
 import io.quorate.core.events.WatchRequestQueue;
@@ -52,6 +53,7 @@ import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.core.runtime.apply.SnapshotWriter;
 import io.quorate.core.runtime.apply.TimerProposer;
 import io.quorate.core.runtime.loop.CommitPipeline;
+import io.quorate.core.runtime.loop.LeaderBalancer;
 import io.quorate.core.runtime.loop.MaintenanceTasks;
 import io.quorate.core.runtime.loop.OutputDispatcher;
 import io.quorate.core.runtime.loop.PendingRequests;
@@ -113,7 +115,8 @@ public final class Replica implements AutoCloseable {
       ReplicaObserver observer,
       EffectHost effects,
       @Nullable CommandTracer tracer,
-      ApplyOptions applyOptions) {}
+      ApplyOptions applyOptions,
+      LeaderPreference leaderPreference) {}
 
   /**
    * The parameters of a replica whose backend can be switched.
@@ -135,6 +138,7 @@ public final class Replica implements AutoCloseable {
   private final LoopQueue queue;
   private final OutputDispatcher effects;
   private final ReplicaLoop loop;
+  private final LeaderBalancer balancer;
   private final ApplyLoop apply;
   private final SnapshotWriter snapshotWriter;
   private final RequestHandler requests;
@@ -308,9 +312,23 @@ public final class Replica implements AutoCloseable {
     ReplicaCore core = parts.backend().core(seat);
     var housekeeping =
         new MaintenanceTasks(progress, tasks, batcher, calls, disk, identity, versions, guard);
+    BooleanSupplier healthy = () -> guard.suspension() == null && disk.health().isEmpty();
+    balancer =
+        new LeaderBalancer(
+            seat, parts.leaderPreference(), parts.transport(), group, progress, calls, healthy);
     loop =
         new ReplicaLoop(
-            core, queue, effects, calls, commits, housekeeping, progress, disk, time, halt);
+            core,
+            queue,
+            effects,
+            calls,
+            commits,
+            housekeeping,
+            balancer,
+            progress,
+            disk,
+            time,
+            halt);
 
     // The handlers for client requests and peer messages.
     var health =
@@ -448,6 +466,11 @@ public final class Replica implements AutoCloseable {
         done.run();
       }
     });
+  }
+
+  /** Stops transfers to preferred leaders from or to this replica. Call this before a shutdown. */
+  public void stopBalancing() {
+    balancer.stop();
   }
 
   private static long wallMillis(Clock clock) {

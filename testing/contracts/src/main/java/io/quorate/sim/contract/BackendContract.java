@@ -9,7 +9,10 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 /** The scenarios that every backend must pass: pauses, clock steps, timers and lost connections. */
-public interface BackendContract extends DivergenceContract {
+public interface BackendContract extends DivergenceContract, PreferredLeaderContract {
+  @Override
+  SimBackend backend();
+
   /** Returns the backend with its default settings. */
   SimBackend withDefaults();
 

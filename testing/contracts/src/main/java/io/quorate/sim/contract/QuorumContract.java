@@ -10,7 +10,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The scenarios for a backend that keeps its log on the disks of a quorum. */
-public interface QuorumContract extends BackendContract, MemberStories, DisasterRecoveryScenarios {
+public interface QuorumContract
+    extends BackendContract,
+        PreferredLeaderContract.WithQuorum,
+        MemberStories,
+        DisasterRecoveryScenarios {
   /**
    * Returns a backend that sends entries one by one, so that a restart can occur between two
    * entries.

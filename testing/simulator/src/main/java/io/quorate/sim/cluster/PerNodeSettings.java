@@ -3,6 +3,7 @@
 package io.quorate.sim.cluster;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.balance.LeaderPreference;
 import io.quorate.core.events.EventRetention;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
@@ -20,6 +21,7 @@ public final class PerNodeSettings {
   private final Map<NodeId, Integer> commandBytesMax = new TreeMap<>();
   private final Map<String, NodeId> readOnlyAt = new TreeMap<>();
   private EventRetention eventRetention = EventRetention.DEFAULT;
+  private final Map<NodeId, LeaderPreference> leaderPreferences = new TreeMap<>();
 
   PerNodeSettings() {}
 
@@ -55,6 +57,15 @@ public final class PerNodeSettings {
     return node.equals(readOnlyAt.get(client))
         ? Refusal.of(RefusalCode.UNSUPPORTED, client + " may not write at " + node)
         : null;
+  }
+
+  /** Sets the leader preference of one replica. It takes effect at the replica's next start. */
+  public void preferLeaders(NodeId node, LeaderPreference preference) {
+    leaderPreferences.put(node, preference);
+  }
+
+  LeaderPreference leaderPreferenceOf(NodeId node) {
+    return leaderPreferences.getOrDefault(node, LeaderPreference.NONE);
   }
 
   RuntimeLimits limitsOf(NodeId node, RuntimeLimits common) {

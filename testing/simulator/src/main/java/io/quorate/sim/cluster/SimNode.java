@@ -243,7 +243,8 @@ public final class SimNode implements SimActorHost.HostMachine {
             new HaltChecker(this, world, cluster.oracle()),
             effects(ownPower),
             null,
-            applyOptions.withEvents(cluster.settings().eventRetention()));
+            applyOptions.withEvents(cluster.settings().eventRetention()),
+            cluster.settings().leaderPreferenceOf(id));
     try {
       replica = Replica.start(parts);
       connect(incarnation);

@@ -3,6 +3,7 @@
 package io.quorate.sim.net;
 
 import io.quorate.api.NodeId;
+import io.quorate.core.balance.BalanceMessage;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.group.Member;
 import io.quorate.core.port.MessageCodec;
@@ -112,7 +113,10 @@ public final class SimTransport implements Transport {
     List<String> names = new ArrayList<>(messages.size());
     List<Object> shown = new ArrayList<>(messages.size());
     for (ProtocolMessage message : messages) {
-      watcher.onLeave(to, message);
+      if (!(message
+          instanceof BalanceMessage)) { // Invariants expect only their backend's messages.
+        watcher.onLeave(to, message);
+      }
       wire.add(codec.encode(message));
       names.add(message.name());
       shown.add(message);

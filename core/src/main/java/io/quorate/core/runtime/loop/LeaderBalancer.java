@@ -1,0 +1,162 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.loop;
+
+import io.quorate.api.GroupId;
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.core.balance.BalanceMessage;
+import io.quorate.core.balance.CandidateTracker;
+import io.quorate.core.balance.LeaderPreference;
+import io.quorate.core.port.Transport;
+import io.quorate.core.protocol.AdminCommand;
+import io.quorate.core.protocol.Now;
+import io.quorate.core.protocol.ReplicaCore;
+import io.quorate.core.protocol.RoleChange;
+import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.shared.ApplyProgress;
+import io.quorate.core.runtime.shared.LoopQueue.AdminCall;
+import io.quorate.core.runtime.shared.MembershipTracker;
+import io.quorate.core.runtime.shared.ReplyUtils;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Moves leadership to a preferred member. A healthy follower that ranks higher than its leader
+ * sends periodic offers, and the leader starts an ordinary leadership transfer once {@link
+ * CandidateTracker} allows it. A group with the right leader needs no messages or timers.
+ *
+ * <p>Both replicas must use the same ranking. Each transfer therefore moves up in that ranking, and
+ * conflicting configuration files cannot cause a cycle.
+ *
+ * <p>Confined to the replica loop, except for {@link #stop}.
+ */
+public final class LeaderBalancer {
+  private static final Logger LOG = LoggerFactory.getLogger(LeaderBalancer.class);
+
+  /** How long a manual transfer overrides the preference, as a multiple of the delay. */
+  private static final int HOLD_DELAYS = 60;
+
+  private final GroupId group;
+  private final NodeId self;
+  private final LeaderPreference preference;
+  private final Transport transport;
+  private final MembershipTracker members;
+  private final ApplyProgress progress;
+  private final PendingRequests calls;
+  private final BooleanSupplier healthy;
+  private final CandidateTracker candidates;
+
+  private @Nullable RoleChange lastRole;
+  private long nextCheckNanos = Long.MIN_VALUE;
+  private long holdUntilNanos = Long.MIN_VALUE;
+  private boolean sending;
+  private boolean mismatchLogged;
+  private volatile boolean stopped;
+
+  public LeaderBalancer(
+      Seat seat,
+      LeaderPreference preference,
+      Transport transport,
+      MembershipTracker members,
+      ApplyProgress progress,
+      PendingRequests calls,
+      BooleanSupplier healthy) {
+    this.group = seat.group();
+    this.self = seat.self();
+    this.preference = preference;
+    this.transport = transport;
+    this.members = members;
+    this.progress = progress;
+    this.calls = calls;
+    this.healthy = healthy;
+    this.candidates = new CandidateTracker(preference.delay());
+  }
+
+  /** Stops sending and accepting offers. Thread-safe. */
+  public void stop() {
+    stopped = true;
+  }
+
+  /** Sends this replica's message if one is due, and returns the time of the next one. */
+  long turn(ReplicaCore core, RoleChange role, long nowNanos) {
+    NodeId leader = role.leader();
+    if (leader != null && !role.equals(lastRole)) {
+      lastRole = role;
+      mismatchLogged = false;
+      candidates.onLeader(leader, nowNanos);
+      candidates.retain(members.latest()::has);
+      candidates.restartWaits();
+    }
+    AdminCommand.TransferLeadership manual = calls.takeManualTransfer();
+    if (manual != null && !self.equals(manual.target())) {
+      // The former leader maintains the hold, so restarting it after maintenance ends the hold.
+      holdUntilNanos = nowNanos + HOLD_DELAYS * preference.delay().toNanos();
+    }
+    if (nowNanos >= nextCheckNanos) {
+      nextCheckNanos = nowNanos + BalanceMessage.INTERVAL_NANOS;
+      sending = leader != null && role.role() == Role.FOLLOWER && send(leader, core, nowNanos);
+    }
+    // Without a timer, the leader's heartbeats trigger the next check.
+    return sending ? nextCheckNanos : Long.MAX_VALUE;
+  }
+
+  private boolean send(NodeId leader, ReplicaCore core, long nowNanos) {
+    if (stopped || leader.equals(self) || !preference.isEnabled()) {
+      return false;
+    }
+    BalanceMessage message;
+    if (nowNanos < holdUntilNanos) {
+      message = new BalanceMessage.Hold();
+    } else if (outranks(self, leader) && healthy.getAsBoolean()) {
+      long slot = Math.min(progress.appliedSlot(), core.status().durableSlot());
+      message = new BalanceMessage.Offer(preference.fingerprint(), slot);
+    } else {
+      return false;
+    }
+    transport.send(leader, List.of(message));
+    return true;
+  }
+
+  /** Handles a follower's message, and transfers leadership if the follower qualifies. */
+  void receive(
+      NodeId from, BalanceMessage message, ReplicaCore core, Now now, OutputDispatcher out) {
+    if (stopped || out.role().role() != Role.LEADER) {
+      return;
+    }
+    long nowNanos = now.monotonicNanos();
+    if (!(message instanceof BalanceMessage.Offer offer)) {
+      candidates.restartWaits();
+    } else if (candidates.onOffer(from, offer.slot(), core.status().commitSlot(), nowNanos)
+        && checkRanking(from, offer)
+        && !calls.hasPendingAdmin()
+        && !candidates.isAnyDueSoon(other -> outranks(other, from), nowNanos)) {
+      LOG.info("{}/{} is transferring leadership to the preferred leader {}", group, self, from);
+      candidates.onTransfer(from);
+      AdminCommand transfer = new AdminCommand.TransferLeadership(from);
+      core.step(calls.add(new AdminCall(transfer, ReplyUtils.IGNORED, 0)), now, out);
+    }
+  }
+
+  private boolean outranks(NodeId node, NodeId other) {
+    return members.latest().staysVoter(node) && preference.prefers(group, node, other);
+  }
+
+  /** Returns true if the sender has the same ranking. Otherwise logs a warning, once per epoch. */
+  private boolean checkRanking(NodeId from, BalanceMessage.Offer offer) {
+    boolean same = offer.fingerprint() == preference.fingerprint();
+    if (!same && !mismatchLogged) {
+      mismatchLogged = true;
+      LOG.warn(
+          "{}/{} will not transfer leadership to {}, because they prefer different leaders. Use the"
+              + " same leader.preferred and leader.spread on all replicas",
+          group,
+          self,
+          from);
+    }
+    return same;
+  }
+}
