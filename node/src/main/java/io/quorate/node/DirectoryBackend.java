@@ -86,7 +86,8 @@ record DirectoryBackend(BackendSpec spec, String storedName, @Nullable BackendRe
               + " needs backend = "
               + spec.name()
               + ", which cannot be used: "
-              + e.getMessage(),
+              + e.getMessage()
+              + ". Start the replica with the libraries and the settings of that backend",
           e);
     }
   }

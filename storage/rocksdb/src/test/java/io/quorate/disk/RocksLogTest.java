@@ -33,6 +33,14 @@ final class RocksLogTest {
   }
 
   @Nested
+  final class Replacement extends LogReplacementTest {
+    @Override
+    LogKind kind() {
+      return LogKind.ROCKSDB;
+    }
+  }
+
+  @Nested
   final class LostTail extends LostTailTest {
     @Override
     LogKind kind() {

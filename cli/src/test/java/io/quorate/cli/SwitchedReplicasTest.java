@@ -1,0 +1,311 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.cli;
+
+import static io.quorate.disk.files.DurableFiles.delete;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.quorate.api.NodeId;
+import io.quorate.api.Role;
+import io.quorate.micrometer.ReplicaMetrics;
+import io.quorate.node.QuorateConfig;
+import io.quorate.node.QuorateNode;
+import io.quorate.node.config.Endpoint;
+import io.quorate.node.plugin.StartException;
+import io.quorate.samples.kv.KvClient;
+import io.quorate.samples.kv.KvStateMachine;
+import io.quorate.sim.contract.Await;
+import io.quorate.sim.contract.FreePorts;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** Tests replicas and offline commands after backend switches, with real network and storage. */
+@Isolated("captures log output")
+final class SwitchedReplicasTest {
+  @TempDir private Path directory;
+
+  private final Map<String, QuorateNode> nodes = new TreeMap<>();
+  private final Set<Role> roles = ConcurrentHashMap.newKeySet();
+  private final Set<Long> leaderTaskEpochs = ConcurrentHashMap.newKeySet();
+  private long count;
+
+  @AfterEach
+  void stopAll() {
+    nodes.values().forEach(QuorateNode::abort);
+    nodes.clear();
+  }
+
+  /** Writes one configuration file for each backend, and starts the group. */
+  private void startGroup(String first, String... names) throws IOException {
+    StringBuilder members = new StringBuilder();
+    for (String name : names) {
+      members.append("%s = \"%s\", ".formatted(name, FreePorts.address()));
+    }
+    Map<String, String> sections =
+        Map.of(
+            "s3",
+            "store = folder, folder = \"%s\"".formatted(directory.resolve("bucket")),
+            "raft",
+            "",
+            "vsr",
+            "",
+            "paxos",
+            "");
+    for (String backend : sections.keySet()) {
+      Files.writeString(
+          file(backend),
+          "quorate { group = orders, backend = %s, members { %s }, data-dir = \"%s\", %s { %s } }"
+              .formatted(
+                  backend, members, directory.resolve("data"), backend, sections.get(backend)));
+    }
+    for (String name : names) {
+      start(name, first);
+    }
+    awaitServing(first);
+  }
+
+  private Path file(String backend) {
+    return directory.resolve(backend + ".conf");
+  }
+
+  private Path data(String name) {
+    return directory.resolve("data/orders").resolve(name);
+  }
+
+  private void start(String name, String configuredBackend) {
+    start(QuorateConfig.load(file(configuredBackend), NodeId.of(name)));
+  }
+
+  private void start(QuorateConfig config) {
+    nodes.put(
+        config.node().value(),
+        QuorateNode.builder(config, new KvStateMachine())
+            .onRole(change -> roles.add(change.role()))
+            .whileLeading(lead -> leaderTaskEpochs.add(lead.epoch()))
+            .start());
+  }
+
+  private CommandResult attempt(String configuredBackend, String... args) {
+    return CommandResult.of(
+        Stream.concat(Stream.of(args), Stream.of("--config", file(configuredBackend).toString()))
+            .toArray(String[]::new));
+  }
+
+  private void run(String configuredBackend, String... args) {
+    CommandResult result = attempt(configuredBackend, args);
+    assertThat(result.code()).as(result.out() + result.err()).isZero();
+  }
+
+  /** Runs a command that may fail during an election. */
+  private void runWithRetries(String configuredBackend, String... args) {
+    Await.untilAsserted(() -> run(configuredBackend, args));
+  }
+
+  private void switchTo(String backend) {
+    runWithRetries(backend, "admin", "switch-backend", "--to", backend, "--yes", "--force");
+    awaitServing(backend);
+  }
+
+  /** Waits until all replicas run a backend, then writes through each embedded client. */
+  private void awaitServing(String backend) {
+    for (QuorateNode node : nodes.values()) {
+      Await.until(
+          () ->
+              node.status().backend().equals(backend) && node.isReady() && node.status().healthy(),
+          () -> node.status().toString());
+      assertThat(node.backend()).isEqualTo(backend);
+    }
+    for (QuorateNode node : nodes.values()) {
+      try (KvClient store = Await.value(KvClient.open(node.log()))) {
+        assertThat(Await.value(store.increment("count", 1))).isEqualTo(++count);
+      }
+    }
+    Await.until(
+        "the leader task has started",
+        () -> leaderTaskEpochs.contains(nodes.get("n1").status().protocol().epoch()));
+  }
+
+  @Test
+  void replicasFollowEverySwitchWithAnyConfigurationFile() throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+
+    // n3 misses a switch, and returns with the new file.
+    nodes.remove("n3").abort();
+    switchTo("raft");
+    start("n3", "raft");
+    awaitServing("raft");
+
+    // n3 misses a switch, and returns with the old file.
+    nodes.remove("n3").abort();
+    switchTo("vsr");
+    start("n3", "s3");
+    awaitServing("vsr");
+
+    // n2 loses its disk.
+    nodes.remove("n2").abort();
+    delete(data("n2"));
+    runWithRetries("s3", "recover", "--lost-disk", "--node", "n2");
+    start("n2", "s3");
+    awaitServing("vsr");
+
+    switchTo("paxos");
+    join("n4", "s3");
+    join("n5", "paxos");
+    awaitServing("paxos");
+
+    switchTo("s3");
+    nodes.remove("n4").close();
+    start("n4", "raft");
+    awaitServing("s3");
+    assertThat(attempt("raft", "admin", "inspect").out()).contains("root: ");
+  }
+
+  private void join(String name, String configuredBackend) throws IOException {
+    String address = FreePorts.address();
+    start(
+        QuorateConfig.joining(
+            file(configuredBackend),
+            NodeId.of(name),
+            Optional.of(Endpoint.parse(address)),
+            Map.of()));
+    runWithRetries(configuredBackend, "admin", "add", name + "=" + address);
+  }
+
+  @Test
+  void replicaFollowsWithoutTheOldStoreOrOperatorRights() throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+    nodes.remove("n3").abort();
+    switchTo("raft");
+    Files.move(directory.resolve("bucket"), directory.resolve("removed"));
+    Files.createFile(directory.resolve("bucket"));
+    stopAll();
+    for (String name : List.of("n1", "n2")) {
+      start(QuorateConfig.load(file("s3"), NodeId.of(name), Map.of("access.write", "anybody")));
+    }
+
+    start("n3", "raft");
+
+    awaitServing("raft");
+  }
+
+  @Test
+  void offlineCommandsAcceptTheOldFile() throws IOException {
+    startGroup("s3", "n1", "n2", "n3");
+    switchTo("raft");
+    String backup = directory.resolve("orders.backup").toString();
+    Await.until(
+        "all replicas have caught up",
+        () ->
+            nodes.values().stream().map(node -> node.status().appliedIndex()).distinct().count()
+                == 1);
+    runWithRetries("s3", "admin", "backup", "--to", backup);
+    long countInBackup = count;
+
+    nodes.remove("n3").close();
+    assertThat(CommandResult.of("admin", "inspect", data("n3").toString()).out())
+        .contains("backend raft", "sound");
+    runWithRetries("s3", "admin", "repair", "--node", "n3");
+    start("n3", "s3");
+    awaitServing("raft");
+
+    nodes.remove("n3").close();
+    awaitServing("raft"); // n1 is now part of every quorum.
+    stopAll();
+    run("s3", "recover", "--force-members", "n1", "--yes");
+    start("n1", "s3");
+    awaitServing("raft");
+
+    stopAll();
+    delete(directory.resolve("data"));
+    run("vsr", "admin", "restore", backup);
+    count = countInBackup;
+    List.of("n1", "n2", "n3").forEach(name -> start(name, "vsr"));
+    awaitServing("vsr");
+  }
+
+  @Test
+  void listenersAndMetricsContinueWithOneWarning() throws IOException {
+    startGroup("raft", "n1");
+    var registry = new SimpleMeterRegistry();
+    var warnings = new ListAppender<ILoggingEvent>();
+    Logger logger = (Logger) LoggerFactory.getLogger(QuorateNode.class);
+    logger.setLevel(Level.WARN);
+    logger.addAppender(warnings);
+    warnings.start();
+    try (ReplicaMetrics metrics = new ReplicaMetrics(nodes.get("n1"))) {
+      metrics.bindTo(registry);
+
+      switchTo("s3");
+
+      assertThat(roles).doesNotContain(Role.HALTED);
+      assertThat(registry.getMeters())
+          .extracting(meter -> meter.getId().getTag("backend"))
+          .containsOnly("s3");
+      assertThat(registry.find("quorate.object.sent").meters()).hasSize(1);
+      stopAll();
+      start("n1", "s3");
+      assertThat(warnings.list)
+          .extracting(ILoggingEvent::getFormattedMessage)
+          .singleElement()
+          .asString()
+          .contains("switched to backend = s3, but the configuration of n1 has backend = raft");
+    } finally {
+      logger.detachAppender(warnings);
+      logger.setLevel(null);
+    }
+  }
+
+  @Test
+  void editingTheFileDoesNotSwitch() throws IOException {
+    startGroup("raft", "n1");
+    stopAll();
+
+    assertThatThrownBy(() -> start("n1", "vsr"))
+        .isInstanceOf(StartException.class)
+        .hasMessageContaining("was created with backend = raft");
+  }
+
+  /** A directory in place of a temporary file stops the switch when it writes that file. */
+  @ParameterizedTest
+  @CsvSource({"backend.new, vsr", "identity.new, vsr", "marker.new, raft", "members.new, raft"})
+  void restartCompletesAnInterruptedSwitch(String obstacle, String configuredBackend)
+      throws Exception {
+    startGroup("raft", "n1");
+    Files.createDirectory(data("n1").resolve(obstacle));
+    Thread operator =
+        Thread.ofPlatform()
+            .start(() -> attempt("vsr", "admin", "switch-backend", "--to", "vsr", "--yes"));
+    Await.until("the replica halts", () -> roles.contains(Role.HALTED));
+    operator.interrupt();
+    operator.join();
+    stopAll();
+    Files.delete(data("n1").resolve(obstacle));
+
+    assertThat(attempt(configuredBackend, "recover", "--force-members", "n1", "--yes").err())
+        .contains("was stopped during a backend switch");
+    start("n1", configuredBackend);
+
+    awaitServing("vsr");
+  }
+}
