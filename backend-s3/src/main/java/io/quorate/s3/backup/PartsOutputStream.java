@@ -94,7 +94,7 @@ final class PartsOutputStream extends OutputStream {
     for (BlockingStore.PendingRequest begun = inFlight.poll();
         begun != null;
         begun = inFlight.poll()) {
-      ObjectResult unused = begun.response().join(); // bounded by the store's timeout
+      calls.awaitAttempt(begun);
     }
   }
 

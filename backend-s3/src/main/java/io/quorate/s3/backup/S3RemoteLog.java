@@ -16,6 +16,7 @@ import io.quorate.s3.layout.ObjectKeys;
 import io.quorate.s3.layout.RootManifest;
 import io.quorate.s3.layout.SnapshotLocation;
 import io.quorate.s3.request.BlockingStore;
+import io.quorate.s3.request.Waiter;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -38,6 +39,16 @@ public final class S3RemoteLog implements RemoteLog {
   public interface StoreProvider {
     /** Opens the store for one operation. The caller closes it. */
     ObjectStore open() throws IOException;
+
+    /** Returns a name that identifies the store, such as its endpoint and bucket. */
+    default String name() {
+      return "";
+    }
+
+    /** Returns the waiter that blocks until the store responds. */
+    default Waiter waiter() {
+      return Waiter.SYSTEM;
+    }
 
     /**
      * Verifies the store's consistency guarantees. The default implementation does nothing.
@@ -72,9 +83,16 @@ public final class S3RemoteLog implements RemoteLog {
   }
 
   @Override
+  public boolean hasSameLocation(RemoteLog other) {
+    return other instanceof S3RemoteLog log
+        && stores.name().equals(log.stores.name())
+        && keys.prefix().equals(log.keys.prefix());
+  }
+
+  @Override
   public @Nullable UUID id() throws IOException {
     try (ObjectStore store = stores.open()) {
-      StoredRoot root = read(BlockingStore.forInspection(store), keys.root());
+      StoredRoot root = read(BlockingStore.forInspection(store, stores.waiter()), keys.root());
       return root == null || root.manifest.isRetired() ? null : root.manifest.group();
     }
   }
@@ -82,7 +100,7 @@ public final class S3RemoteLog implements RemoteLog {
   @Override
   public void checkVacant() throws IOException {
     try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forInspection(store);
+      BlockingStore calls = BlockingStore.forInspection(store, stores.waiter());
       StoredRoot root = read(calls, keys.root());
       if (root != null && !root.manifest.isRetired()) {
         throw new IOException(
@@ -110,7 +128,7 @@ public final class S3RemoteLog implements RemoteLog {
   @Override
   public boolean wasCreated(UUID id, long epoch) throws IOException {
     try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forInspection(store);
+      BlockingStore calls = BlockingStore.forInspection(store, stores.waiter());
       return lastRootOf(id, read(calls, keys.root()), calls) != null;
     }
   }
@@ -124,7 +142,7 @@ public final class S3RemoteLog implements RemoteLog {
       SnapshotStore.Content content)
       throws IOException {
     try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forBackups(store);
+      BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
       StoredRoot previous = read(calls, keys.root());
       if (lastRootOf(id, previous, calls) != null) {
         return;
@@ -192,7 +210,7 @@ public final class S3RemoteLog implements RemoteLog {
   @Override
   public void retire(UUID id, long epoch, String successor) throws IOException {
     try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forBackups(store);
+      BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
       RootManifest tombstone = writeTombstone(id, successor, calls);
       if (tombstone != null) {
         new RetiredLogCleaner(calls, keys, tombstone).run();

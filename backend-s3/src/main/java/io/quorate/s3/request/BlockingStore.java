@@ -9,7 +9,6 @@ import static java.time.Duration.ofSeconds;
 import io.quorate.core.port.ObjectStore;
 import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
-import io.quorate.node.backup.Waits;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -19,7 +18,6 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /** Blocking access to an object store, which retries requests after transient failures. */
@@ -27,14 +25,15 @@ public final class BlockingStore {
   private static final int DELETES_IN_FLIGHT_MAX = 16;
 
   /**
-   * A retry policy. The timeout and the pause double with each retry, up to their limits.
+   * A retry policy. The pause doubles with each retry, and the timeout with each attempt that timed
+   * out, up to their limits.
    *
    * @param budget the time after the first failure during which retries may start
    */
   private record RetryPolicy(
       int attemptsMax, Duration timeout, int timeoutDoublings, Duration pause, Duration budget) {
-    Duration timeoutAfter(int failures) {
-      return timeout.multipliedBy(1L << Math.min(failures, timeoutDoublings));
+    Duration timeoutAfter(int timeouts) {
+      return timeout.multipliedBy(1L << Math.min(timeouts, timeoutDoublings));
     }
 
     Duration pauseAfter(int failures) {
@@ -46,9 +45,11 @@ public final class BlockingStore {
   public record PendingRequest(ObjectRequest request, CompletableFuture<ObjectResult> response) {}
 
   private final ObjectStore store;
+  private final Waiter waiter;
   private final RetryPolicy policy;
 
-  private BlockingStore(ObjectStore store, RetryPolicy policy) {
+  private BlockingStore(ObjectStore store, Waiter waiter, RetryPolicy policy) {
+    this.waiter = waiter;
     this.store = store;
     this.policy = policy;
   }
@@ -57,8 +58,13 @@ public final class BlockingStore {
    * Returns a wrapper that pauses between retries, so that a long transfer survives a short outage.
    */
   public static BlockingStore forBackups(ObjectStore store) {
+    return forBackups(store, Waiter.SYSTEM);
+  }
+
+  /** Returns a wrapper for backups that blocks with the given waiter. */
+  public static BlockingStore forBackups(ObjectStore store, Waiter waiter) {
     return new BlockingStore(
-        store, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
+        store, waiter, new RetryPolicy(10, ofSeconds(15), 2, ofMillis(100), ofHours(1)));
   }
 
   /**
@@ -66,8 +72,13 @@ public final class BlockingStore {
    * about a minute.
    */
   public static BlockingStore forInspection(ObjectStore store) {
+    return forInspection(store, Waiter.SYSTEM);
+  }
+
+  /** Returns a wrapper for interactive commands that blocks with the given waiter. */
+  public static BlockingStore forInspection(ObjectStore store, Waiter waiter) {
     return new BlockingStore(
-        store, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
+        store, waiter, new RetryPolicy(8, ofSeconds(10), 7, Duration.ZERO, ofSeconds(60)));
   }
 
   /** Returns the object, or null if there is none. */
@@ -140,22 +151,34 @@ public final class BlockingStore {
     return new PendingRequest(request, attempt(request, 0));
   }
 
+  /** Waits until the first attempt has succeeded or failed, even if this thread is interrupted. */
+  public void awaitAttempt(PendingRequest pending) {
+    waiter.join(pending.response); // bounded by the store's timeout
+  }
+
   /** Waits for the result; throws if the store refuses the request or all retries fail. */
   public ObjectResult finish(PendingRequest pending) throws IOException {
     String key = pending.request.key();
+    long attemptNanos = waiter.nanoTime();
+    int timeouts = 0;
     ObjectResult result = await(pending.response, 0);
-    long startNanos = System.nanoTime();
+    long startNanos = waiter.nanoTime();
     for (int failures = 1; result.isTransient(); failures++) {
       if (failures == policy.attemptsMax
-          || System.nanoTime() - startNanos > policy.budget.toNanos()) {
+          || waiter.nanoTime() - startNanos > policy.budget.toNanos()) {
         throw new IOException(
             "the store request for "
                 + key
                 + " failed after all retries: "
                 + describeFailure(result));
       }
-      Waits.pause(policy.pauseAfter(failures));
-      result = await(attempt(pending.request, failures), failures);
+      // A quick failure does not show that the timeout is too short.
+      if (waiter.nanoTime() - attemptNanos >= policy.timeoutAfter(timeouts).toNanos() / 2) {
+        timeouts++;
+      }
+      waiter.sleep(policy.pauseAfter(failures));
+      attemptNanos = waiter.nanoTime();
+      result = await(attempt(pending.request, timeouts), timeouts);
     }
     if (result instanceof ObjectResult.Refused refused) {
       throw new IOException("the store rejected the request for " + key + ": " + refused.what());
@@ -163,20 +186,16 @@ public final class BlockingStore {
     return result;
   }
 
-  private CompletableFuture<ObjectResult> attempt(ObjectRequest request, int failures) {
+  private CompletableFuture<ObjectResult> attempt(ObjectRequest request, int timeouts) {
     CompletableFuture<ObjectResult> response = new CompletableFuture<>();
-    store.submit(request, policy.timeoutAfter(failures).toNanos(), response::complete);
+    store.submit(request, policy.timeoutAfter(timeouts).toNanos(), response::complete);
     return response;
   }
 
-  private ObjectResult await(CompletableFuture<ObjectResult> response, int failures)
+  private ObjectResult await(CompletableFuture<ObjectResult> response, int timeouts)
       throws IOException {
-    try {
-      // This timeout is only a safeguard. The store's own request timeout expires much earlier.
-      return Waits.on(response, policy.timeoutAfter(failures).multipliedBy(10));
-    } catch (ExecutionException e) {
-      throw new IOException(Waits.cause(e));
-    }
+    // This timeout is only a safeguard. The store's own request timeout expires much earlier.
+    return waiter.await(response, policy.timeoutAfter(timeouts).multipliedBy(10));
   }
 
   private static String describeFailure(ObjectResult failure) {

@@ -30,6 +30,14 @@ record ConfiguredStoreProvider(StoreLocation location) implements S3RemoteLog.St
   }
 
   @Override
+  public String name() {
+    return switch (location) {
+      case StoreLocation.Directory directory -> directory.path().toString();
+      case StoreLocation.Bucket bucket -> bucket.access().location();
+    };
+  }
+
+  @Override
   public void probe(ObjectStore store, String scratch) throws IOException {
     if (location instanceof StoreLocation.Bucket bucket && bucket.probe()) {
       Optional<String> refusal =

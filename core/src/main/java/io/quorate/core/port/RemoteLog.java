@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  * All methods block, so the replica loop never calls them. Exception messages are meant for users.
  */
 public interface RemoteLog {
+  /** Returns true if both logs are known to use the same store and keys. Does not block. */
+  default boolean hasSameLocation(RemoteLog other) {
+    return equals(other);
+  }
 
   /**
    * Returns the ID of the live log at this location, or null if there is none or it is retired.

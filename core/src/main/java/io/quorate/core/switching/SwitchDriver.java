@@ -174,14 +174,18 @@ final class SwitchDriver implements Actor {
 
   /**
    * Returns the backend to start. A replica with an empty disk finds the last seal in the snapshot
-   * in its bucket. It must stay with that bucket, which may be a copy of the one in the seal.
+   * in its bucket. If that bucket is a copy of the one in the seal, the replica must stay with it.
+   * Otherwise it takes the settings from the seal, because its own may be outdated.
    */
   private BackendSpec targetOf(Seal seal) throws IOException {
     BackendSpec current = directory.backend();
     RemoteLog log = environment.remoteLog(current);
-    boolean sameLog =
-        log != null && current.name().equals(seal.successor().name()) && seal.id().equals(log.id());
-    return sameLog ? current : seal.successor();
+    if (log == null || !current.name().equals(seal.successor().name())) {
+      return seal.successor();
+    }
+    RemoteLog named = environment.remoteLog(seal.successor());
+    boolean isCopy = named != null && !log.hasSameLocation(named) && seal.id().equals(log.id());
+    return isCopy ? current : seal.successor();
   }
 
   /**
