@@ -27,6 +27,7 @@ import io.quorate.sim.rule.Rule;
 import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +56,7 @@ public final class S3BucketInvariant implements BucketInvariant {
   private @Nullable World world;
   private @Nullable SimBucket bucket;
   private @Nullable RootManifest root;
+  private boolean retired;
 
   /** Creates a checker for a group with the given key prefix. */
   public S3BucketInvariant(String prefix) {
@@ -75,6 +77,17 @@ public final class S3BucketInvariant implements BucketInvariant {
   /** Returns the last committed slot, as computed from the contents of the bucket. */
   public long lastSlot() {
     return log.size();
+  }
+
+  /** Starts the reference log at the snapshot from which a backend switch creates the log. */
+  void startFrom(SnapshotLocation snapshot) {
+    log.addAll(
+        Collections.nCopies((int) snapshot.slot(), snapshot.hash())); // Only the last hash is used.
+  }
+
+  /** Allows the entries and snapshots to be deleted, because a tombstone has replaced the root. */
+  void retire() {
+    retired = true;
   }
 
   /** Returns the group's keys. */
@@ -171,7 +184,7 @@ public final class S3BucketInvariant implements BucketInvariant {
             sent);
         boolean orphan = end != null && slot.slot() > end;
         require(
-            orphan || slot.slot() < now.truncateSlot(),
+            retired || orphan || slot.slot() < now.truncateSlot(),
             "rule: Raise the watermark before deleting; the watermark is "
                 + now.truncateSlot()
                 + ":",
@@ -180,7 +193,7 @@ public final class S3BucketInvariant implements BucketInvariant {
       }
       case ParsedKey.SnapshotKey snapshot ->
           require(
-              !isReferenced(now, snapshot),
+              retired || !isReferenced(now, snapshot),
               "a snapshot that the root references was deleted:",
               sent);
     }
@@ -257,7 +270,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     }
     if (before == null) {
       require(
-          now.version() == 1 && now.epoch() == 1,
+          now.version() == 1 && (now.epoch() == 1 || !log.isEmpty()),
           "the first root must have version 1 and epoch 1:",
           now);
     } else {
@@ -507,7 +520,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     return Objects.requireNonNull(bucket);
   }
 
-  private RootManifest decodeRoot(byte[] bytes) {
+  RootManifest decodeRoot(byte[] bytes) {
     try {
       return RootManifest.decode(keys.root(), name, bytes);
     } catch (CorruptObjectException e) {
@@ -542,7 +555,7 @@ public final class S3BucketInvariant implements BucketInvariant {
 
   private static String describe(RootManifest root) {
     SnapshotLocation location = root.snapshot();
-    return "root version "
+    return (root.isRetired() ? "tombstone version " : "root version ")
         + root.version()
         + ", epoch "
         + root.epoch()

@@ -2,13 +2,41 @@
 
 package io.quorate.s3.world;
 
+import io.quorate.api.GroupId;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.RemoteLog;
+import io.quorate.s3.backend.S3Backend;
+import io.quorate.s3.backup.S3RemoteLog;
+import io.quorate.sim.cluster.RemoteLogPlugin;
 import io.quorate.sim.cluster.SimBackend;
-import io.quorate.sim.cluster.SimPlugin;
+import io.quorate.sim.objectstore.BucketInvariant;
+import io.quorate.sim.world.SimRandom;
+import java.util.List;
+import java.util.function.LongConsumer;
 
 /** Registers the S3 backend with the simulator, which discovers this plugin on the class path. */
-public final class S3SimPlugin implements SimPlugin {
+public final class S3SimPlugin implements RemoteLogPlugin {
+  /** The part size is small so that a snapshot consists of several objects. */
+  private static final int PART_BYTES = 2_000;
+
   @Override
   public SimBackend backend() {
     return S3SimBackends.randomized();
+  }
+
+  @Override
+  public Backend backendAt(String prefix, SimRandom random) {
+    return new S3Backend(S3ConfigGenerator.generate(random).with(prefix));
+  }
+
+  @Override
+  public RemoteLog remoteLog(
+      String prefix, GroupId group, BlockingContext context, SimRandom random) {
+    return new S3RemoteLog(new SimStoreProvider(context), prefix, group, PART_BYTES, random);
+  }
+
+  @Override
+  public BucketInvariant invariant(List<String> prefixes, LongConsumer onRetire) {
+    return new LogSequenceInvariant(prefixes, onRetire);
   }
 }

@@ -113,6 +113,11 @@ public final class SimCommand extends Subcommand {
   private @Nullable String givenFaults;
 
   @Option(
+      names = "--switch",
+      description = "Start on --backend, and switch between all four backends at random.")
+  private boolean switching;
+
+  @Option(
       names = "--scenario",
       paramLabel = "<file>",
       description =
@@ -199,6 +204,10 @@ public final class SimCommand extends Subcommand {
     disableRule();
     SeedRange seeds = givenSeeds == null ? new SeedRange(1, 1) : givenSeeds;
     List<Simulation> simulations = chosen();
+    if (switching) {
+      simulations =
+          simulations.stream().map(each -> Arguments.parse("--switch: ", each::switching)).toList();
+    }
     if (audit) {
       simulations = simulations.stream().map(Simulation::audit).toList();
     }
@@ -345,6 +354,7 @@ public final class SimCommand extends Subcommand {
     String name = file.toString();
     return "./quorate sim --backend "
         + simulation.backend()
+        + (switching ? " --switch" : "")
         + " --scenario "
         + FormatUtils.shellWord(name)
         + (audit ? " --audit" : "")
@@ -553,7 +563,7 @@ public final class SimCommand extends Subcommand {
               FaultScheduleGenerator.ALL,
               FaultScheduleGenerator.REPAIRED,
               FaultScheduleGenerator.CHANGING,
-              List.of(FaultScheduleGenerator.UPGRADE),
+              List.of(FaultScheduleGenerator.UPGRADE, FaultScheduleGenerator.SWITCH_STEP),
               FaultScheduleGenerator.STORE)
           .flatMap(List::stream)
           .iterator();

@@ -32,10 +32,13 @@ public enum Backends {
    * @throws IllegalStateException if there is no backend with this name
    */
   public static SimBackend simulated(String name) {
+    return plugin(name).backend();
+  }
+
+  static SimPlugin plugin(String name) {
     for (SimPlugin plugin : ServiceLoader.load(SimPlugin.class, Backends.class.getClassLoader())) {
-      SimBackend backend = plugin.backend();
-      if (backend.name().equals(name)) {
-        return backend;
+      if (plugin.backend().name().equals(name)) {
+        return plugin;
       }
     }
     throw new IllegalStateException(

@@ -44,6 +44,7 @@ final class SimRun {
   private final SimCluster cluster;
   private final SimWorkload workload;
   private final FaultInjector injector;
+  private final RunExtension extension;
   private final String reproduce;
 
   SimRun(
@@ -51,6 +52,7 @@ final class SimRun {
       SimPlan plan,
       boolean capture,
       SimWorkload.Factory workloadFactory,
+      RunExtension.@Nullable Factory extensionFactory,
       String reproduce) {
     this.plan = plan;
     this.reproduce = reproduce;
@@ -60,6 +62,10 @@ final class SimRun {
     cluster = new SimCluster(world, plan.cluster(), configured(backend), workload::stateMachine);
     workload.connect(cluster);
     injector = new FaultInjector(world, cluster, workload);
+    extension =
+        extensionFactory == null
+            ? new RunExtension() {}
+            : extensionFactory.attach(plan, cluster, injector);
   }
 
   private SimBackend configured(SimBackend backend) {
@@ -78,7 +84,7 @@ final class SimRun {
   }
 
   SimResult run() {
-    try {
+    try (extension) {
       cluster.start();
       workload.start();
       injector.plan(plan.faults());
@@ -86,6 +92,7 @@ final class SimRun {
       // Skip this phase after a failure, so that the failure is the last event in the trace.
       if (world.failure() == null) {
         injector.stop();
+        extension.stop();
         checkLiveness();
       }
       if (world.failure() == null) {
@@ -112,7 +119,8 @@ final class SimRun {
                 workload.hasRecovered()
                     && workload.inFlight() == 0
                     && workload.describePendingWork() == null
-                    && convergenceProblem() == null,
+                    && convergenceProblem() == null
+                    && extension.describePendingWork() == null,
             until);
     if (!recovered) {
       String what = convergenceProblem();
@@ -122,6 +130,10 @@ final class SimRun {
         what = workload.inFlight() + " client requests got no response";
       } else if (workload.describePendingWork() != null) {
         what = workload.describePendingWork();
+      }
+      String pending = extension.describePendingWork();
+      if (pending != null) {
+        what = what == null ? pending : pending + "; " + what;
       }
       world.fail("no recovery within " + plan.proofNanos() / 1_000_000_000 + " s: " + what);
       return;

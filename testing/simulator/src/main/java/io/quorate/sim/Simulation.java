@@ -46,13 +46,15 @@ public final class Simulation {
    * @param command the shell command that reproduces the run, or null to derive it from the seed
    * @param nodes the group size, or 0 for a random size
    * @param workloadFactory the workload, or null for the register workload that tests the protocol
+   * @param extension adds backend switches to a run, or is null
    */
   private record RunOptions(
       boolean capture,
       boolean audit,
       @Nullable String command,
       int nodes,
-      SimWorkload.@Nullable Factory workloadFactory) {}
+      SimWorkload.@Nullable Factory workloadFactory,
+      RunExtension.@Nullable Factory extension) {}
 
   private Simulation(
       SimBackend backend,
@@ -82,7 +84,7 @@ public final class Simulation {
    * of faults for 20 seconds.
    */
   public static Simulation of(SimBackend backend) {
-    RunOptions none = new RunOptions(false, false, null, 0, null);
+    RunOptions none = new RunOptions(false, false, null, 0, null, null);
     return new Simulation(
         backend, StorageModel.of(backend.traits()), 1, Duration.ofSeconds(20), "swarm", none);
   }
@@ -93,6 +95,29 @@ public final class Simulation {
    */
   public Simulation alike() {
     return new Simulation(backend, StorageModel.ALL, seed, time, faults, runOptions);
+  }
+
+  /**
+   * Returns a copy in which the group starts on this backend and then switches at random between
+   * Raft, VSR, Paxos and S3. Every backend gets random settings.
+   *
+   * @throws IllegalArgumentException if this backend is not one of the four
+   * @throws IllegalStateException if one of the four is not on the class path
+   */
+  public Simulation switching() {
+    return new Simulation(
+        backend,
+        StorageModel.SWITCHING,
+        seed,
+        time,
+        faults,
+        new RunOptions(
+            runOptions.capture,
+            runOptions.audit,
+            runOptions.command,
+            runOptions.nodes,
+            runOptions.workloadFactory,
+            SwitchExtension.factory(backend.name())));
   }
 
   /** Returns a copy with the given seed. */
@@ -123,7 +148,8 @@ public final class Simulation {
             runOptions.audit,
             runOptions.command,
             runOptions.nodes,
-            runOptions.workloadFactory));
+            runOptions.workloadFactory,
+            runOptions.extension));
   }
 
   /**
@@ -138,7 +164,8 @@ public final class Simulation {
             true,
             runOptions.command,
             runOptions.nodes,
-            runOptions.workloadFactory));
+            runOptions.workloadFactory,
+            runOptions.extension));
   }
 
   /** Returns a copy that reports the given shell command as the way to reproduce a run. */
@@ -149,7 +176,8 @@ public final class Simulation {
             runOptions.audit,
             command,
             runOptions.nodes,
-            runOptions.workloadFactory));
+            runOptions.workloadFactory,
+            runOptions.extension));
   }
 
   /**
@@ -159,7 +187,12 @@ public final class Simulation {
   public Simulation nodes(int number) {
     return with(
         new RunOptions(
-            runOptions.capture, runOptions.audit, null, number, runOptions.workloadFactory));
+            runOptions.capture,
+            runOptions.audit,
+            null,
+            number,
+            runOptions.workloadFactory,
+            runOptions.extension));
   }
 
   /**
@@ -201,7 +234,12 @@ public final class Simulation {
   Simulation workloadFactory(SimWorkload.Factory other) {
     return with(
         new RunOptions(
-            runOptions.capture, runOptions.audit, runOptions.command, runOptions.nodes, other));
+            runOptions.capture,
+            runOptions.audit,
+            runOptions.command,
+            runOptions.nodes,
+            other,
+            runOptions.extension));
   }
 
   private Simulation with(RunOptions other) {
@@ -220,6 +258,7 @@ public final class Simulation {
     boolean flexible =
         faults.equals("swarm")
             && storageModel != StorageModel.ALL
+            && storageModel != StorageModel.SWITCHING
             && ConfigurableBackend.hasFlexibleQuorums(backend);
     return flexible ? plan.withQuorum(SwarmPlanGenerator.quorum(plan)) : plan;
   }
@@ -229,6 +268,10 @@ public final class Simulation {
    * quorum size.
    */
   public void check(SimPlan plan) {
+    if (plan.quorum() != 0 && storageModel == StorageModel.SWITCHING) {
+      throw new IllegalArgumentException(
+          "backend switches are simulated only with majority quorums. Remove \"quorum\".");
+    }
     if (plan.quorum() != 0 && !ConfigurableBackend.hasFlexibleQuorums(backend)) {
       throw new IllegalArgumentException(
           backend.name() + " has no flexible quorums. Remove \"quorum\", or use vsr or paxos.");
@@ -236,6 +279,7 @@ public final class Simulation {
     for (Fault fault : plan.faults()) {
       if (fault.isFor(backend.name())
           && fault.kind().needsStore()
+          && storageModel != StorageModel.SWITCHING
           && !backend.traits().sharedStore()) {
         throw new IllegalArgumentException(
             "\"" + fault + "\" requires a backend that uses an object store, such as s3");
@@ -254,7 +298,9 @@ public final class Simulation {
     if (workloadFactory == null) {
       workloadFactory = (world, options) -> new KvWorkload(world, options, runOptions.audit);
     }
-    return new SimRun(backend, plan, runOptions.capture, workloadFactory, reproduce()).run();
+    return new SimRun(
+            backend, plan, runOptions.capture, workloadFactory, runOptions.extension, reproduce())
+        .run();
   }
 
   /** Runs the given fault schedule instead of a random one. */
@@ -272,6 +318,7 @@ public final class Simulation {
     }
     return "./quorate sim --backend "
         + (storageModel == StorageModel.ALL ? "all" : backend.name())
+        + (storageModel == StorageModel.SWITCHING ? " --switch" : "")
         + " --seed "
         + seed
         + " --time "

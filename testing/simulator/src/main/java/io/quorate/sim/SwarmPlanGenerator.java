@@ -45,7 +45,9 @@ final class SwarmPlanGenerator {
      * Any protocol. Plans use only the faults that apply to all protocols, and client timeouts that
      * are long enough for an object store.
      */
-    ALL("all:");
+    ALL("all:"),
+    /** Runs that switch between backends, and therefore use the faults of all of them. */
+    SWITCHING("switch:");
 
     private final String prefix;
 
@@ -58,7 +60,7 @@ final class SwarmPlanGenerator {
     }
 
     static StorageModel of(String base) {
-      for (StorageModel storageModel : List.of(STORE, REPAIRED, ALL)) {
+      for (StorageModel storageModel : List.of(STORE, REPAIRED, ALL, SWITCHING)) {
         if (base.startsWith(storageModel.prefix)) {
           return storageModel;
         }
@@ -103,7 +105,10 @@ final class SwarmPlanGenerator {
     boolean noise = swarm || faults.contains("loss");
     ClusterOptions cluster =
         cluster(root.child("cluster"), nodes, noise).withStore(store(root.child("store")));
-    boolean slow = storageModel == StorageModel.STORE || storageModel == StorageModel.ALL;
+    boolean slow =
+        storageModel == StorageModel.STORE
+            || storageModel == StorageModel.ALL
+            || storageModel == StorageModel.SWITCHING;
     if (slow) {
       cluster = cluster.withLimits(withLargerBatches(cluster.limits()));
     }
@@ -114,9 +119,12 @@ final class SwarmPlanGenerator {
     drawn = drawn.withAdvanced(root.child("advanced").chance(0.5));
     WorkloadOptions workload = slow ? withStoreTimeouts(drawn, cluster.store()) : drawn;
     List<Fault> schedule = new ArrayList<>();
+    // A switch needs a leader, which a group rarely has if many of the families are enabled.
+    double familyProbability =
+        storageModel == StorageModel.SWITCHING ? 0.05 + 0.35 * root.child("density").unit() : 0.4;
     for (String family : families(storageModel)) {
       SimRandom own = root.child("family/" + family);
-      boolean selected = own.chance(0.4);
+      boolean selected = own.chance(familyProbability);
       long gap = own.logBetween(400 * MILLI, 20_000 * MILLI);
       boolean enabled =
           named.contains(family)
@@ -176,6 +184,11 @@ final class SwarmPlanGenerator {
     } else if (storageModel == StorageModel.REPAIRED) {
       families.addAll(FaultScheduleGenerator.REPAIRED);
       families.addAll(FaultScheduleGenerator.CHANGING);
+    } else if (storageModel == StorageModel.SWITCHING) {
+      families.addAll(FaultScheduleGenerator.STORE);
+      families.addAll(FaultScheduleGenerator.REPAIRED);
+      families.addAll(FaultScheduleGenerator.CHANGING);
+      families.add(FaultScheduleGenerator.SWITCH_STEP);
     }
     families.add(FaultScheduleGenerator.UPGRADE);
     return families;

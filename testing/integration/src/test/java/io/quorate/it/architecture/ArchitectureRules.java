@@ -144,6 +144,9 @@ final class ArchitectureRules {
             root + ".bench..",
             root + ".cli..",
             root + ".samples..")
+        .and()
+        .haveNameNotMatching(
+            ".*\\.sim\\.cluster\\.BlockingActorHost.*") // Its threads are coroutines.
         .should(haveNoAccess("create no thread", ArchitectureRules::createsThread))
         .as("A5: only the runtime and the adapters create threads")
         .allowEmptyShould(true);

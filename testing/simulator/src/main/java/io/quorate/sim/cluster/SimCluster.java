@@ -11,6 +11,7 @@ import io.quorate.core.client.LogClient;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.ReplicaStatus;
+import io.quorate.core.runtime.replica.Replica;
 import io.quorate.sim.clock.SimClock;
 import io.quorate.sim.disk.SimDisk;
 import io.quorate.sim.net.SimNetwork;
@@ -37,11 +38,11 @@ public final class SimCluster {
 
   private final World world;
   private final ClusterOptions options;
-  private final Backend backend;
-  private final List<ProtocolInvariant> protocolInvariants;
+  private SimGeneration generation;
+  private ReplicaProcess.Launcher launcher = this::launchFixed;
   private final Function<NodeId, StateMachine> stateMachines;
   private final SimNetwork network;
-  private final @Nullable SimBucket bucket;
+  private @Nullable SimBucket bucket;
   private final Oracle oracle;
   private final DeploymentTracker deployments;
   private final PerNodeSettings settings = new PerNodeSettings();
@@ -66,8 +67,8 @@ public final class SimCluster {
       Function<NodeId, StateMachine> stateMachines) {
     this.world = world;
     this.options = options;
-    this.backend = backend.create().apply(world.random("backend"));
-    this.protocolInvariants = backend.invariants().get();
+    Backend created = backend.create().apply(world.random("backend"));
+    List<ProtocolInvariant> protocolInvariants = backend.invariants().get();
     this.stateMachines = stateMachines;
     for (int i = 1; i <= options.nodes(); i++) {
       members.add(NodeId.of("n" + i));
@@ -78,14 +79,15 @@ public final class SimCluster {
             world,
             (from, to) ->
                 isMember(from) && isMember(to) ? options.peerLink() : options.clientLink());
-    bucket = backend.traits().sharedStore() ? newBucket() : null;
+    bucket = backend.traits().sharedStore() ? newBucket(protocolInvariants) : null;
     oracle = new Oracle(world, backend.traits(), disks);
     deployments = new DeploymentTracker(world, this::nodes);
     oracle.tellBy(protocolInvariants);
+    generation = new SimGeneration(0, created, protocolInvariants, oracle);
     disks.forEach((id, disk) -> nodes.put(id, new SimNode(this, id, disk, newClock(id.value()))));
   }
 
-  private SimBucket newBucket() {
+  private SimBucket newBucket(List<ProtocolInvariant> protocolInvariants) {
     SimBucket made = new SimBucket(world, options.store());
     for (ProtocolInvariant rule : protocolInvariants) {
       if (rule instanceof BucketInvariant watcher) {
@@ -147,6 +149,11 @@ public final class SimCluster {
 
   /** Returns the shared object store, or null if the protocol uses none. */
   public @Nullable SimBucket bucket() {
+    return generation.usesObjectStore() ? bucket : null;
+  }
+
+  /** Returns the object store if any backend of this run may use it, otherwise null. */
+  public @Nullable SimBucket objectStore() {
     return bucket;
   }
 
@@ -162,7 +169,17 @@ public final class SimCluster {
 
   /** Returns the oracle, which tracks the committed log. */
   public Oracle oracle() {
-    return oracle;
+    return generation.oracle();
+  }
+
+  /** Returns the oracle of the backend generation that contains the epoch. */
+  public Oracle oracleOf(long epoch) {
+    return oracle.forEpoch(epoch);
+  }
+
+  /** Returns the number of backend switches that preceded {@link #backend}. */
+  public int switches() {
+    return generation.number();
   }
 
   /** Returns an unused node ID. */
@@ -399,16 +416,37 @@ public final class SimCluster {
 
   /** Returns the name of the protocol. */
   public String protocol() {
-    return backend.name();
+    return backend().name();
   }
 
   /** Returns the backend that all replicas run. */
   public Backend backend() {
-    return backend;
+    return generation.backend();
   }
 
-  List<ProtocolInvariant> protocolInvariants() {
-    return protocolInvariants;
+  SimGeneration generation() {
+    return generation;
+  }
+
+  /** Sets the generation that faults and membership changes apply to. */
+  void activate(SimGeneration next) {
+    generation = next;
+  }
+
+  /** Prepares the cluster for backend switches. Must be called before it starts. */
+  void enableSwitching(ReplicaProcess.Launcher switching, SimBucket shared) {
+    launcher = switching;
+    bucket = shared;
+  }
+
+  ReplicaProcess launch(SimNode node, SimNode.Incarnation incarnation) {
+    return launcher.launch(node, incarnation);
+  }
+
+  private ReplicaProcess launchFixed(SimNode node, SimNode.Incarnation incarnation) {
+    return new ReplicaProcess.Fixed(
+        Replica.start(
+            node.open(incarnation, generation, "", new HaltChecker(node, world, oracle))));
   }
 
   StateMachine newStateMachine(NodeId node) {

@@ -21,6 +21,7 @@ import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.ReplicaStatus;
 import io.quorate.core.protocol.Seat;
+import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.replica.ReplicaStorage;
 import io.quorate.core.verify.PeerCodec;
@@ -30,7 +31,6 @@ import io.quorate.sim.disk.SimLogStore;
 import io.quorate.sim.disk.SimSnapshotStore;
 import io.quorate.sim.net.SimNetwork;
 import io.quorate.sim.net.SimTransport;
-import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.objectstore.SimObjectStore;
 import io.quorate.sim.oracle.CoreObserver;
 import io.quorate.sim.oracle.InstrumentedBackend;
@@ -45,6 +45,7 @@ import io.quorate.sim.world.World;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -69,7 +70,7 @@ public final class SimNode implements SimActorHost.HostMachine {
   private @Nullable SimActorHost host;
   private @Nullable SimTransport transport;
   private @Nullable SimObjectStore store;
-  private @Nullable Replica replica;
+  private @Nullable ReplicaProcess replica;
   private @Nullable ReplicaCore core;
   private @Nullable StateMachine stateMachine;
   private boolean paused;
@@ -81,8 +82,19 @@ public final class SimNode implements SimActorHost.HostMachine {
   private int codeVersion;
   private boolean rolledBack;
   private boolean gone;
+  private boolean leaving;
+  private int reservedFor;
+  private int generation;
   private @Nullable Membership members;
   private List<ServerConnection> connections = new ArrayList<>();
+
+  /** The resources of one process, which all of its backends share. */
+  record Incarnation(
+      CrashSwitch power,
+      SimRandom random,
+      SimActorHost host,
+      StateMachine machine,
+      ConsensusMetrics metrics) {}
 
   SimNode(SimCluster cluster, NodeId id, SimDisk disk, SimClock clock) {
     this.cluster = cluster;
@@ -117,7 +129,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns true if the replica is running and is neither halted nor paused. */
   public boolean isLive() {
-    Replica running = replica;
+    ReplicaProcess running = replica;
     return running != null && running.haltReason() == null && !paused;
   }
 
@@ -154,7 +166,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the report that an operator would see, or null if the replica is down. */
   public @Nullable ReplicaReport report() {
-    Replica running = replica;
+    ReplicaProcess running = replica;
     return running == null ? null : running.gateway().report();
   }
 
@@ -183,76 +195,30 @@ public final class SimNode implements SimActorHost.HostMachine {
       return;
     }
     incarnation++;
-    List<NodeId> founders = cluster.isFounder(id) ? cluster.members() : List.of();
     power = new CrashSwitch();
-    CrashSwitch ownPower = power;
     SimRandom own = random.child("incarnation/" + incarnation);
     SimActorHost ownHost = new SimActorHost(world, clock, this);
     host = ownHost;
-    // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
-    // violate them, and safety relies on its peers rejecting it.
-    List<ProtocolInvariant> rules = rolledBack ? List.of() : cluster.protocolInvariants();
-    CoreObserver watching = new CoreObserver(world, cluster.oracle(), id, rules);
-    Membership ownMembers =
-        cluster.backend().needs().objects()
-            ? Membership.registered(id, own.child("start").nextLong())
-            : Membership.read(disk.members(), id, founders, own.child("start").nextLong());
-    members = ownMembers;
     StateMachine machine = cluster.newStateMachine(id);
     stateMachine = machine;
     codeVersion = cluster.deployments().versionOf(id);
-    SimTransport ownTransport =
-        new SimTransport(
-            world,
-            cluster.network(),
-            id,
-            new PeerCodec(cluster.backend().codec()),
-            ownPower,
-            (to, message) -> onLeave(rules, to, message));
-    transport = ownTransport;
-    if (cluster.bucket() != null) {
-      ownTransport.knowsOnly(founders);
-    }
     world.tell(
         TraceKind.LIFE,
         id.value(),
         null,
         incarnation == 1 ? "starts" : "starts again",
         incarnation);
-    Replica.Components parts =
-        new Replica.Components(
-            new Seat(cluster.group(), id, founders, id + ":1", own.child("core")),
-            new InstrumentedBackend(cluster.backend(), watching, made -> core = made),
-            machine,
-            new ReplicaStorage(
-                new SimLogStore(
-                    disk,
-                    ownPower,
-                    own.child("disk"),
-                    (write, discarded) -> cluster.oracle().onDurable(id, write, discarded)),
-                new SimSnapshotStore(disk, ownPower),
-                openStore(ownPower),
-                ownMembers,
-                disk.results()),
-            ownTransport,
-            clock,
-            ownHost,
-            cluster.settings().limitsOf(id, cluster.options().limits()),
-            cluster.options().sessionLimits(),
-            new ConsensusMetrics(),
-            new HaltChecker(this, world, cluster.oracle()),
-            effects(ownPower),
-            null,
-            applyOptions.withEvents(cluster.settings().eventRetention()),
-            cluster.settings().leaderPreferenceOf(id));
     try {
-      replica = Replica.start(parts);
-      connect(incarnation);
+      replica =
+          cluster.launch(
+              this, new Incarnation(power, own, ownHost, machine, new ConsensusMetrics()));
+      connect(transport);
     } catch (StorageFault fault) {
       world.coverage().hit("disk.start refused");
       world.tell(TraceKind.LIFE, id.value(), null, "cannot start: " + fault.getMessage(), 0);
       clearVolatileState();
-      if (redeployIfTooOld(String.valueOf(fault.getMessage()))) {
+      String reason = String.valueOf(fault.getMessage());
+      if (redeployIfTooOld(reason) || reason.equals(SimLogStore.SYNC_FAILED)) {
         world.after(1 + random.exponential(RESTART_MEAN_NANOS), this::start);
         return;
       }
@@ -267,13 +233,127 @@ public final class SimNode implements SimActorHost.HostMachine {
   }
 
   /**
-   * Retries handshakes until all peers are connected. In runs with membership changes, retries
-   * continue indefinitely because the set of peers can change.
+   * Creates the components for one backend of the running process.
+   *
+   * @param agreement the value that peers must share in order to connect
    */
-  private void connect(int started) {
-    SimTransport own = transport;
-    if (incarnation != started || own == null || replica == null) {
+  Replica.Components open(
+      Incarnation process, SimGeneration next, String agreement, ReplicaObserver observer) {
+    generation = next.number();
+    List<NodeId> founders = isFounder() ? cluster.members() : List.of();
+    SimRandom own =
+        generation == 0 ? process.random() : process.random().child("generation/" + generation);
+    // Skip the protocol invariants if the disk was rolled back. Such a replica is expected to
+    // violate them, and safety relies on its peers rejecting it.
+    List<ProtocolInvariant> rules =
+        rolledBack && !next.usesObjectStore() ? List.of() : next.invariants();
+    CoreObserver watching = new CoreObserver(world, next.oracle(), id, rules);
+    long startId = own.child("start").nextLong();
+    Membership ownMembers =
+        next.backend().needs().objects()
+            ? Membership.registered(id, startId)
+            : Membership.read(disk.members(), id, founders, startId);
+    members = ownMembers;
+    List<NodeId> voters =
+        generation == 0 || next.usesObjectStore() ? founders : ownMembers.configuration().voters();
+    SimTransport ownTransport =
+        new SimTransport(
+            world,
+            cluster.network(),
+            id,
+            new PeerCodec(next.backend().codec()),
+            power,
+            (to, message) -> onLeave(rules, to, message));
+    ownTransport.requireAgreement(agreement);
+    transport = ownTransport;
+    if (next.usesObjectStore()) {
+      ownTransport.knowsOnly(founders);
+    }
+    if (replica != null) { // The process is switching its backend.
+      world.after(0, () -> connect(ownTransport));
+    }
+    return new Replica.Components(
+        new Seat(cluster.group(), id, voters, id + ":1", own.child("core")),
+        new InstrumentedBackend(next.backend(), watching, made -> core = made),
+        process.machine(),
+        new ReplicaStorage(
+            new SimLogStore(
+                disk,
+                power,
+                own.child("disk"),
+                (write, discarded) -> next.oracle().onDurable(id, write, discarded)),
+            new SimSnapshotStore(disk, power),
+            next.usesObjectStore() ? openStore() : ObjectStore.NONE,
+            ownMembers,
+            disk.results()),
+        ownTransport,
+        clock,
+        process.host(),
+        cluster.settings().limitsOf(id, cluster.options().limits()),
+        cluster.options().sessionLimits(),
+        process.metrics(),
+        observer,
+        effects(power),
+        null,
+        applyOptions.withEvents(cluster.settings().eventRetention()),
+        cluster.settings().leaderPreferenceOf(id));
+  }
+
+  /** Forgets the backend that a switch has stopped. */
+  void onBackendStopped() {
+    core = null;
+    transport = null;
+    store = null;
+  }
+
+  /** Returns true if the running backend keeps its log in the object store. */
+  boolean usesObjectStore() {
+    return store != null;
+  }
+
+  /** Returns the generation of the backend that this machine started last. */
+  public int generation() {
+    return generation;
+  }
+
+  /**
+   * Keeps this machine running until the given generation starts, because a proposed seal lists it
+   * as a member.
+   */
+  public void reserveFor(int nextGeneration) {
+    reservedFor = nextGeneration;
+  }
+
+  /** Marks the machine for decommissioning, or returns false if a backend switch may need it. */
+  public boolean tryLeave() {
+    int current = cluster.switches();
+    // Replicas that missed a switch can learn of it only from a peer.
+    boolean replaceable =
+        current == 0
+            || cluster.nodes().stream()
+                .anyMatch(node ->
+                    node != this && !node.isLeaving() && !node.dead && node.generation == current);
+    leaving = replaceable && reservedFor <= current;
+    return leaving;
+  }
+
+  /** Returns true if the machine has been, or is about to be, decommissioned. */
+  public boolean isLeaving() {
+    return leaving || gone;
+  }
+
+  /**
+   * Retries handshakes until all peers are connected. In runs with membership changes or switches,
+   * retries continue indefinitely because the set of peers can change.
+   */
+  private void connect(@Nullable SimTransport own) {
+    if (own == null || !own.equals(transport) || replica == null) {
       return;
+    }
+    // A replica that missed a switch looks for the new backend once it has lost its leader.
+    boolean switchable = !(replica instanceof ReplicaProcess.Fixed);
+    if (switchable && !paused) {
+      own.expireConnections();
     }
     boolean all = true;
     for (SimNode other : cluster.nodes()) {
@@ -289,8 +369,8 @@ public final class SimNode implements SimActorHost.HostMachine {
         all &= reached && own.connect(other.id, there);
       }
     }
-    if ((!all || cluster.expectsChanges()) && !isAside()) {
-      world.after(CONNECT_EVERY_NANOS, () -> connect(started));
+    if ((!all || switchable || cluster.expectsChanges()) && !isAside()) {
+      world.after(CONNECT_EVERY_NANOS, () -> connect(own));
     }
   }
 
@@ -308,12 +388,9 @@ public final class SimNode implements SimActorHost.HostMachine {
         : new SimEffectHost(id, called, ownPower, world, clock, process);
   }
 
-  private ObjectStore openStore(CrashSwitch ownPower) {
-    SimBucket bucket = cluster.bucket();
-    if (bucket == null) {
-      return ObjectStore.NONE;
-    }
-    SimObjectStore opened = bucket.open(id, incarnation, ownPower);
+  private ObjectStore openStore() {
+    SimObjectStore opened =
+        Objects.requireNonNull(cluster.objectStore()).open(id, incarnation, power);
     store = opened;
     return opened;
   }
@@ -386,6 +463,11 @@ public final class SimNode implements SimActorHost.HostMachine {
       world.after(RESTART_MEAN_NANOS, this::recoverOnceAside);
       return;
     }
+    if (cluster.bucket() != null) { // The group has switched to an object store in the meantime.
+      wipe();
+      start();
+      return;
+    }
     try {
       cluster.backend().afterLostDisk(cluster.members().size());
     } catch (Backend.CannotRecover e) {
@@ -403,6 +485,7 @@ public final class SimNode implements SimActorHost.HostMachine {
     world.coverage().hit("node.disk lost");
     try {
       disk.lose(cluster.backend().afterLostDisk(cluster.members().size()));
+      disk.configure(cluster.switches());
       Membership.writeAfterLostDisk(
           disk.members(), cluster.members(), clock.now().wallNanos() / 1_000_000_000);
     } catch (Backend.CannotRecover e) {
@@ -515,7 +598,7 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   /** Returns the reason why the replica halted, or null if it is down or has not halted. */
   public @Nullable String haltReason() {
-    Replica running = replica;
+    ReplicaProcess running = replica;
     return running == null ? null : running.haltReason();
   }
 
@@ -580,7 +663,7 @@ public final class SimNode implements SimActorHost.HostMachine {
    * @return false if the replica is down
    */
   boolean enter(Consumer<ReplicaDoor> call) {
-    Replica running = replica;
+    ReplicaProcess running = replica;
     if (running == null) {
       return false;
     }
@@ -658,7 +741,8 @@ public final class SimNode implements SimActorHost.HostMachine {
 
   @Override
   public long heldUntilNanos(String actor) {
-    boolean writes = actor.endsWith("-log") || actor.endsWith("-snapshot");
+    boolean writes =
+        actor.endsWith("-log") || actor.endsWith("-switch") || actor.endsWith("-snapshot");
     return writes ? disk.stalledUntilNanos() : 0;
   }
 

@@ -70,6 +70,8 @@ public final class SimDisk {
   private byte @Nullable [] hardStateBefore;
   private byte @Nullable [] members;
   private byte @Nullable [] results;
+  private byte @Nullable [] backend;
+  private int configuredGeneration = -1;
   private LogBase base = LogBase.EMPTY;
   private final HashSet<ChainHash> lost = new HashSet<>();
   private @Nullable PreTruncationState beforeTruncation;
@@ -165,6 +167,52 @@ public final class SimDisk {
     };
   }
 
+  /** Returns the file that records the last backend switch. */
+  public SmallFile backend() {
+    return new SmallFile() {
+      @Override
+      public byte @Nullable [] read() {
+        return backend;
+      }
+
+      @Override
+      public void replace(byte[] bytes) {
+        backend = bytes.clone();
+      }
+    };
+  }
+
+  /** Returns the generation whose backend the configuration file names, or -1 on an empty disk. */
+  public int configuredGeneration() {
+    return configuredGeneration;
+  }
+
+  /** Makes the configuration file name the backend of the given generation. */
+  public void configure(int generation) {
+    configuredGeneration = generation;
+  }
+
+  /**
+   * Deletes the log and the hard state for a backend switch. The oracle still treats the entries as
+   * durable, because the old protocol may have counted them toward a quorum.
+   */
+  public void deleteLog() {
+    countLogAsLost();
+    clearLog();
+  }
+
+  private void clearLog() {
+    undoUnsyncedWrites = null;
+    log.clear();
+    hardState = null;
+    hardStateBefore = null;
+    base = LogBase.EMPTY;
+    pendingLoss.clear();
+    beforeTruncation = null;
+    memory = Memory.WHOLE;
+    committed = 0;
+  }
+
   /** A point-in-time copy of a disk. */
   public static final class Copy {
     private final SimDisk held = new SimDisk();
@@ -203,6 +251,8 @@ public final class SimDisk {
     hardState = other.hardState;
     members = other.members;
     results = other.results;
+    backend = other.backend;
+    configuredGeneration = other.configuredGeneration;
     base = other.base;
     hardStateBefore = other.hardStateBefore;
     memory = other.memory;
@@ -409,19 +459,13 @@ public final class SimDisk {
 
   /** Erases the disk. Pending I/O errors and stalls remain. */
   public void wipe() {
-    undoUnsyncedWrites = null;
-    log.clear();
+    clearLog();
     snapshots.clear();
-    hardState = null;
-    hardStateBefore = null;
     members = null;
     results = null;
-    base = LogBase.EMPTY;
+    backend = null;
+    configuredGeneration = -1;
     lost.clear();
-    pendingLoss.clear();
-    beforeTruncation = null;
-    memory = Memory.WHOLE;
-    committed = 0;
     receiving = null;
     received = new byte[0];
   }
@@ -502,7 +546,8 @@ public final class SimDisk {
     return fails;
   }
 
-  boolean isFull() {
+  /** Returns true if the disk has no free space. */
+  public boolean isFull() {
     return full;
   }
 

@@ -29,6 +29,9 @@ import org.jspecify.annotations.Nullable;
  * like a write-ahead log.
  */
 public final class SimLogStore implements LogStore {
+  /** The message of the fault that a failed sync throws. */
+  public static final String SYNC_FAILED = "simulated: sync failed";
+
   /** The minimum free space needed to append an entry. */
   private static final long MIN_FREE_BYTES = 1_000;
 
@@ -126,7 +129,7 @@ public final class SimLogStore implements LogStore {
       observer.onDurable(write, discarded);
     }
     if (whole < writes.size() || disk.hasLostTruncation()) {
-      throw new StorageFault("simulated: sync failed");
+      throw new StorageFault(SYNC_FAILED);
     }
   }
 

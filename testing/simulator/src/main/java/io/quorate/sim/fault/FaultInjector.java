@@ -62,7 +62,7 @@ public final class FaultInjector {
     }
   }
 
-  private void inject(Fault fault) {
+  void inject(Fault fault) {
     if (!stopped) {
       apply(fault);
     }
@@ -178,6 +178,10 @@ public final class FaultInjector {
       case WIPE -> {
         // Throws if the backend has no object store, because wiping the disks would then lose data.
         bucket(fault);
+        if (cluster.bucket() == null) {
+          currentFault.addSkipReason("the current backend stores its log on the disks");
+          return;
+        }
         forEachTarget(
             fault.place(),
             node -> {
@@ -231,7 +235,7 @@ public final class FaultInjector {
   }
 
   private SimBucket bucket(Fault fault) {
-    SimBucket bucket = cluster.bucket();
+    SimBucket bucket = cluster.objectStore();
     if (bucket == null) {
       throw new IllegalArgumentException(
           "\"" + fault + "\" requires a backend that uses an object store");
@@ -493,13 +497,18 @@ public final class FaultInjector {
       currentFault.addSkipReason(node.id() + " is skipped: too few intact disks would remain");
       return;
     }
+    int copiedGeneration = node.generation();
     SimDisk.Copy copy = (fault.amount() == 1 ? new SimDisk() : node.disk()).copy();
     node.crash();
     node.start();
     world.after(
         Math.max(1, fault.forNanos()),
         () -> {
-          if (node.isDead() || (cluster.bucket() == null && !node.isKnownToAll())) {
+          boolean survivable =
+              cluster.bucket() == null
+                  ? node.isKnownToAll() && node.generation() == cluster.switches()
+                  : copiedGeneration == cluster.switches();
+          if (node.isDead() || !survivable) {
             world.coverage().hit("fault.spared a disk");
             return;
           }

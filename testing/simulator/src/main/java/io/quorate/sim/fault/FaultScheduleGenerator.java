@@ -70,6 +70,12 @@ public final class FaultScheduleGenerator {
    */
   public static final String UPGRADE = "upgrade";
 
+  /**
+   * The fault family that targets the steps of a backend switch. It has no schedule; see {@link
+   * SwitchStepInjector}.
+   */
+  public static final String SWITCH_STEP = "switch-step";
+
   private static final List<String> WRITES = List.of("create", "replace", "delete", "put", "any");
 
   private static final long SECOND = 1_000_000_000;
@@ -91,6 +97,9 @@ public final class FaultScheduleGenerator {
   public static List<Fault> generate(
       String family, SimRandom seed, int nodes, int clients, long meanGapNanos, long untilNanos) {
     SimRandom random = seed.child("faults/" + family);
+    if (family.equals(SWITCH_STEP)) {
+      return List.of();
+    }
     if (family.equals(UPGRADE)) {
       return RolloutGenerator.generate(random, nodes, meanGapNanos, untilNanos);
     }

@@ -15,9 +15,7 @@ import io.quorate.sim.cluster.SimCluster;
 import io.quorate.sim.cluster.SimNode;
 import io.quorate.sim.world.SimRandom;
 import io.quorate.sim.world.World;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Simulates an operator who changes the membership at arbitrary times. */
@@ -26,7 +24,6 @@ final class MembershipChanger {
 
   private final World world;
   private final SimCluster cluster;
-  private final Set<NodeId> stopping = new HashSet<>();
 
   MembershipChanger(World world, SimCluster cluster) {
     this.world = world;
@@ -69,20 +66,22 @@ final class MembershipChanger {
    * because replicas register themselves.
    */
   private void startOrStopNode(SimRandom random) {
-    List<SimNode> running =
-        cluster.nodes().stream().filter(n -> !n.isGone() && !stopping.contains(n.id())).toList();
+    List<SimNode> running = cluster.nodes().stream().filter(n -> !n.isLeaving()).toList();
     if (running.size() == 1 || (running.size() < VOTERS_MAX && random.chance(0.5))) {
       world.coverage().hit("members.started");
       cluster.join(cluster.nextName());
       return;
     }
     SimNode going = random.pick(running);
+    if (!going.tryLeave()) {
+      return;
+    }
     if (random.chance(0.5)) {
       world.coverage().hit("members.switched off");
       going.retire();
     } else {
       world.coverage().hit("members.stopped");
-      stopping.add(going.id());
+
       going.ask(handler -> handler.admin(new AdminCommand.Leave(), new CountingReplySink(), 0));
       world.after(random.between(1, 1_000_000_000), going::retire);
     }

@@ -18,7 +18,9 @@ import io.quorate.sim.world.World;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +34,11 @@ public final class SimTransport implements Transport {
     void onLeave(NodeId to, ProtocolMessage message);
   }
 
+  /**
+   * The time after which a replica notices that a peer has stopped without closing its connection.
+   */
+  private static final long KEEP_ALIVE_NANOS = 2_000_000_000L;
+
   private final World world;
   private final SimNetwork network;
   private final NodeId self;
@@ -42,6 +49,14 @@ public final class SimTransport implements Transport {
   private final Set<SimTransport> connected = new HashSet<>();
   private @Nullable Set<NodeId> known;
   private boolean closed;
+  private long closedAtNanos;
+
+  /**
+   * The transport of each peer at its last handshake, until the connection is reported as broken.
+   */
+  private final Map<NodeId, SimTransport> lastMet = new TreeMap<>();
+
+  private String agreement = "";
 
   /** Creates the transport for one incarnation of a replica. */
   public SimTransport(
@@ -65,6 +80,13 @@ public final class SimTransport implements Transport {
    */
   public void knowsOnly(List<NodeId> members) {
     known = Set.copyOf(members);
+  }
+
+  /**
+   * Accepts only peers with the same agreement, which identifies the backend and its generation.
+   */
+  public void requireAgreement(String required) {
+    agreement = required;
   }
 
   /** Returns true if at least one of the two replicas knows the other's address. */
@@ -165,6 +187,13 @@ public final class SimTransport implements Transport {
    */
   public boolean connect(NodeId peer, @Nullable SimTransport other) {
     Listener own = listener;
+    if (other != null && !agreement.equals(other.agreement)) {
+      // The peer notices that its connection to this replica's previous backend is closed.
+      if (other.lastMet.remove(self) != null) {
+        other.breakConnection(self);
+      }
+      return false;
+    }
     if (other != null && !other.connected.contains(this)) {
       connected.remove(other); // The peer has disconnected.
     }
@@ -185,12 +214,14 @@ public final class SimTransport implements Transport {
       return true;
     }
     Listener other = sender.listener;
-    if (other == null) {
+    if (other == null || !agreement.equals(sender.agreement)) {
       return false;
     }
     Greeting theirs = other.greeting(self);
     Greeting ours = own.greeting(from);
     String refused = own.meet(from, theirs);
+    lastMet.put(from, sender);
+    sender.lastMet.put(self, this);
     if (!sender.closed) {
       String refusedThere = other.meet(self, ours);
       refused = refused == null ? refusedThere : refused;
@@ -202,6 +233,16 @@ public final class SimTransport implements Transport {
     }
     connected.add(sender);
     return true;
+  }
+
+  /** Reports the connections to stopped peers as broken once their keep-alive has expired. */
+  public void expireConnections() {
+    for (SimTransport peer : List.copyOf(lastMet.values())) {
+      if (peer.closed && world.now() - peer.closedAtNanos >= KEEP_ALIVE_NANOS) {
+        lastMet.remove(peer.self);
+        breakConnection(peer.self);
+      }
+    }
   }
 
   /** Reports a broken connection to a peer, which may still be running. */
@@ -217,5 +258,6 @@ public final class SimTransport implements Transport {
   @Override
   public void close() {
     closed = true;
+    closedAtNanos = world.now();
   }
 }

@@ -56,8 +56,12 @@ public final class SimBucket {
 
   /** Opens a client for one incarnation of a replica. */
   public SimObjectStore open(NodeId node, int incarnation, CrashSwitch power) {
-    return new SimObjectStore(
-        world, this, node, power, incarnation, random.child(node + "/" + incarnation));
+    return open(node, incarnation, power, random.child(node + "/" + incarnation));
+  }
+
+  /** Opens a client that draws its latencies and faults from the given random stream. */
+  public SimObjectStore open(NodeId node, int incarnation, CrashSwitch power, SimRandom stream) {
+    return new SimObjectStore(world, this, node, power, incarnation, stream);
   }
 
   /** Returns the options that the bucket was created with. */

@@ -34,7 +34,7 @@ public final class CoreObserver {
   private static final Pattern NAMES = Pattern.compile("\\bn?[0-9]+\\b");
 
   private final World world;
-  private final Oracle oracle;
+  private Oracle oracle;
   private final NodeId node;
   private final List<ProtocolInvariant> invariants;
   private final List<RoleChange> roles = new ArrayList<>();
@@ -241,6 +241,10 @@ public final class CoreObserver {
    * restore} and after every step, once the core's log is up to date.
    */
   void stepped(ReplicaCore core) {
+    if (oracle.traits().sharedStore() && !oracle.forEpoch(Long.MAX_VALUE).equals(oracle)) {
+      // A replica with an empty disk joins the log in the bucket, whatever its generation is.
+      oracle = oracle.forEpoch(core.status().epoch());
+    }
     for (RoleChange change : roles) {
       oracle.onRole(node, change, core.log());
     }

@@ -64,6 +64,17 @@ public final class Oracle {
   private final Map<Long, SnapshotRef> snapshots = new HashMap<>();
   private final Map<NodeId, Configuration> configurations = new HashMap<>();
   private @Nullable Configuration committedMembers;
+  private @Nullable SealListener sealListener;
+  private @Nullable Successor successor;
+
+  /** Decides whether a committed seal command ends the log. */
+  public interface SealListener {
+    /** Called for each seal command until the listener has called {@link Oracle#seal}. */
+    void onSealCommitted(Entry entry, long index, byte[] payload);
+  }
+
+  /** The oracle of the next generation, and the position at which that generation starts. */
+  private record Successor(Oracle oracle, long afterIndex, long fromEpoch) {}
 
   /**
    * Creates an oracle with an empty log.
@@ -88,6 +99,49 @@ public final class Oracle {
       committedIn.add(entry.epoch());
     }
     committedIndex = lastIndex;
+  }
+
+  /** Sets the listener for seal commands in this and all later generations. */
+  public void onSeal(SealListener listener) {
+    sealListener = listener;
+  }
+
+  /**
+   * Seals the log at its last committed entry, and returns the oracle for the next generation. This
+   * oracle keeps checking the old protocol, which may commit further entries.
+   *
+   * @param members the initial members of the next generation
+   */
+  public Oracle seal(Traits nextTraits, Configuration members) {
+    Oracle next = new Oracle(world, nextTraits, disks);
+    next.inherit(committed, committedIndex);
+    next.committedMembers = nextTraits.sharedStore() ? null : members;
+    next.comparesSnapshots = comparesSnapshots;
+    next.takeovers = takeovers;
+    next.settlements = settlements;
+    next.sealListener = sealListener;
+    next.snapshots.putAll(snapshots);
+    successor = new Successor(next, committedIndex, members.firstEpoch());
+    return next;
+  }
+
+  /** Returns the oracle of this or a later generation that contains the command index. */
+  public Oracle forIndex(long index) {
+    return successor != null && index > successor.afterIndex
+        ? successor.oracle.forIndex(index)
+        : this;
+  }
+
+  /** Returns the oracle of this or a later generation that contains the epoch. */
+  public Oracle forEpoch(long epoch) {
+    return successor != null && epoch >= successor.fromEpoch
+        ? successor.oracle.forEpoch(epoch)
+        : this;
+  }
+
+  /** Returns true if {@link Traits#shownIsKnown} holds in this and all later generations. */
+  public boolean isShownAlwaysKnown() {
+    return traits.shownIsKnown() && (successor == null || successor.oracle.isShownAlwaysKnown());
   }
 
   /** Sets the invariants that format trace lines in the protocol's terminology. */
@@ -236,7 +290,8 @@ public final class Oracle {
       return;
     }
     cursor.reset(entry);
-    while (cursor.advance()) {
+    // Commands after a seal have no effect.
+    for (long index = entry.firstIndex(); successor == null && cursor.advance(); index++) {
       switch (cursor.kind()) {
         case SESSION -> {
           if (!sequences.add(cursor.session() << 24 ^ cursor.sequence())) {
@@ -255,7 +310,12 @@ public final class Oracle {
           world.coverage().hit("outbox.settlement logged");
           settlements.accept(entry, Settlement.decode(cursor.payload()));
         }
-        case SEAL -> world.coverage().hit("switch.seal logged");
+        case SEAL -> {
+          world.coverage().hit("switch.seal logged");
+          if (sealListener != null) {
+            sealListener.onSealCommitted(entry, index, cursor.payload());
+          }
+        }
         case UNDER_EPOCH -> world.coverage().hit("epoch.command logged");
       }
     }
@@ -383,6 +443,10 @@ public final class Oracle {
 
   /** Checks that a snapshot, taken or received, matches a prefix of the committed log. */
   void onSnapshot(NodeId node, SnapshotRef snapshot) {
+    if (successor != null) { // A snapshot must not include the old log's entries after the seal.
+      successor.oracle.onSnapshot(node, snapshot);
+      return;
+    }
     ChainHash hash = snapshot.hash();
     Entry known = entry(snapshot.slot());
     if (known == null || !known.hash().equals(hash)) {

@@ -168,7 +168,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   }
 
   private boolean makesKnown(Operation operation) {
-    return oracle.traits().shownIsKnown()
+    return oracle.forIndex(operation.index).traits().shownIsKnown()
         || operation.command != null
         || operation.consistency instanceof ReadConsistency.Linearizable
         || operation.consistency instanceof ReadConsistency.Lease;
@@ -251,7 +251,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   @Override
   public void onApplied(
       NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated) {
-    oracle.onState(node, index, digest);
+    oracle.forIndex(index).onState(node, index, digest);
     if (repeated) {
       world.fail("applied twice: operation " + command.id() + " again at index " + index);
     }
@@ -291,7 +291,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   @Override
   public void onRestored(NodeId node, long index, long digest) {
     if (index > 0) {
-      oracle.onState(node, index, digest);
+      oracle.forIndex(index).onState(node, index, digest);
     }
   }
 
@@ -320,7 +320,7 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       }
     }
     conclude(Linearizability.check(history, Models.keyValue(), SEARCH));
-    boolean shownIsKnown = oracle.traits().shownIsKnown();
+    boolean shownIsKnown = oracle.isShownAlwaysKnown();
     long slackNanos =
         world.coverage().count("fault.drift") > 0 ? DRIFT_SLACK_NANOS : CLOCK_SLACK_NANOS;
     conclude(StaleReads.check(history, Models.keyValue(), found, slackNanos, shownIsKnown));

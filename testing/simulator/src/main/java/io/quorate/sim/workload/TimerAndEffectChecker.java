@@ -10,6 +10,7 @@ import io.quorate.core.outbox.Origin;
 import io.quorate.core.outbox.Settlement;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.sim.cluster.SimCluster;
+import io.quorate.sim.oracle.Oracle;
 import io.quorate.sim.outside.Receiver;
 import io.quorate.sim.workload.EffectChain.CommandSource;
 import io.quorate.sim.workload.EffectChain.Request;
@@ -153,10 +154,11 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
       world.fail(what + ", which no command emitted");
       return;
     }
-    if (!from.equals(cluster.oracle().leaders().get(attempt.epoch()))) {
+    Oracle oracle = cluster.oracleOf(attempt.epoch());
+    if (!from.equals(oracle.leaders().get(attempt.epoch()))) {
       world.fail(what + ", which it does not lead");
     }
-    long before = cluster.oracle().lastSlotBefore(attempt.epoch());
+    long before = oracle.lastSlotBefore(attempt.epoch());
     ReplicaReport report = cluster.node(from).report();
     if (report == null || report.appliedSlot() < before) {
       world.fail(

@@ -1,0 +1,81 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.it.testkit;
+
+import io.quorate.core.apply.SealState;
+import io.quorate.core.runtime.apply.EntryApplier;
+import io.quorate.core.runtime.apply.QueryExecutor;
+import io.quorate.sim.mutant.MutantCase;
+import io.quorate.sim.mutant.MutantSuite;
+import io.quorate.sim.mutant.SourceMutant;
+import java.util.List;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+
+/** Checks that the simulator detects bugs in the backend switch. */
+@Tag("full")
+class SwitchMutantsTest implements MutantSuite {
+  private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
+  private static final String DRIVER = "io.quorate.core.switching.SwitchDriver";
+
+  static final class Seeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return SwitchSimulationTest.simulation(seed).faults("switch-step").run().failure();
+    }
+  }
+
+  @Override
+  public List<MutantCase> mutants() {
+    return List.of(
+        detected(
+            SourceMutant.named("apply the commands that follow the seal in its entry")
+                .replace(
+                    EXECUTOR,
+                    "if (seal.isSealed())",
+                    "if (seal.isSealed() && !cursor.kind().isUserCommand())"),
+            1,
+            "after the seal at index"),
+        detected(
+            SourceMutant.named("apply the entries that follow the seal")
+                .replace(EntryApplier.class, "if (applier.seal().isSealed())", "if (false)"),
+            1,
+            "after the seal at slot"),
+        detected(
+            SourceMutant.named("serve a read after the seal")
+                .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)"),
+            1,
+            "serves a read after the seal"),
+        detected(
+            SourceMutant.named("accept a second seal for the same generation")
+                .replace(
+                    EXECUTOR,
+                    "if (seal.isSealed())",
+                    "if (seal.isSealed() && cursor.kind() != io.quorate.core.log.CommandKind.SEAL)")
+                .replace(SealState.class, "Seal.generationOf(latest) + 1", "generation + 1"),
+            1,
+            "two successors"),
+        detected(
+            SourceMutant.named("retire the old log before the new backend has committed an entry")
+                .replace(
+                    DRIVER,
+                    "replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()",
+                    "true"),
+            1,
+            "retires the log"),
+        detected(
+            SourceMutant.named("delete the local log before the snapshot is durable")
+                .replace(
+                    DRIVER,
+                    "sealedAtNanos = nowNanos;",
+                    "sealedAtNanos = nowNanos; if (snapshot == null) { environment.replaceLog(\"\","
+                        + " log -> {}); }"),
+            1,
+            "deletes the old log"));
+  }
+
+  private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {
+    return new MutantCase(mutant, new MutantCase.Worlds(Seeds.class, firstSeed, 100), failure);
+  }
+}

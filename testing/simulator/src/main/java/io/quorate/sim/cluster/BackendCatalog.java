@@ -1,0 +1,97 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.port.Backend;
+import io.quorate.core.port.RemoteLog;
+import io.quorate.sim.objectstore.BucketInvariant;
+import io.quorate.sim.world.SimRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Creates the backends that a run can switch to. The settings of a {@link BackendSpec} consist of a
+ * key prefix and the seed of a random configuration.
+ */
+final class BackendCatalog {
+  /** Two locations allow both a switch between locations and the reuse of a retired one. */
+  private static final List<String> PREFIXES = List.of("a", "b");
+
+  private final SimCluster cluster;
+  private final Map<String, SimBackend> backends = new TreeMap<>();
+  private final RemoteLogPlugin remote;
+  private final BucketInvariant bucketInvariant;
+
+  BackendCatalog(SimCluster cluster, List<SimPlugin> plugins, LongConsumer onRetire) {
+    this.cluster = cluster;
+    remote =
+        plugins.stream()
+            .filter(RemoteLogPlugin.class::isInstance)
+            .map(RemoteLogPlugin.class::cast)
+            .findFirst()
+            .orElseThrow();
+    bucketInvariant = remote.invariant(PREFIXES, onRetire);
+    plugins.stream()
+        .map(SimPlugin::backend)
+        .forEach(backend -> backends.put(backend.name(), backend));
+  }
+
+  BucketInvariant bucketInvariant() {
+    return bucketInvariant;
+  }
+
+  BackendSpec randomSpec(SimRandom random) {
+    return randomSpec(random.pick(List.copyOf(backends.keySet())), random);
+  }
+
+  BackendSpec randomSpec(String name, SimRandom random) {
+    return new BackendSpec(name, random.pick(PREFIXES) + "/" + random.below(1 << 30));
+  }
+
+  boolean usesObjectStore(BackendSpec spec) {
+    return template(spec).traits().sharedStore();
+  }
+
+  SimBackend configure(BackendSpec spec) {
+    SimBackend template = template(spec);
+    if (usesObjectStore(spec)) {
+      return new SimBackend(
+          spec.name(),
+          random -> remote.backendAt(prefix(spec), random),
+          template.traits(),
+          () -> List.of(bucketInvariant));
+    }
+    return template.create() instanceof ConfigurableBackend<?> configurable
+        ? configurable.withRandomConfig(
+            random(spec), 0, node -> cluster.node(node).clock().now().monotonicNanos())
+        : template;
+  }
+
+  Backend backend(BackendSpec spec) {
+    return configure(spec).create().apply(random(spec));
+  }
+
+  @Nullable RemoteLog remoteLog(
+      BackendSpec spec, RemoteLogPlugin.BlockingContext context, SimRandom random) {
+    return usesObjectStore(spec)
+        ? remote.remoteLog(prefix(spec), cluster.group(), context, random)
+        : null;
+  }
+
+  private SimBackend template(BackendSpec spec) {
+    return Objects.requireNonNull(backends.get(spec.name()));
+  }
+
+  private SimRandom random(BackendSpec spec) {
+    return cluster.world().random("backend/" + spec.settings());
+  }
+
+  private static String prefix(BackendSpec spec) {
+    return spec.settings().substring(0, spec.settings().indexOf('/'));
+  }
+}

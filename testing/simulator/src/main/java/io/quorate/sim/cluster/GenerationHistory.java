@@ -1,0 +1,231 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Seal;
+import io.quorate.core.log.Entry;
+import io.quorate.sim.disk.SimDisk;
+import io.quorate.sim.oracle.Oracle;
+import io.quorate.sim.oracle.ProtocolInvariant;
+import io.quorate.sim.trace.TraceKind;
+import io.quorate.sim.world.World;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Derives the sequence of backends from the committed seals, independently of the replicas, and
+ * checks the invariants that span generations.
+ */
+final class GenerationHistory {
+  /** A seal that took effect, and its command index. */
+  private record SealPosition(Seal seal, long index) {}
+
+  private final SimCluster cluster;
+  private final World world;
+  private final BackendCatalog catalog;
+  private final BackendSpec initial;
+  private final List<SimGeneration> generations = new ArrayList<>();
+
+  /** Element n ended generation n. */
+  private final List<SealPosition> seals = new ArrayList<>();
+
+  GenerationHistory(SimCluster cluster, List<SimPlugin> plugins) {
+    this.cluster = cluster;
+    world = cluster.world();
+    catalog = new BackendCatalog(cluster, plugins, this::checkRetirement);
+    initial = catalog.randomSpec(cluster.protocol(), world.random("initial backend"));
+    cluster.oracle().onSeal(this::onSealCommitted);
+    add(initial, cluster.oracle());
+    cluster.activate(latest());
+  }
+
+  BackendCatalog catalog() {
+    return catalog;
+  }
+
+  SimGeneration latest() {
+    return generations.getLast();
+  }
+
+  SimGeneration get(int generation) {
+    return generations.get(generation);
+  }
+
+  BackendSpec spec(int generation) {
+    return generation == 0 ? initial : seals.get(generation - 1).seal.successor();
+  }
+
+  boolean isSealed(int generation) {
+    return generation < seals.size();
+  }
+
+  /**
+   * Returns true if a seal or a membership change has omitted the node since the given generation.
+   */
+  boolean wasRemoved(NodeId node, int generation) {
+    return latest().oracle().isRemoved(node)
+        || seals.stream()
+            .skip(Math.max(0, generation - 1))
+            .anyMatch(end -> !end.seal.members().has(node));
+  }
+
+  private void add(BackendSpec spec, Oracle oracle) {
+    List<ProtocolInvariant> invariants = catalog.configure(spec).invariants().get();
+    oracle.tellBy(invariants);
+    generations.add(
+        new SimGeneration(generations.size(), catalog.backend(spec), invariants, oracle));
+  }
+
+  private void onSealCommitted(Entry entry, long index, byte[] payload) {
+    SimGeneration old = latest();
+    Seal proposed = Seal.decode(payload);
+    Configuration members = old.oracle().members();
+    if (proposed.generation() != old.number() + 1
+        || (!old.usesObjectStore()
+            && members != null
+            && !members.members().equals(proposed.members().members()))) {
+      world.coverage().hit("switch.outdated seal");
+      return;
+    }
+    Seal seal = proposed.appliedAt(entry.slot(), entry.epoch());
+    seals.add(new SealPosition(seal, index));
+    add(
+        seal.successor(),
+        old.oracle().seal(catalog.configure(seal.successor()).traits(), seal.members()));
+    String pair = old.backend().name() + " to " + seal.successor().name();
+    world.coverage().hit("switch." + pair);
+    world.tell(
+        TraceKind.LIFE,
+        "world",
+        null,
+        "switch "
+            + seal.generation()
+            + " from "
+            + pair
+            + " at slot "
+            + seal.slot()
+            + ", members "
+            + seal.members(),
+        index);
+    // Disks become disposable only when the log in the object store exists; see onApplied.
+    cluster.activate(latest().usesObjectStore() ? old : latest());
+  }
+
+  /**
+   * Checks that a replica or an operator agrees with the seal about the backend of a generation.
+   */
+  void checkSuccessor(String observer, int generation, BackendSpec spec) {
+    if (generation > seals.size() || (generation > 0 && !spec.equals(spec(generation)))) {
+      world.fail(
+          "two successors: "
+              + observer
+              + " continues in generation "
+              + generation
+              + " with "
+              + spec
+              + ", which the seal does not name");
+    }
+  }
+
+  /** Checks a command that reaches the state machine of a replica in the given generation. */
+  void checkCommand(NodeId node, int generation, long index) {
+    if (isSealed(generation) && index > seals.get(generation).index) {
+      world.fail(
+          node
+              + " applies command "
+              + index
+              + " after the seal at index "
+              + seals.get(generation).index);
+    }
+  }
+
+  /**
+   * Checks an applied entry.
+   *
+   * @param pending the seal that the replica has accepted, or null if it is not sealed
+   */
+  void onApplied(NodeId node, int generation, Entry entry, @Nullable Seal pending) {
+    Seal end = isSealed(generation) ? seals.get(generation).seal : null;
+    Seal expected = end != null && entry.slot() == end.slot() ? end : null;
+    Entry chained = latest().oracle().entry(entry.slot());
+    if (end != null && entry.slot() > end.slot()) {
+      world.fail(node + " applies " + entry + " after the seal at slot " + end.slot());
+    } else if (chained == null || !chained.hash().equals(entry.hash())) {
+      world.fail(node + " applies " + entry + ", but the group's history has " + chained);
+    } else if (!Objects.equals(expected, pending)) {
+      world.fail("two successors: " + node + " accepts " + pending + " instead of " + expected);
+    }
+    Entry parent = latest().oracle().entry(entry.slot() - 1);
+    if (parent != null
+        && (!parent.hash().equals(entry.parentHash())
+            || entry.epoch() < parent.epoch()
+            || entry.firstIndex() != parent.lastIndex() + 1)) {
+      world.fail(node + " applies " + entry + ", which does not continue " + parent);
+    }
+    if (generation == latest().number()) {
+      cluster.activate(latest());
+    }
+  }
+
+  /** Checks that every leader has a higher epoch than all leaders of earlier generations. */
+  void checkEpochs() {
+    long highest = -1;
+    for (SimGeneration generation : generations) {
+      SortedMap<Long, NodeId> leaders = generation.oracle().leaders();
+      if (!leaders.isEmpty()) {
+        if (leaders.firstKey() <= highest) {
+          world.fail(
+              "generation "
+                  + generation.number()
+                  + " has a leader in epoch "
+                  + leaders.firstKey()
+                  + ", but an earlier generation reached epoch "
+                  + highest);
+        }
+        highest = leaders.lastKey();
+      }
+    }
+  }
+
+  /**
+   * Checks that a replica deletes its log only if its own snapshot or the next backend has the
+   * content.
+   */
+  void checkLogDeletion(SimNode node) {
+    int generation = node.generation();
+    SimDisk disk = node.disk();
+    boolean saved =
+        isSealed(generation)
+            && disk.snapshotSlots().stream()
+                .anyMatch(slot -> slot >= seals.get(generation).seal.slot());
+    boolean empty = disk.lastSlot() == disk.base().slot();
+    if (!saved && !empty && !hasDurableSuccessor(generation)) {
+      world.fail(node.id() + " deletes the old log before its content is durable elsewhere");
+    }
+  }
+
+  private void checkRetirement(long epoch) {
+    world.coverage().hit("switch.log retired");
+    int generation = (int) seals.stream().filter(end -> end.seal.epochFloor() <= epoch).count();
+    if (!hasDurableSuccessor(generation)) {
+      world.fail(
+          "a replica retires the log of generation "
+              + generation
+              + " before its content is durable elsewhere");
+    }
+  }
+
+  /**
+   * Returns true if the next backend has committed an entry, whose durability its own checks have
+   * verified.
+   */
+  private boolean hasDurableSuccessor(int generation) {
+    return isSealed(generation) && latest().oracle().lastSlot() > seals.get(generation).seal.slot();
+  }
+}

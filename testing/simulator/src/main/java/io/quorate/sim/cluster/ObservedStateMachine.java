@@ -1,0 +1,83 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.statemachine.ApplyContext;
+import io.quorate.api.statemachine.QueryContext;
+import io.quorate.api.statemachine.SnapshotSource;
+import io.quorate.api.statemachine.StateMachine;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reports each command and query before passing it to the state machine.
+ *
+ * @param onCommand receives the index of the command
+ */
+record ObservedStateMachine(StateMachine machine, LongConsumer onCommand, Runnable onQuery)
+    implements StateMachine {
+  @Override
+  public byte[] apply(byte[] command, ApplyContext context) {
+    onCommand.accept(context.index());
+    return machine.apply(command, context);
+  }
+
+  @Override
+  public void upgrade(int fromVersion, ApplyContext context) {
+    onCommand.accept(context.index());
+    machine.upgrade(fromVersion, context);
+  }
+
+  @Override
+  public byte[] query(byte[] query, QueryContext context) {
+    onQuery.run();
+    return machine.query(query, context);
+  }
+
+  @Override
+  public String name() {
+    return machine.name();
+  }
+
+  @Override
+  public int version() {
+    return machine.version();
+  }
+
+  @Override
+  public int requiredVersion(byte[] command) {
+    return machine.requiredVersion(command);
+  }
+
+  @Override
+  public boolean validatesConcurrently() {
+    return machine.validatesConcurrently();
+  }
+
+  @Override
+  public boolean frees(byte[] command) {
+    return machine.frees(command);
+  }
+
+  @Override
+  public byte @Nullable [] digest() {
+    return machine.digest();
+  }
+
+  @Override
+  public SnapshotSource capture() {
+    return machine.capture();
+  }
+
+  @Override
+  public int snapshotVersion() {
+    return machine.snapshotVersion();
+  }
+
+  @Override
+  public void restore(InputStream in, int version) throws IOException {
+    machine.restore(in, version);
+  }
+}

@@ -1,0 +1,100 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.sim.cluster;
+
+import io.quorate.api.NodeId;
+import io.quorate.core.group.BackendSpec;
+import io.quorate.core.group.Seal;
+import io.quorate.core.switching.SwitchStatus;
+import io.quorate.sim.objectstore.SimBucket;
+import io.quorate.sim.world.SimRandom;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** Makes the replicas of a {@link SimCluster} switchable, and reports their progress. */
+public final class SwitchingCluster implements AutoCloseable {
+  private final SimCluster cluster;
+  private final GenerationHistory history;
+  private final BiConsumer<SimNode, SwitchStep> steps;
+  private final Map<NodeId, SwitchingProcess> processes = new TreeMap<>();
+
+  /**
+   * Attaches to a cluster that has not started yet.
+   *
+   * @param plugins the available backends, one of which must be a {@link RemoteLogPlugin}
+   * @param steps called in the middle of a replica's turn when it reaches a step of a switch
+   */
+  public SwitchingCluster(
+      SimCluster cluster, List<SimPlugin> plugins, BiConsumer<SimNode, SwitchStep> steps) {
+    this.cluster = cluster;
+    this.steps = steps;
+    history = new GenerationHistory(cluster, plugins);
+    SimBucket bucket = new SimBucket(cluster.world(), cluster.options().store());
+    bucket.watch(history.catalog().bucketInvariant());
+    cluster.enableSwitching(this::launch, bucket);
+  }
+
+  private ReplicaProcess launch(SimNode node, SimNode.Incarnation incarnation) {
+    var process =
+        new SwitchingProcess(cluster, node, incarnation, history, step -> onStep(node, step));
+    SwitchingProcess previous = processes.put(node.id(), process);
+    if (previous != null) {
+      previous.close();
+    }
+    process.start();
+    return process;
+  }
+
+  /** Reports that a switch has reached a step on the given node. */
+  public void onStep(SimNode node, SwitchStep step) {
+    steps.accept(node, step);
+  }
+
+  /** Checks that a seal whose request succeeded is the one that ended its log. */
+  public void checkAcknowledged(Seal seal) {
+    history.checkSuccessor("the operator", seal.generation(), seal.successor());
+  }
+
+  /** Returns a random backend with random settings. */
+  public BackendSpec randomBackend(SimRandom random) {
+    return history.catalog().randomSpec(random);
+  }
+
+  /** Returns the status of a replica that is up. */
+  public SwitchStatus status(SimNode node) {
+    return Objects.requireNonNull(processes.get(node.id())).status();
+  }
+
+  /**
+   * Describes a member that has not completed the last switch, or returns null if there is none.
+   */
+  public @Nullable String describeUnfinishedSwitch() {
+    SimGeneration latest = history.latest();
+    for (SimNode node : cluster.nodes()) {
+      if (node.isUp() && !latest.oracle().isRemoved(node.id())) {
+        SwitchStatus status = status(node);
+        if (status.generation() != latest.number() || status.phase() != SwitchStatus.Phase.ACTIVE) {
+          return node.id()
+              + " is in generation "
+              + status.generation()
+              + " of "
+              + latest.number()
+              + ": "
+              + status.phase().description()
+              + " "
+              + status.problem();
+        }
+      }
+    }
+    return null;
+  }
+
+  @Override
+  public void close() {
+    processes.values().forEach(SwitchingProcess::close);
+  }
+}
