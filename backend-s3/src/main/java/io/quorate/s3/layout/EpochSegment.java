@@ -8,7 +8,8 @@ import io.quorate.core.log.ChainHash;
  * The range of log slots that belongs to one epoch.
  *
  * @param start the first slot
- * @param end the slot of the seal, one past the last entry, or {@link #OPEN} for the current epoch
+ * @param end the slot of the seal, which directly follows the last entry. The current epoch has no
+ *     seal yet and uses {@link #OPEN}.
  * @param parent the chain hash of the log up to and including slot {@code start - 1}
  */
 public record EpochSegment(long epoch, long start, long end, ChainHash parent) {

@@ -129,12 +129,12 @@ public final class S3BucketInvariant implements BucketInvariant {
       case ObjectRequest.Put put ->
           require(
               !(named instanceof ParsedKey.SlotKey) && !(named instanceof ParsedKey.RootKey),
-              "rule: Retry writes with identical content; unconditional write:",
+              "violated rule: Retry writes with identical content; unconditional write:",
               sent);
       case ObjectRequest.Replace replace ->
           require(
               !(named instanceof ParsedKey.SlotKey),
-              "rule: Retry writes with identical content; a slot was overwritten:",
+              "violated rule: Retry writes with identical content; a slot was overwritten:",
               sent);
       case ObjectRequest.Get get -> {}
       case ObjectRequest.List list -> {}
@@ -147,13 +147,13 @@ public final class S3BucketInvariant implements BucketInvariant {
       hit("data resent");
       require(
           Arrays.equals(first, bytes),
-          "rule: Retry writes with identical content; a retry has different content:",
+          "violated rule: Retry writes with identical content; a retry has different content:",
           sent);
     }
     UUID owner = owners.get(data.epoch());
     require(
         data.writer().equals(owner),
-        "rule: Claim a new epoch after every restart; epoch "
+        "violated rule: Claim a new epoch after every restart; epoch "
             + data.epoch()
             + " belongs to "
             + owner
@@ -164,8 +164,8 @@ public final class S3BucketInvariant implements BucketInvariant {
     Long earliest = notBefore.get(data.epoch());
     require(
         earliest == null || world().now() >= earliest,
-        "rule: Wait for the previous lease to expire before writing; the new leader wrote before"
-            + " the lease expired:",
+        "violated rule: Wait for the previous lease to expire before writing; the new leader wrote"
+            + " before the lease expired:",
         sent);
   }
 
@@ -180,12 +180,12 @@ public final class S3BucketInvariant implements BucketInvariant {
         Long end = ends.get(slot.epoch());
         require(
             end == null || slot.slot() != end,
-            "rule: Keep the seal that ends an epoch; deleted:",
+            "violated rule: Keep the seal that ends an epoch; the seal was deleted:",
             sent);
         boolean orphan = end != null && slot.slot() > end;
         require(
             retired || orphan || slot.slot() < now.truncateSlot(),
-            "rule: Raise the watermark before deleting; the watermark is "
+            "violated rule: Raise the watermark before deleting; the watermark is "
                 + now.truncateSlot()
                 + ":",
             sent);
@@ -263,7 +263,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     RootManifest now = decodeRoot(Objects.requireNonNull(after));
     require(
         contents.add(SimBucket.etag(after)),
-        "rule: Give each root a new nonce; two roots have the same content:",
+        "violated rule: Give each root a new nonce; two roots have the same content:",
         now);
     if (done.request().answered()) {
       hit("root replaced after its sender gave up");
@@ -283,7 +283,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     owners.putIfAbsent(now.epoch(), now.leader().incarnation());
     require(
         owners.get(now.epoch()).equals(now.leader().incarnation()),
-        "rule: Claim a new epoch after every restart; two incarnations lead epoch",
+        "violated rule: Claim a new epoch after every restart; two incarnations lead epoch",
         now.epoch());
     root = now;
     grow();
@@ -340,7 +340,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     require( // if the rule is disabled, let the run continue to show the consequences
         Rule.SEAL.isOff()
             || (existing != null && object(key, slot, existing) instanceof LogObject.Seal),
-        "rule: Seal the log before becoming leader; no seal at the recorded end",
+        "violated rule: Seal the log before becoming leader; no seal at the recorded end",
         key);
     notBefore.put(now.epoch(), world().now() + before.leaseMillis() * 1_000_000);
     hit("take-over");
@@ -428,7 +428,8 @@ public final class S3BucketInvariant implements BucketInvariant {
     boolean own = Arrays.equals(before, sent.bytes());
     require(
         own || existing instanceof LogObject.Seal,
-        "rule: Retry writes with identical content; the slot already holds different data:",
+        "violated rule: Retry writes with identical content; the slot already holds different"
+            + " data:",
         sent,
         "by",
         existing);
@@ -447,7 +448,7 @@ public final class S3BucketInvariant implements BucketInvariant {
     if (end != null) {
       require(
           slot.slot() != end,
-          "rule: Keep the seal that ends an epoch; an entry replaced the seal:",
+          "violated rule: Keep the seal that ends an epoch; an entry replaced the seal:",
           sent);
       hit(slot.slot() > end ? "orphan after the take-over" : "late data below the end");
     }
@@ -458,7 +459,7 @@ public final class S3BucketInvariant implements BucketInvariant {
       ChainHash hash = ((LogObject.Data) wanted).entry().hash();
       require(
           hash.equals(log.get((int) slot.slot() - 1)),
-          "rule: Retry writes with identical content; the data differs from the log:",
+          "violated rule: Retry writes with identical content; the data differs from the log:",
           sent);
     }
     grow();

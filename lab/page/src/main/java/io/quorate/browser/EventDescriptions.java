@@ -10,7 +10,7 @@ final class EventDescriptions {
   private static final String READ_INDEX_REQUEST =
       "{at} asks the leader {peer} which index a linearizable read must wait for.";
   private static final String READ_INDEX_RESPONSE =
-      "{at} sends {peer} the index that its read must wait for.";
+      "{at} sends {peer} the index that the read must wait for.";
 
   private EventDescriptions() {}
 
@@ -159,7 +159,7 @@ final class EventDescriptions {
       case "PreVote" ->
           "{at} asks whether {peer} would vote for it. This pre-vote avoids disrupting the group"
               + " with an election that it cannot win.";
-      case "PreVoteReply" -> "{at} replies whether it would vote for {peer}.";
+      case "PreVoteReply" -> "{at} reports whether it would vote for {peer}.";
       case "RequestVote" ->
           "{at} requests a vote from {peer}, and includes its last log index and term.";
       case "VoteReply" ->
@@ -172,17 +172,17 @@ final class EventDescriptions {
           "{at} lacks the preceding entry, and asks {peer} to retry from an earlier index.";
       case "StaleTerm" -> "{at} notifies {peer} of a higher term, so {peer} must step down.";
       case "InstallSnapshot" ->
-          "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
+          "{at} sends {peer} a snapshot, because the entries that {peer} needs were compacted.";
       case "SnapshotAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
       case "TimeoutNow" -> "{at} transfers leadership: {peer} may start an election immediately.";
       case "ReadIndex" -> READ_INDEX_REQUEST;
       case "ReadIndexReply" -> READ_INDEX_RESPONSE;
       case "RepairQuery" ->
-          "{at} has a corrupt log, and asks {peer} up to which index it must be restored.";
+          "{at} has a corrupt log, and asks {peer} how far the log must be restored.";
       case "RepairGoal" ->
-          "{at} sends {peer} the index that its log must reach before it may vote.";
-      case "FetchEntries" -> "{at} asks {peer} for entries that its disk has lost.";
-      case "FetchReply" -> "{at} sends {peer} the requested entries that it has.";
+          "{at} sends {peer} the index that the repaired log must reach before {peer} may vote.";
+      case "FetchEntries" -> "{at} has lost entries from its disk and requests them from {peer}.";
+      case "FetchReply" -> "{at} sends {peer} the requested entries, omitting any that {at} lacks.";
       case "SnapshotWanted" ->
           "{at} asks {peer} for a snapshot, because it cannot repair its lost entries.";
       case "TermQuery" ->
@@ -208,12 +208,13 @@ final class EventDescriptions {
       case "GetState" -> "{at} lacks entries, and asks {peer} for them.";
       case "NewState" -> "{at} sends {peer} the missing entries.";
       case "StateChunk" ->
-          "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
+          "{at} sends {peer} a snapshot, because the entries that {peer} needs were compacted.";
       case "StateAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
       case "ReadIndex" -> READ_INDEX_REQUEST;
       case "ReadIndexReply" -> READ_INDEX_RESPONSE;
       case "Recovery" -> "{at} has lost its disk, and asks {peer} for the current view and log.";
-      case "RecoveryResponse" -> "{at} sends {peer} the state that it needs to rejoin the group.";
+      case "RecoveryResponse" ->
+          "{at} sends {peer} the state that {peer} needs to rejoin the group.";
       case "Members" -> "{at} sends {peer} the group's membership.";
       case "GetMembers" -> "{at} asks {peer} for the group's membership.";
       default -> "";
@@ -234,18 +235,20 @@ final class EventDescriptions {
       case "Accepted" ->
           "{at} confirms to {peer} that it has accepted the entries and synced them to disk.";
       case "Heartbeat" -> HEARTBEAT;
-      case "Fetch" -> "{at} asks {peer} for entries that it lacks.";
-      case "FetchResponse" -> "{at} sends {peer} entries that it has accepted.";
+      case "Fetch" -> "{at} is missing entries and requests them from {peer}.";
+      case "FetchResponse" -> "{at} sends its accepted entries to {peer}.";
       case "SnapshotChunk" ->
-          "{at} sends {peer} a snapshot, because the entries that it needs were compacted.";
+          "{at} sends {peer} a snapshot, because the entries that {peer} needs were compacted.";
       case "SnapshotAck" -> "{at} reports to {peer} how much of the snapshot it has received.";
       case "SnapshotWanted" ->
           "{at} asks {peer} for a snapshot, because it cannot repair a damaged entry.";
       case "TakeOver" -> "{at} transfers leadership: {peer} may start a new ballot immediately.";
       case "ReadIndex" -> READ_INDEX_REQUEST;
       case "ReadIndexReply" -> READ_INDEX_RESPONSE;
-      case "RepairRequest" -> "{at} asks {peer} for copies of its corrupt entries.";
-      case "RepairResponse" -> "{at} sends {peer} the requested entries that it has.";
+      case "RepairRequest" ->
+          "{at} asks {peer} for intact copies of entries that are corrupt on {at}.";
+      case "RepairResponse" ->
+          "{at} sends {peer} the requested entries, omitting any that {at} lacks.";
       case "RecoveryRequest" ->
           "{at} has lost its stored promises, and asks {peer} for the highest ballot.";
       case "RecoveryResponse" -> "{at} sends {peer} the highest ballot that it knows.";

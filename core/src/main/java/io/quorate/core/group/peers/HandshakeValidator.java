@@ -134,8 +134,8 @@ record HandshakeValidator(
     return peer
         + " claims that "
         + self
-        + " was removed or has lost its data, but reports no group id and may belong to another"
-        + " group of the same name. Correct the addresses in quorate.members, or upgrade "
+        + " was removed or has lost its data. The peer reports no group id, so it may belong to"
+        + " another group of the same name. Correct the addresses in quorate.members, or upgrade "
         + peer;
   }
 

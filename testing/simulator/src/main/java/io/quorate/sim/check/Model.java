@@ -27,8 +27,8 @@ public interface Model<S> {
   @Nullable S step(S state, Call call, @Nullable Answer answer);
 
   /**
-   * Returns true if a call with this response leaves every state unchanged, as reads and rejected
-   * updates do.
+   * Returns true if a call with this response never changes the state. Examples are reads and
+   * rejected updates.
    *
    * @param answer the response, or null if it is unknown
    */

@@ -64,7 +64,7 @@ public final class SimEffectHost implements EffectHost {
     EffectCall call = new EffectCall(listener);
     receiver.call(self, type, payload, attempt, call);
     long endNanos = clock.now().monotonicNanos() + attempt.timeout().toNanos();
-    world.at(clock.worldTimeOf(endNanos), () -> call.failed("it did not end in its time", false));
+    world.at(clock.worldTimeOf(endNanos), () -> call.failed("timed out without response", false));
     return call;
   }
 
