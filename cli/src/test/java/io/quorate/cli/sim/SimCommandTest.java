@@ -256,6 +256,16 @@ class SimCommandTest {
   }
 
   @Test
+  void switchStepFaultsRequireTheSwitchOption() {
+    CommandResult with =
+        CommandResult.of("sim", "--switch", "--time", "2s", "--faults", "switch-step");
+    CommandResult without = CommandResult.of("sim", "--time", "2s", "--faults", "switch-step");
+
+    assertThat(with.code()).isZero();
+    assertThat(without.code()).isEqualTo(2);
+  }
+
+  @Test
   void anAuditedRunIsTheSameRun() {
     CommandResult plain = CommandResult.of("sim", "--seed", "3", "--time", "2s");
     CommandResult audited = CommandResult.of("sim", "--seed", "3", "--time", "2s", "--audit");

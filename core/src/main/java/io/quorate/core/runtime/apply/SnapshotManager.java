@@ -105,7 +105,7 @@ public final class SnapshotManager {
     boolean failed = disk.lacksSnapshot();
     boolean due =
         !needs.checkpointsInLog() && (bytes >= everyBytes || slots >= needs.snapshotEverySlots());
-    if (!writer.busy() && (due || isRetryDue(lowSpace, failed, now))) {
+    if (!writer.busy() && (due || isFinalSnapshotLost() || isRetryDue(lowSpace, failed, now))) {
       take(now, ReplyUtils.IGNORED, 0);
     }
     // Keep polling after the log is sealed. No further entries will wake the apply loop, so it
@@ -130,6 +130,15 @@ public final class SnapshotManager {
     retryNanos = now.monotonicNanos() + pauseNanos;
     pauseNanos = Math.min(PAUSE_MAX_NANOS, 2 * pauseNanos);
     return true;
+  }
+
+  /**
+   * Returns true if the snapshot at the seal was saved, but the store has since found it damaged.
+   */
+  private boolean isFinalSnapshotLost() {
+    return sealCaptured
+        && !disk.lacksSnapshot()
+        && store.found().stream().noneMatch(snapshot -> snapshot.slot() >= applier.appliedSlot());
   }
 
   private boolean isWorthwhile(boolean lowSpace, boolean failed) {

@@ -5,6 +5,7 @@ package io.quorate.it.testkit;
 import io.quorate.core.apply.SealState;
 import io.quorate.core.runtime.apply.EntryApplier;
 import io.quorate.core.runtime.apply.QueryExecutor;
+import io.quorate.core.runtime.apply.SnapshotManager;
 import io.quorate.sim.mutant.MutantCase;
 import io.quorate.sim.mutant.MutantSuite;
 import io.quorate.sim.mutant.SourceMutant;
@@ -26,6 +27,13 @@ class SwitchMutantsTest implements MutantSuite {
     }
   }
 
+  static final class SwarmSeeds implements LongFunction<@Nullable String> {
+    @Override
+    public @Nullable String apply(long seed) {
+      return SwitchSimulationTest.simulation(seed).run().failure();
+    }
+  }
+
   @Override
   public List<MutantCase> mutants() {
     return List.of(
@@ -35,7 +43,7 @@ class SwitchMutantsTest implements MutantSuite {
                     EXECUTOR,
                     "if (seal.isSealed())",
                     "if (seal.isSealed() && !cursor.kind().isUserCommand())"),
-            1,
+            11,
             "after the seal at index"),
         detected(
             SourceMutant.named("apply the entries that follow the seal")
@@ -45,7 +53,7 @@ class SwitchMutantsTest implements MutantSuite {
         detected(
             SourceMutant.named("serve a read after the seal")
                 .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)"),
-            1,
+            2,
             "serves a read after the seal"),
         detected(
             SourceMutant.named("accept a second seal for the same generation")
@@ -72,10 +80,20 @@ class SwitchMutantsTest implements MutantSuite {
                     "sealedAtNanos = nowNanos; if (snapshot == null) { environment.replaceLog(\"\","
                         + " log -> {}); }"),
             1,
-            "deletes the old log"));
+            "deletes the old log"),
+        detected(
+            SourceMutant.named("do not rewrite a damaged snapshot of the seal")
+                .replace(SnapshotManager.class, "|| isFinalSnapshotLost()", ""),
+            84,
+            "writing the snapshot"),
+        new MutantCase(
+            SourceMutant.named("keep outdated settings for a later log at the same location")
+                .replace(DRIVER, "&& !log.hasSameLocation(named)", ""),
+            new MutantCase.Worlds(SwarmSeeds.class, 43, 400),
+            "which the seal does not name"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {
-    return new MutantCase(mutant, new MutantCase.Worlds(Seeds.class, firstSeed, 100), failure);
+    return new MutantCase(mutant, new MutantCase.Worlds(Seeds.class, firstSeed, 400), failure);
   }
 }

@@ -11,9 +11,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Simulates groups that switch between all backends under faults. */
+@Tag("full")
 class SwitchSimulationTest {
   private static final List<String> BACKENDS = List.of("raft", "vsr", "paxos", "s3");
 
@@ -26,19 +28,17 @@ class SwitchSimulationTest {
 
   @Test
   void switchesBetweenAllPairsUnderFaults() {
-    Set<String> covered = new TreeSet<>();
-    for (long seed = 1; seed <= 36; seed++) {
+    Set<String> missing = new TreeSet<>(List.of("switch.conversion resumed", "switch.log retired"));
+    BACKENDS.forEach(from -> BACKENDS.forEach(to -> missing.add("switch." + from + " to " + to)));
+
+    // Any change to the runtime alters the runs, so use more seeds if a case has not occurred yet.
+    for (long seed = 1; seed <= (missing.isEmpty() ? 24 : 200); seed++) {
       SimResult result = simulation(seed).run();
       assertThat(result.failure()).as(result::report).isNull();
-      covered.addAll(result.coverage().keySet());
+      missing.removeAll(result.coverage().keySet());
     }
 
-    for (String from : BACKENDS) {
-      for (String to : BACKENDS) {
-        assertThat(covered).contains("switch." + from + " to " + to);
-      }
-    }
-    assertThat(covered).contains("switch.conversion resumed", "switch.log retired");
+    assertThat(missing).isEmpty();
   }
 
   @Test
@@ -47,7 +47,7 @@ class SwitchSimulationTest {
 
     SimResult result = simulation.run();
 
-    assertThat(result.coverage()).containsKey("switch.log retired");
+    assertThat(result.coverage()).containsKey("switch.seal logged");
     assertThat(simulation.capture().run().hash()).isEqualTo(result.hash());
     assertThat(result.reproduce())
         .isEqualTo(

@@ -198,21 +198,29 @@ final class GenerationHistory {
    * content.
    */
   void checkLogDeletion(SimNode node) {
-    int generation = node.generation();
     SimDisk disk = node.disk();
+    Entry last = disk.entry(disk.lastSlot());
+    if (last == null) {
+      return;
+    }
+    int generation = generationOf(last.epoch());
     boolean saved =
         isSealed(generation)
             && disk.snapshotSlots().stream()
                 .anyMatch(slot -> slot >= seals.get(generation).seal.slot());
-    boolean empty = disk.lastSlot() == disk.base().slot();
-    if (!saved && !empty && !hasDurableSuccessor(generation)) {
+
+    if (!saved && !hasDurableSuccessor(generation)) {
       world.fail(node.id() + " deletes the old log before its content is durable elsewhere");
     }
   }
 
+  private int generationOf(long epoch) {
+    return (int) seals.stream().filter(end -> end.seal.epochFloor() <= epoch).count();
+  }
+
   private void checkRetirement(long epoch) {
     world.coverage().hit("switch.log retired");
-    int generation = (int) seals.stream().filter(end -> end.seal.epochFloor() <= epoch).count();
+    int generation = generationOf(epoch);
     if (!hasDurableSuccessor(generation)) {
       world.fail(
           "a replica retires the log of generation "

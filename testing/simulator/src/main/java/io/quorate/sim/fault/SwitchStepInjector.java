@@ -26,6 +26,7 @@ public final class SwitchStepInjector {
           FaultKind.FILL_DISK,
           FaultKind.FAIL_SYNC,
           FaultKind.LOSE_DISK,
+          FaultKind.ROT_SNAPSHOT,
           FaultKind.STORE_CUT);
 
   private final SimCluster cluster;
