@@ -16,6 +16,12 @@ import java.util.SortedMap;
 
 /** Runs one call of {@link QuorateClient#switchBackend} on the calling thread. */
 final class SwitchCoordinator {
+  /**
+   * The checks are repeated if the confirmation takes longer than this. They are not repeated after
+   * an immediate confirmation, because probing a bucket is slow.
+   */
+  private static final long RECHECK_AFTER_NANOS = 1_000_000_000;
+
   private final SwitchRequestSender sender;
   private final SortedMap<NodeId, Endpoint> configuredMembers;
   private final SwitchOptions options;
@@ -89,23 +95,28 @@ final class SwitchCoordinator {
     if (options.isDryRun()) {
       return new SwitchResult(SwitchResult.Outcome.CHECKED, Optional.of(plan), List.of());
     }
+    long checkedNanos = System.nanoTime();
     if (!listener.confirm(plan)) {
       throw SwitchException.notStarted("the switch was not confirmed");
     }
-    // The snapshots and the confirmation can take a long time, so the checks must be repeated.
-    GroupSwitchStatus current = awaitLeaderOrSeal();
-    Seal rechecked = new SwitchPlanner(sender, options, current, configuredMembers).validate();
-    if (rechecked.generation() != seal.generation()
-        || !rechecked.members().equals(seal.members())) {
-      throw SwitchException.notStarted(
-          "the group's members or backend changed after the checks. Try again");
+    if (System.nanoTime() - checkedNanos > RECHECK_AFTER_NANOS) {
+      recheck(seal);
     }
     listener.onStep(Step.SEALING);
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     return new SwitchResult(
-        SwitchResult.Outcome.SWITCHED, Optional.of(plan), monitor(commit(seal, current)));
+        SwitchResult.Outcome.SWITCHED, Optional.of(plan), monitor(commit(seal, group)));
+  }
+
+  private void recheck(Seal seal) throws SwitchException, InterruptedException {
+    Seal current =
+        new SwitchPlanner(sender, options, awaitLeaderOrSeal(), configuredMembers).validate();
+    if (current.generation() != seal.generation() || !current.members().equals(seal.members())) {
+      throw SwitchException.notStarted(
+          "the group's members or backend changed after the checks. Try again");
+    }
   }
 
   /**
