@@ -90,6 +90,7 @@ final class SwitchCoordinator {
       listener.onStep(Step.SNAPSHOTTING);
       planner.takeSnapshots();
     }
+    listener.onStep(Step.VALIDATING);
     Seal seal = planner.validate();
     SwitchPlan plan = planner.plan();
     if (options.isDryRun()) {

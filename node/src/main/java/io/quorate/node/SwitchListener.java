@@ -14,10 +14,12 @@ public interface SwitchListener {
 
   /** The steps of a switch, in order. */
   enum Step {
-    /** The replicas are being checked. */
+    /** The status of the replicas is being checked. */
     CHECKING,
     /** Each replica is taking a trial snapshot while it continues to serve clients. */
     SNAPSHOTTING,
+    /** Each replica is validating the new backend, which includes probing its bucket, if any. */
+    VALIDATING,
     /** The seal is about to be sent. Once the listener returns, the switch cannot be aborted. */
     SEALING,
     /** The seal is committed, and the replicas are starting the new backend. */

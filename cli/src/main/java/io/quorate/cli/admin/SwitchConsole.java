@@ -70,6 +70,7 @@ final class SwitchConsole implements SwitchListener, AutoCloseable {
         switch (step) {
           case CHECKING -> "checking the replicas";
           case SNAPSHOTTING -> "taking a trial snapshot on each replica";
+          case VALIDATING -> "validating the new backend on each replica";
           case SEALING -> "sealing the log; the switch can no longer be aborted";
           case SWITCHING -> "the log is sealed; waiting for the replicas to switch";
         });
