@@ -78,8 +78,7 @@ record GroupSwitchStatus(SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Re
   boolean isComplete(Seal seal) {
     return isServing(seal)
         && members(seal).stream()
-            .filter(replicas::containsKey)
-            .allMatch(node -> hasCompleted(node, seal));
+            .allMatch(node -> !replicas.containsKey(node) || hasCompleted(node, seal));
   }
 
   boolean hasCompleted(NodeId node, Seal seal) {

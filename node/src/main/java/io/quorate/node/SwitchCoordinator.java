@@ -161,8 +161,7 @@ final class SwitchCoordinator {
     }
     Outcome previous = outcome;
     outcome = Outcome.UNKNOWN;
-    Response response =
-        SwitchRequestSender.await(sender.send(leader.get(), new SwitchRequest.Commit(seal)));
+    Response response = sender.sendAndWait(leader.get(), new SwitchRequest.Commit(seal));
     // Other codes prove nothing. For example, the transport reports a lost response as NOT_READY.
     if (response.code() == RefusalCode.UNSUPPORTED || response.code() == RefusalCode.NOT_LEADER) {
       outcome = previous;

@@ -179,8 +179,7 @@ final class SwitchPlanner {
     while (!remaining.isEmpty()) {
       long startNanos = System.nanoTime();
       SortedMap<NodeId, Response> responses =
-          SwitchRequestSender.sendToAll(
-              remaining, node -> sender.takeSnapshot(node, SNAPSHOT_TIMEOUT));
+          SwitchRequestSender.sendToAll(remaining, SNAPSHOT_TIMEOUT, sender::takeSnapshot);
       longestNanos = Math.max(longestNanos, System.nanoTime() - startNanos);
       remaining.clear();
       responses.forEach((node, response) -> {
@@ -229,7 +228,7 @@ final class SwitchPlanner {
   Seal validate() throws SwitchException, InterruptedException {
     var request = new SwitchRequest.Check(options.target(), members);
     List<CheckResult> results = new ArrayList<>();
-    SwitchRequestSender.sendToAll(reachable, node -> sender.send(node, request, CHECK_TIMEOUT))
+    SwitchRequestSender.sendToAll(reachable, CHECK_TIMEOUT, node -> sender.send(node, request))
         .forEach((node, response) -> {
           if (response.succeeded()) {
             CheckResult result = CheckResult.decode(response.body());

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +73,11 @@ final class SwitchRequestSender {
     SortedMap<NodeId, GroupSwitchStatus.Entry> replicas = new TreeMap<>();
     SortedMap<NodeId, Response> failures = new TreeMap<>();
     Map<NodeId, ReplicaReport> reports = new ConcurrentHashMap<>();
-    sendToAll(client.members().keySet(), node -> fetchStatus(node, reports))
+    // Each replica gets two requests, and the first may be retried at another address.
+    sendToAll(
+            client.members().keySet(),
+            statusTimeout.multipliedBy(3),
+            node -> fetchStatus(node, reports))
         .forEach((node, response) -> {
           ReplicaReport report = reports.get(node);
           if (report != null && response.succeeded()) {
@@ -94,7 +99,7 @@ final class SwitchRequestSender {
                 Response.failure(RefusalCode.NOT_READY, "its address is used by " + report.node()));
           }
           reports.put(node, report);
-          return send(node, new SwitchRequest.Status(), statusTimeout);
+          return send(node, new SwitchRequest.Status());
         })
         .exceptionally(failure -> {
           Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
@@ -105,23 +110,22 @@ final class SwitchRequestSender {
   }
 
   /** Sends a request that a healthy replica answers quickly. */
+  Response sendAndWait(NodeId node, SwitchRequest request) throws InterruptedException {
+    return await(send(node, request), System.nanoTime(), statusTimeout);
+  }
+
   CompletableFuture<Response> send(NodeId node, SwitchRequest request) {
-    return send(node, request, statusTimeout);
+    Gateway gateway = client.gateway(node);
+    return call(gateway, sink -> gateway.ask(Gateway.Subject.SWITCH, request.encode(), sink, 0));
   }
 
-  CompletableFuture<Response> send(NodeId node, SwitchRequest request, Duration limit) {
+  CompletableFuture<Response> takeSnapshot(NodeId node) {
     Gateway gateway = client.gateway(node);
-    return call(
-        gateway, sink -> gateway.ask(Gateway.Subject.SWITCH, request.encode(), sink, 0), limit);
-  }
-
-  CompletableFuture<Response> takeSnapshot(NodeId node, Duration limit) {
-    Gateway gateway = client.gateway(node);
-    return call(gateway, sink -> gateway.admin(new AdminCommand.TakeSnapshot(), sink, 0), limit);
+    return call(gateway, sink -> gateway.admin(new AdminCommand.TakeSnapshot(), sink, 0));
   }
 
   private static CompletableFuture<Response> call(
-      Gateway gateway, Consumer<Gateway.ReplySink> request, Duration limit) {
+      Gateway gateway, Consumer<Gateway.ReplySink> request) {
     CompletableFuture<Response> response = new CompletableFuture<>();
     request.accept(
         new Gateway.ReplySink() {
@@ -139,28 +143,34 @@ final class SwitchRequestSender {
           public void flush() {}
         });
     gateway.flush();
-    Response timedOut =
-        Response.failure(
-            RefusalCode.INDETERMINATE, "no response within " + limit.toSeconds() + " s");
-    return response.completeOnTimeout(timedOut, limit.toMillis(), TimeUnit.MILLISECONDS);
+    return response;
   }
 
   /** Sends a request to each replica in parallel, and waits for all responses. */
   static SortedMap<NodeId, Response> sendToAll(
-      Collection<NodeId> nodes, Function<NodeId, CompletableFuture<Response>> request)
+      Collection<NodeId> nodes,
+      Duration limit,
+      Function<NodeId, CompletableFuture<Response>> request)
       throws InterruptedException {
+    long startNanos = System.nanoTime();
     Map<NodeId, CompletableFuture<Response>> calls = new TreeMap<>();
     nodes.forEach(node -> calls.put(node, request.apply(node)));
     SortedMap<NodeId, Response> responses = new TreeMap<>();
     for (Map.Entry<NodeId, CompletableFuture<Response>> call : calls.entrySet()) {
-      responses.put(call.getKey(), await(call.getValue()));
+      responses.put(call.getKey(), await(call.getValue(), startNanos, limit));
     }
     return responses;
   }
 
-  static Response await(CompletableFuture<Response> response) throws InterruptedException {
+  private static Response await(
+      CompletableFuture<Response> response, long startNanos, Duration limit)
+      throws InterruptedException {
     try {
-      return response.get();
+      return response.get(
+          limit.minusNanos(System.nanoTime() - startNanos).toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return Response.failure(
+          RefusalCode.INDETERMINATE, "no response within " + limit.toSeconds() + " s");
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }

@@ -86,7 +86,7 @@ final class SwitchConsole implements SwitchListener, AutoCloseable {
     err.println(
         mayBeSealed
             ? "quorate: interrupted, but the switch may continue. Run the command again to monitor"
-                  + " it"
+                + " it"
             : "quorate: interrupted; this command changed nothing");
   }
 
