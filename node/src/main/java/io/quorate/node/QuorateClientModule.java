@@ -75,7 +75,7 @@ public final class QuorateClientModule extends PrivateModule {
   }
 
   private void exposeTypedLog(Class<?> machine, Optional<? extends Codecs<?, ?, ?>> derived) {
-    Optional<Key<?>> key = TypedLogs.key(keys, TypeLiteral.get(machine));
+    Optional<Key<?>> key = TypedLogBindings.key(keys, TypeLiteral.get(machine));
     if (key.isEmpty()) {
       addError(
           "%s does not specify concrete type arguments for TypedStateMachine. Pass a"
@@ -86,9 +86,9 @@ public final class QuorateClientModule extends PrivateModule {
     Codecs<?, ?, ?> codecs =
         derived.isPresent()
             ? derived.get()
-            : TypedLogs.codecsOf(
+            : TypedLogBindings.codecsOf(
                 InjectableComponent.of(Key.get(machine)).bind(binder(), "state machine"));
-    TypedLogs.expose(binder(), keys, key.get(), codecs);
+    TypedLogBindings.expose(binder(), keys, key.get(), codecs);
   }
 
   /** Builds a {@link QuorateClientModule}. Not thread-safe. */

@@ -82,8 +82,9 @@ final class ReplicaBindings extends PrivateModule {
       keys.expose(binder(), ReplicatedLog.class)
           .toProvider(() -> new NonClosingLog(node.get()::runningLog))
           .in(Scopes.SINGLETON);
-      TypedLogs.key(keys, stateMachine.key().getTypeLiteral())
-          .ifPresent(key -> TypedLogs.expose(binder(), keys, key, TypedLogs.codecsOf(machine)));
+      TypedLogBindings.key(keys, stateMachine.key().getTypeLiteral())
+          .ifPresent(key ->
+              TypedLogBindings.expose(binder(), keys, key, TypedLogBindings.codecsOf(machine)));
     }
   }
 

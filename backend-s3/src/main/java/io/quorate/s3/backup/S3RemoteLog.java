@@ -126,14 +126,6 @@ public final class S3RemoteLog implements RemoteLog {
   }
 
   @Override
-  public boolean wasCreated(UUID id, long epoch) throws IOException {
-    try (ObjectStore store = stores.open()) {
-      BlockingStore calls = BlockingStore.forInspection(store, stores.waiter());
-      return lastRootOf(id, read(calls, keys.root()), calls) != null;
-    }
-  }
-
-  @Override
   public void create(
       UUID id,
       long epoch,
@@ -208,7 +200,7 @@ public final class S3RemoteLog implements RemoteLog {
   }
 
   @Override
-  public void retire(UUID id, long epoch, String successor) throws IOException {
+  public void retire(UUID id, String successor) throws IOException {
     try (ObjectStore store = stores.open()) {
       BlockingStore calls = BlockingStore.forBackups(store, stores.waiter());
       RootManifest tombstone = writeTombstone(id, successor, calls);

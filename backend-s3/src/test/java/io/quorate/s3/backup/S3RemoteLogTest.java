@@ -81,12 +81,10 @@ final class S3RemoteLogTest {
     log.checkVacant();
     assertThat(objects.list("")).isEmpty();
     assertThat(log.id()).isNull();
-    assertThat(log.wasCreated(FIRST, 100)).isFalse();
 
     create(log, FIRST, 100);
 
     assertIntact(FIRST);
-    assertThat(log.wasCreated(FIRST, 100)).isTrue();
     assertThatThrownBy(log::checkVacant).hasMessageContaining("already has a log");
   }
 
@@ -106,15 +104,14 @@ final class S3RemoteLogTest {
             request,
             () -> {
               create(log, FIRST, 100);
-              log.retire(FIRST, 200, "raft");
+              log.retire(FIRST, "raft");
               create(log, SECOND, 300);
-              log.retire(SECOND, 400, "vsr");
+              log.retire(SECOND, "vsr");
             });
 
     create(delayed, FIRST, 100);
 
     assertThat(log.id()).isNull();
-    assertThat(log.wasCreated(FIRST, 100)).isTrue();
     assertThat(objects.list(KEYS.snapshots())).isEmpty();
   }
 
@@ -128,7 +125,7 @@ final class S3RemoteLogTest {
 
     assertThat(log.id()).isEqualTo(FIRST);
     assertThat(inspect().damage()).isEmpty();
-    log.retire(FIRST, 200, "raft");
+    log.retire(FIRST, "raft");
     assertThat(objects.list(KEYS.snapshots())).isEmpty();
   }
 
@@ -142,7 +139,7 @@ final class S3RemoteLogTest {
 
     create(retrying, FIRST, 100);
     assertIntact(FIRST);
-    retrying.retire(FIRST, 200, "raft");
+    retrying.retire(FIRST, "raft");
     create(retrying, SECOND, 300);
     assertIntact(SECOND);
   }
@@ -160,10 +157,10 @@ final class S3RemoteLogTest {
   @MethodSource("retireRequests")
   void retireCanBeRepeatedAfterACrash(int request) throws IOException {
     createAndUse(FIRST, 100);
-    assertThatThrownBy(() -> failingFrom(request).retire(FIRST, 200, "raft"))
+    assertThatThrownBy(() -> failingFrom(request).retire(FIRST, "raft"))
         .isInstanceOf(IOException.class);
 
-    log.retire(FIRST, 200, "raft");
+    log.retire(FIRST, "raft");
 
     assertThat(objects.list(""))
         .extracting(ObjectResult.Item::key)
@@ -182,11 +179,11 @@ final class S3RemoteLogTest {
         pausedAt(
             request,
             () -> {
-              log.retire(FIRST, 200, "raft");
+              log.retire(FIRST, "raft");
               createAndUse(SECOND, 300);
             });
 
-    delayed.retire(FIRST, 200, "raft");
+    delayed.retire(FIRST, "raft");
 
     assertIntact(SECOND);
     assertThat(inspect().facts()).contains(Map.entry("last slot", "7"));
@@ -196,17 +193,16 @@ final class S3RemoteLogTest {
   void neverModifiesTheLiveLogOfAnotherGroup() throws IOException {
     create(log, FIRST, 500);
 
-    log.retire(SECOND, 900, "raft");
+    log.retire(SECOND, "raft");
     assertThatThrownBy(() -> create(log, SECOND, 100)).hasMessageContaining("another group");
 
-    assertThat(log.wasCreated(SECOND, 100)).isFalse();
     assertIntact(FIRST);
   }
 
   @Test
   void continuesAboveTheEpochsOfAnUnrelatedRetiredLog() throws IOException {
     createAndUse(FIRST, 500);
-    log.retire(FIRST, 600, "raft");
+    log.retire(FIRST, "raft");
 
     log.checkVacant();
     create(log, SECOND, 100);
@@ -235,7 +231,7 @@ final class S3RemoteLogTest {
   @Test
   void inspectAndRestoreExplainATombstone() throws IOException {
     createAndUse(FIRST, 100);
-    log.retire(FIRST, 200, "raft");
+    log.retire(FIRST, "raft");
     GroupRestorer restorer = new GroupRestorer(bucket.open(), "p", GROUP);
 
     assertThat(inspect().damage()).isEmpty();

@@ -249,7 +249,7 @@ final class SwitchedLogTest {
   }
 
   private void retire() throws IOException {
-    log.retire(harness.root().group(), 2 * FLOOR, "raft");
+    log.retire(harness.root().group(), "raft");
   }
 
   private static void assertExcluded(TestReplica replica, String reason) {

@@ -38,16 +38,8 @@ public interface RemoteLog {
   void checkVacant() throws IOException;
 
   /**
-   * Returns true if the log has been created, even if it has since been retired or superseded.
-   *
-   * @param id the ID that is passed to {@link #create}
-   * @param epoch the epoch that is passed to {@link #create}
-   * @throws IOException if the store cannot be read
-   */
-  boolean wasCreated(UUID id, long epoch) throws IOException;
-
-  /**
-   * Creates a log that continues from a snapshot. Does nothing if {@link #wasCreated} is true.
+   * Creates a log that continues from a snapshot. Does nothing if that log was created before, even
+   * if it has since been retired.
    *
    * @param id the ID of the new log
    * @param epoch a lower bound; all leaders of the new log use higher epochs
@@ -68,10 +60,8 @@ public interface RemoteLog {
    * Fences a log permanently, and then deletes its objects. Never modifies another log.
    *
    * @param id the ID of the log to retire
-   * @param epoch an epoch that is higher than all epochs of the retired log, and lower than those
-   *     of the log that replaces it
    * @param successor the name of the backend that replaces the log, for use in messages
    * @throws IOException if the store fails; calling this method again completes the work
    */
-  void retire(UUID id, long epoch, String successor) throws IOException;
+  void retire(UUID id, String successor) throws IOException;
 }

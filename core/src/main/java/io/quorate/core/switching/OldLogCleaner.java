@@ -53,7 +53,7 @@ final class OldLogCleaner {
       RemoteLog log = environment.remoteLog(seal.predecessor());
       UUID id = seal.predecessorLog();
       if (log != null && id != null) {
-        log.retire(id, seal.epochFloor(), seal.successor().name());
+        log.retire(id, seal.successor().name());
       }
       problem = "";
       cleanedGeneration = seal.generation();

@@ -54,7 +54,7 @@ final class RemoteLogOverHttpTest {
         assertThat(log.id()).isEqualTo(id);
         assertThat(shared.inspect(GROUP, 0).damage()).isEmpty();
 
-        log.retire(id, epoch + 100, "raft");
+        log.retire(id, "raft");
         assertThat(log.id()).isNull();
         assertThat(shared.occupant(GROUP)).contains("switched to backend = raft");
       }

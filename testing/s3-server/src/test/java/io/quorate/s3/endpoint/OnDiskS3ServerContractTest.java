@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
  * faster tests cover the directory store and the server separately.
  */
 @Tag("slow")
-final class EndpointOnDiskContractTest extends ObjectStoreContract {
+final class OnDiskS3ServerContractTest extends ObjectStoreContract {
   @TempDir Path tempDir;
 
   @Override

@@ -20,8 +20,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Binds {@code TypedLog<C, R, Q>} with the type arguments of a state machine. */
-final class TypedLogs {
-  private TypedLogs() {}
+final class TypedLogBindings {
+  private TypedLogBindings() {}
 
   /** Returns the key of the log, or empty if the type does not determine C, R and Q. */
   static Optional<Key<?>> key(GroupBindingKeys keys, TypeLiteral<?> machine) {

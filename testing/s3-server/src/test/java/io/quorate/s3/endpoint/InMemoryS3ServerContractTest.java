@@ -7,7 +7,7 @@ import io.quorate.sim.contract.ObjectStoreHarness;
 import java.io.IOException;
 
 /** Runs the object store contract with the AWS SDK adapter against the in-memory server. */
-final class EndpointInMemoryContractTest extends ObjectStoreContract {
+final class InMemoryS3ServerContractTest extends ObjectStoreContract {
   @Override
   public ObjectStoreHarness bucket() throws IOException {
     return EmbeddedS3Harness.start(S3Endpoint.Options.DEFAULT);
