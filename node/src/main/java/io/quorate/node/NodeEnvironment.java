@@ -33,6 +33,7 @@ import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +168,9 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     }
     members = next;
     objects = openObjectStore(selected, generation);
+    if (generation == 0) {
+      checkNewRemoteLog(selected.remoteLog());
+    }
     Network.Place place = place(selected);
     if (end == null) {
       end = plugins.network().open(place);
@@ -201,6 +205,28 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
         shared.application().tracer(),
         config.stateMachine(),
         config.leader().preference(network()::sharesAddress));
+  }
+
+  /** Prevents this replica from creating a group in a bucket that was emptied after a switch. */
+  private void checkNewRemoteLog(@Nullable RemoteLog log) {
+    boolean hasPeers =
+        config.members().keySet().stream().anyMatch(node -> !node.equals(config.node()));
+    if (log != null && hasPeers && snapshots().found().isEmpty() && mayBeMissing(log)) {
+      try {
+        PeerProbe.checkNotSwitched(config, plugins.network());
+      } catch (ObsoleteBackendException e) {
+        objects.close();
+        throw e;
+      }
+    }
+  }
+
+  private static boolean mayBeMissing(RemoteLog log) {
+    try {
+      return log.id() == null;
+    } catch (IOException e) {
+      return true;
+    }
   }
 
   private ObjectStore openObjectStore(Selection selected, int generation) {

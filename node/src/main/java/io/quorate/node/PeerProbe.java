@@ -8,6 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.switching.ObsoleteBackendException;
 import io.quorate.core.switching.SwitchRequest;
 import io.quorate.core.switching.SwitchStatus;
 import io.quorate.node.backup.Waits;
@@ -51,16 +52,24 @@ final class PeerProbe {
    * Checks that a new replica can safely bootstrap a group with the configured nodes.
    *
    * @throws StartException if one of them already belongs to this group with different members
+   * @throws ObsoleteBackendException if the group exists and has switched its backend
    */
   static void checkBootstrap(QuorateConfig config, Network network) {
     List<NodeId> configured = List.copyOf(config.members().keySet());
     List<NodeId> others = configured.stream().filter(node -> !node.equals(config.node())).toList();
+    // Run both probes at once, so that a machine that is down delays the start only once.
+    CompletableFuture<Boolean> switched =
+        CompletableFuture.supplyAsync(
+                () -> findLatestSwitch(config, network) != null,
+                Thread.ofPlatform().daemon().name("quorate-probe")::start)
+            .exceptionally(failure -> false);
     NavigableMap<NodeId, Introduction> responses =
         ask(
             config,
             network::connect,
             others,
             replica -> replica.introduction(BOOTSTRAP_TIMEOUT.toNanos()));
+    rejectIfSwitched(switched.join());
     responses.forEach((node, answer) -> {
       List<NodeId> group = List.copyOf(answer.members().keySet());
       if (!group.isEmpty() && !group.equals(configured)) {
@@ -70,6 +79,23 @@ final class PeerProbe {
                 + Membership.mismatchMessage(node.value(), group, configured));
       }
     });
+  }
+
+  /**
+   * Checks that the group has not switched its backend. Otherwise a new replica with an outdated
+   * configuration could create a second, empty group with the previous backend.
+   *
+   * @throws ObsoleteBackendException if a configured node reports a switch
+   */
+  static void checkNotSwitched(QuorateConfig config, Network network) {
+    rejectIfSwitched(findLatestSwitch(config, network) != null);
+  }
+
+  private static void rejectIfSwitched(boolean switched) {
+    if (switched) {
+      throw new ObsoleteBackendException(
+          "this replica has no data, and a peer reports a backend switch");
+    }
   }
 
   /**
@@ -134,8 +160,11 @@ final class PeerProbe {
             network::connectAsReplica,
             others,
             replica ->
-                new AdminRequestSender(replica.gateway())
-                    .ask(Gateway.Subject.SWITCH, request)
+                replica
+                    .introduction(BOOTSTRAP_TIMEOUT.toNanos())
+                    .thenCompose(unused ->
+                        new AdminRequestSender(replica.gateway())
+                            .ask(Gateway.Subject.SWITCH, request))
                     .thenApply(SwitchStatus::decode));
     return responses.values().stream()
         .filter(status -> status.seal() != null)
