@@ -36,6 +36,9 @@ public record Seal(
   /** The size of an epoch range. VSR uses a separate range for each set of voters. */
   private static final long EPOCH_RANGE = 1_000_000;
 
+  /** An upper bound on the ranges that the old backend can use for changes after the seal. */
+  private static final int LATE_RANGES_MAX = 8;
+
   private static final int FORMAT = 1;
   private static final ByteReader.Errors<IllegalArgumentException> MALFORMED =
       ByteReader.Errors.of("the seal", IllegalArgumentException::new);
@@ -60,6 +63,14 @@ public record Seal(
     long floor = (epoch / EPOCH_RANGE + 2) * EPOCH_RANGE;
     return new Seal(
         generation, id, successor, members.from(floor), predecessor, predecessorLog, atSlot, floor);
+  }
+
+  /**
+   * Returns true if a replica can have reached the epoch in the sealed log or an earlier one. A
+   * restore or forced recovery starts a separate history with much higher epochs.
+   */
+  public boolean canFollowEpoch(long epoch) {
+    return epoch < epochFloor + LATE_RANGES_MAX * EPOCH_RANGE;
   }
 
   /** Returns the generation that a seal starts, or 0 if the seal is null. */

@@ -226,7 +226,9 @@ final class SwitchDriver implements Actor {
     if (download == null) {
       peers.poll(owner.identity(), nowNanos, SLOW_POLL_NANOS);
       List<Map.Entry<NodeId, SwitchStatus>> ahead =
-          peers.statuses().entrySet().stream().filter(peer -> isAhead(peer.getValue())).toList();
+          peers.statuses().entrySet().stream()
+              .filter(peer -> isAhead(peer.getValue(), replica))
+              .toList();
       if (!ahead.isEmpty()) {
         Map.Entry<NodeId, SwitchStatus> source = ahead.get(failures % ahead.size());
         follow(replica, source.getKey(), source.getValue());
@@ -239,13 +241,15 @@ final class SwitchDriver implements Actor {
     }
   }
 
-  /** Returns true if the peer runs a later backend and has a snapshot for it. */
-  private boolean isAhead(SwitchStatus peer) {
+  /** Returns true if the peer has a snapshot that continues this history in a later backend. */
+  private boolean isAhead(SwitchStatus peer, @Nullable Replica replica) {
     SnapshotRef snapshot = peer.snapshot();
+    Seal seal = snapshot == null ? null : Seal.of(snapshot);
     return peer.generation() > directory.generation()
         && peer.identity().isKnown()
-        && snapshot != null
-        && Seal.generationOf(Seal.of(snapshot)) == peer.generation();
+        && seal != null
+        && seal.generation() == peer.generation()
+        && (replica == null || seal.canFollowEpoch(replica.epoch()));
   }
 
   private void follow(@Nullable Replica replica, NodeId peer, SwitchStatus status)

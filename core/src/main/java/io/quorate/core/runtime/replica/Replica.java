@@ -545,6 +545,11 @@ public final class Replica implements AutoCloseable {
     return current.role() == Role.LEADER || (leader != null && peers.isConnected(leader));
   }
 
+  /** Returns the protocol's current epoch. */
+  public long epoch() {
+    return loop.status().epoch();
+  }
+
   /** Returns the last applied slot. */
   public long appliedSlot() {
     return progress.appliedSlot();
