@@ -57,7 +57,7 @@ final class OldLogCleaner {
       }
       problem = "";
       cleanedGeneration = seal.generation();
-    } catch (IOException | IllegalArgumentException e) {
+    } catch (IOException | RuntimeException e) {
       if (problem.isEmpty()) {
         LOG.warn("cannot delete the log of the previous backend, will retry: {}", e.getMessage());
       }

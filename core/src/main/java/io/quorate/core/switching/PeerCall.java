@@ -5,6 +5,8 @@ package io.quorate.core.switching;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
+import io.quorate.core.protocol.RefusalCode;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** One request to a peer. The sender is woken when the response arrives, and then reads it. */
@@ -20,10 +22,20 @@ final class PeerCall implements ReplySink {
   }
 
   static PeerCall send(
-      Gateway peer, Gateway.Subject subject, byte[] request, long deadlineNanos, Runnable wake) {
+      Supplier<Gateway> connection,
+      Gateway.Subject subject,
+      byte[] request,
+      long deadlineNanos,
+      Runnable wake) {
     PeerCall call = new PeerCall(deadlineNanos, wake);
-    peer.ask(subject, request, call, 0);
-    peer.flush();
+    try {
+      Gateway peer = connection.get();
+      peer.ask(subject, request, call, 0);
+      peer.flush();
+    } catch (RuntimeException e) {
+      // A peer that cannot be contacted must not halt this replica or block its switch.
+      call.refusal = Refusal.of(RefusalCode.NOT_READY, "failed to send the request: " + e);
+    }
     return call;
   }
 

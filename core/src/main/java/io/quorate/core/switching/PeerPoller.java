@@ -51,7 +51,7 @@ final class PeerPoller {
         calls.put(
             peer,
             PeerCall.send(
-                environment.gateway(peer),
+                () -> environment.gateway(peer),
                 Gateway.Subject.SWITCH,
                 request,
                 nowNanos + TIMEOUT_NANOS,

@@ -59,7 +59,7 @@ final class SnapshotFetcher {
             self.value().hashCode(), snapshot.id(), offset, SnapshotDownload.CHUNK_BYTES_MAX);
     call =
         PeerCall.send(
-            environment.gateway(peer),
+            () -> environment.gateway(peer),
             Gateway.Subject.SNAPSHOTS,
             query.encode(),
             nowNanos + TIMEOUT_NANOS,

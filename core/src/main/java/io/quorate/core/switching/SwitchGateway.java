@@ -162,7 +162,16 @@ record SwitchGateway(
         worker.offer(() -> {
           Replica replica = replicaFor(sink, tag);
           if (replica != null) {
-            rejectIfInvalid(() -> task.accept(replica), sink, tag);
+            try {
+              rejectIfInvalid(() -> task.accept(replica), sink, tag);
+            } catch (RuntimeException | LinkageError e) {
+              // The checks run plugins that the replica does not depend on yet, so it must not
+              // halt.
+              ReplyUtils.refuse(
+                  sink,
+                  tag,
+                  Refusal.of(RefusalCode.UNSUPPORTED, "cannot check the new backend: " + e));
+            }
           }
         });
     if (!accepted) {
