@@ -34,6 +34,7 @@ import io.quorate.node.plugin.Network;
 import io.quorate.node.plugin.StartException;
 import io.quorate.node.plugin.StorageEngine;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -233,8 +234,10 @@ final class NodeEnvironment implements ReplicaEnvironment, AutoCloseable {
     try {
       return selected.plugins().objects().open(config.group(), config.node());
     } catch (StartException e) {
-      SwitchStatus peer =
-          end == null ? PeerProbe.findLatestSwitch(config, plugins.network()) : null;
+      if (end != null) {
+        throw new UncheckedIOException(e.getMessage(), new IOException(e));
+      }
+      SwitchStatus peer = PeerProbe.findLatestSwitch(config, plugins.network());
       throw peer != null && peer.generation() > generation ? new ObsoleteBackendException(e) : e;
     }
   }

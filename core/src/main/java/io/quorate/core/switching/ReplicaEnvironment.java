@@ -36,6 +36,8 @@ public interface ReplicaEnvironment {
    * are the same in every call. The transport must reject peers of other generations.
    *
    * @throws ObsoleteBackendException if the replica should follow its peers without starting
+   * @throws java.io.UncheckedIOException if the object store is unavailable during a switch. The
+   *     call can be repeated
    */
   Replica.Components open(int generation, BackendSpec spec);
 

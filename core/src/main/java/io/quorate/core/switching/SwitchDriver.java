@@ -130,6 +130,9 @@ final class SwitchDriver implements Actor {
       return Math.min(due, leaderLostAtNanos + SLOW_POLL_NANOS);
     }
     followPeers(replica, nowNanos);
+    if (replica == null && download == null && directory.successorSnapshot() == null) {
+      owner.retryStart();
+    }
     return Math.min(due, nowNanos + SLOW_POLL_NANOS);
   }
 
@@ -146,13 +149,31 @@ final class SwitchDriver implements Actor {
       return nowNanos + FAST_POLL_NANOS;
     }
     Seal seal = Objects.requireNonNull(Seal.of(snapshot));
-    BackendSpec target = targetOf(seal);
+    BackendSpec target = chooseTarget(seal);
     if (createRemoteLog(seal, target, snapshot)) {
       // After a restart the old backend is not running, and cannot tell whether it had recovered.
       boolean recovering = replica == null ? !isOwn(snapshot) : replica.isRecovering();
       switchTo(seal, target, snapshot, recovering && directory.mayReplaceLostDisk());
     }
     return nowNanos + FAST_POLL_NANOS;
+  }
+
+  /**
+   * Calls {@link #targetOf} only if necessary, because it reads the old bucket, which may be gone.
+   */
+  private BackendSpec chooseTarget(Seal seal) throws IOException {
+    if (directory.generation() > 0 || directory.backend().equals(seal.predecessor())) {
+      return seal.successor();
+    }
+    try {
+      return targetOf(seal);
+    } catch (IOException e) {
+      return peers.statuses().values().stream()
+          .filter(peer -> peer.generation() == seal.generation())
+          .map(SwitchStatus::backend)
+          .findFirst()
+          .orElseThrow(() -> e);
+    }
   }
 
   /** Returns true if a peer may have to download the whole state if the old backend stops now. */
@@ -289,11 +310,12 @@ final class SwitchDriver implements Actor {
   private void switchTo(
       Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot, boolean lostDisk)
       throws IOException {
-    owner.switchTo(directory.plan(seal, target, snapshot, lostDisk), snapshot);
+    BackendRecord plan = directory.plan(seal, target, snapshot, lostDisk);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
     peers.reset();
+    owner.switchTo(plan, snapshot);
     wake.run();
   }
 

@@ -49,6 +49,9 @@ public final class SwitchingReplica implements AutoCloseable {
   private volatile @Nullable String failure;
   private volatile boolean closed;
 
+  /** Whether the directory has been converted but its backend has not started. Guarded by this. */
+  private boolean startPending;
+
   /**
    * Starts the backend that the data directory belongs to. If a switch was interrupted, it is
    * resumed in the background instead, and {@link #replica} is null until it completes.
@@ -89,10 +92,21 @@ public final class SwitchingReplica implements AutoCloseable {
 
   private void start(@Nullable Applier state) {
     int generation = directory.generation();
-    replica =
-        Replica.start(
-            environment.open(generation, directory.backend()),
-            new Replica.Generation(generation, state, waker::wake));
+    Replica.Components components = environment.open(generation, directory.backend());
+    startPending = false;
+    try {
+      replica = Replica.start(components, new Replica.Generation(generation, state, waker::wake));
+    } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
+      // The driver must not retry a partial start.
+      throw generation == 0 ? e : new StorageFault(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  /** Starts the new backend if the last switch could not open its object store. */
+  synchronized void retryStart() {
+    if (startPending && !isStopped()) {
+      start(null);
+    }
   }
 
   /** Returns the gateway, which stays valid across switches. */
@@ -206,12 +220,13 @@ public final class SwitchingReplica implements AutoCloseable {
     boolean reusable = state != null && snapshot != null && state.appliedSlot() == snapshot.slot();
     try {
       directory.convert(plan);
-      start(reusable ? state : null);
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial conversion. A restart completes it.
       throw new StorageFault(String.valueOf(e.getMessage()), e);
     }
     LOG.info("switched to backend {} after slot {}", plan.backend().name(), plan.seal().slot());
+    startPending = true;
+    start(reusable ? state : null);
   }
 
   synchronized void markOldLogDeleted(BackendRecord record) {
