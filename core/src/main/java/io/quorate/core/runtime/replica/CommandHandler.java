@@ -30,6 +30,7 @@ import io.quorate.core.session.OpenSession;
 import io.quorate.core.session.VersionRecords;
 import io.quorate.core.version.UpgradeRequest;
 import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Validates incoming commands and adds the accepted ones to a batch. Thread-safe. */
@@ -47,6 +48,7 @@ final class CommandHandler {
   private final RuntimeLimits limits;
   private final ConsensusMetrics metrics;
   private final Clock clock;
+  private final AtomicInteger sealsInFlight = new AtomicInteger();
 
   CommandHandler(
       ReplicaHealth health,
@@ -195,8 +197,34 @@ final class CommandHandler {
   void seal(Seal seal, ReplySink sink, long tag) {
     byte[] payload = seal.encode();
     if (admit(refusalOf(CommandKind.SEAL, 0, 0), payload.length, sink, tag)) {
-      batcher.append(CommandKind.SEAL, 0, 0, 0, payload, 0, payload.length, sink, tag);
+      sealsInFlight.incrementAndGet();
+      ReplySink reply = new SealReply(sink, sealsInFlight);
+      batcher.append(CommandKind.SEAL, 0, 0, 0, payload, 0, payload.length, reply, tag);
       wakeLoop.run();
+    }
+  }
+
+  /** Returns true if this replica has proposed a seal that is not yet applied or rejected. */
+  boolean isSealing() {
+    return sealsInFlight.get() > 0;
+  }
+
+  private record SealReply(ReplySink sink, AtomicInteger inFlight) implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      inFlight.decrementAndGet();
+      sink.done(tag, index, epoch, result);
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      inFlight.decrementAndGet();
+      sink.refused(tag, refusal);
+    }
+
+    @Override
+    public void flush() {
+      sink.flush();
     }
   }
 

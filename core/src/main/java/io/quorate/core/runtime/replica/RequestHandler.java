@@ -5,6 +5,7 @@ package io.quorate.core.runtime.replica;
 import static io.quorate.core.group.GroupIdentity.UNKNOWN;
 
 import io.quorate.api.ReadConsistency;
+import io.quorate.core.apply.SealState;
 import io.quorate.core.events.EventPage;
 import io.quorate.core.events.WatchRequestQueue;
 import io.quorate.core.group.GroupIdentity;
@@ -199,6 +200,11 @@ final class RequestHandler implements ReplicaDoor, OutboxRunner.Replica {
 
   @Override
   public void admin(AdminCommand command, ReplySink sink, long tag) {
+    if (command instanceof AdminCommand.ChangeMembers && commands.isSealing()) {
+      // The protocol would acknowledge the change, but no entry after the seal is applied.
+      ReplyUtils.refuse(sink, tag, SealState.SWITCHING);
+      return;
+    }
     Refusal tooOld = command instanceof AdminCommand.ChangeMembers ? members.refusal() : null;
     if (refused(tooOld, sink, tag) || refused(health.halted(), sink, tag)) {
       return;
