@@ -42,6 +42,7 @@ public final class ApplyGuard {
     this.watchdog = watchdog;
     this.role = role;
     this.metrics = metrics;
+    this.failuresReported = applier.failed(); // The applier outlives a backend switch.
     this.versionReported = applier.version();
   }
 

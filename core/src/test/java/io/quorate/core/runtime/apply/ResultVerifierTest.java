@@ -61,6 +61,25 @@ final class ResultVerifierTest {
   }
 
   @Test
+  void failuresFromBeforeABackendSwitchAreCountedOnce() {
+    ScriptedMachine machine = new ScriptedMachine();
+    machine.duringApply =
+        () -> {
+          throw new IllegalArgumentException("injected failure");
+        };
+    Applier shared = machine.newApplier();
+    var watchdog = new ApplyWatchdog(shared, new ApplyQueue(), Duration.ofSeconds(1));
+    var metrics = new ConsensusMetrics();
+    var guard = new ApplyGuard(shared, newVerifier(), watchdog, () -> LEADER, metrics);
+    shared.apply(log.apply(0), null);
+    guard.progressed();
+
+    new ApplyGuard(shared, newVerifier(), watchdog, () -> LEADER, metrics).progressed();
+
+    assertThat(metrics.commandsFailed().sum()).isEqualTo(1);
+  }
+
+  @Test
   void wakesACallerThatAsksWhileTheVerdictIsBeingReached() {
     ResultVerifier verifier = newVerifier();
     applier.apply(log.apply(0), null);
