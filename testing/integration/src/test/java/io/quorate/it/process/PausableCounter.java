@@ -40,7 +40,7 @@ public final class PausableCounter implements StateMachine {
   private final String node;
   private long count;
 
-  private PausableCounter(Path directory, String node) {
+  PausableCounter(Path directory, String node) {
     this.directory = directory;
     this.node = node;
   }
