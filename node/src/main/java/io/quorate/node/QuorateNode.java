@@ -25,7 +25,7 @@ import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.ThreadHost;
 import io.quorate.core.runtime.callback.RoleNotifier;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.switching.SwitchingReplica;
+import io.quorate.core.runtime.switching.SwitchingReplica;
 import io.quorate.node.config.ConfigurationException;
 import io.quorate.node.config.Endpoint;
 import io.quorate.node.plugin.Network;

@@ -8,7 +8,7 @@ import io.quorate.api.error.NotLeader;
 import io.quorate.api.error.ReadRefused;
 import io.quorate.core.port.ReplicaReport;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.switching.SwitchingReplica;
+import io.quorate.core.runtime.switching.SwitchingReplica;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;

@@ -5,7 +5,7 @@ package io.quorate.node;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Seal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.node.SwitchException.Outcome;
 import io.quorate.node.SwitchListener.Step;
 import io.quorate.node.SwitchRequestSender.Response;

@@ -4,8 +4,8 @@ package io.quorate.node;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.group.Seal;
-import io.quorate.core.switching.SwitchStatus;
-import io.quorate.core.switching.SwitchStatus.Phase;
+import io.quorate.core.runtime.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.SwitchStatus.Phase;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

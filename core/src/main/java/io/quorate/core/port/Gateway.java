@@ -88,7 +88,10 @@ public interface Gateway {
     /** Activates a version of the state machine; see {@code core.version.UpgradeRequest}. */
     UPGRADE(5),
 
-    /** Checks, starts or monitors a backend switch; see {@code core.switching.SwitchRequest}. */
+    /**
+     * Checks, starts or monitors a backend switch; see {@code
+     * core.runtime.switching.SwitchRequest}.
+     */
     SWITCH(6);
 
     private final int number;

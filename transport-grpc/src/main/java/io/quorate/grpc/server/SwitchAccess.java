@@ -4,7 +4,7 @@ package io.quorate.grpc.server;
 
 import io.quorate.api.NodeId;
 import io.quorate.core.port.Gateway;
-import io.quorate.core.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.grpc.Endpoint;
 import io.quorate.grpc.access.CallerIdentity;
 import io.quorate.grpc.codec.RecordBatch;

@@ -15,7 +15,7 @@ import io.quorate.core.port.Gateway;
 import io.quorate.core.protocol.AdminCommand;
 import io.quorate.core.protocol.Refusal;
 import io.quorate.core.protocol.RefusalCode;
-import io.quorate.core.switching.SwitchRequest;
+import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.grpc.BearerToken;
 import io.quorate.grpc.EchoRequestHandler;
 import io.quorate.grpc.Endpoint;

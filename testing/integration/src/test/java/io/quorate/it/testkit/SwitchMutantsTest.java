@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("full")
 class SwitchMutantsTest implements MutantSuite {
   private static final String EXECUTOR = "io.quorate.core.apply.CommandExecutor";
-  private static final String DRIVER = "io.quorate.core.switching.SwitchDriver";
+  private static final String DRIVER = "io.quorate.core.runtime.switching.SwitchDriver";
 
   static final class Seeds implements LongFunction<@Nullable String> {
     @Override

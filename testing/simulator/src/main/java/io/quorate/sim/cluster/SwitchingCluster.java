@@ -5,7 +5,7 @@ package io.quorate.sim.cluster;
 import io.quorate.api.NodeId;
 import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Seal;
-import io.quorate.core.switching.SwitchStatus;
+import io.quorate.core.runtime.switching.SwitchStatus;
 import io.quorate.sim.objectstore.SimBucket;
 import io.quorate.sim.world.SimRandom;
 import java.util.List;

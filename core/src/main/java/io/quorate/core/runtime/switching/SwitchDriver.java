@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.switching;
+package io.quorate.core.runtime.switching;
 
 import io.quorate.api.NodeId;
 import io.quorate.api.Role;
@@ -12,7 +12,7 @@ import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.RemoteLog;
 import io.quorate.core.protocol.Now;
 import io.quorate.core.runtime.replica.Replica;
-import io.quorate.core.switching.SwitchStatus.Phase;
+import io.quorate.core.runtime.switching.SwitchStatus.Phase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.switching;
+package io.quorate.core.runtime.switching;
 
 /**
  * Thrown at startup if the data directory's backend cannot be started safely, and a peer already

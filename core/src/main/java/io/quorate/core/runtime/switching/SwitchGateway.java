@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.switching;
+package io.quorate.core.runtime.switching;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;

@@ -1,6 +1,6 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
-package io.quorate.core.switching;
+package io.quorate.core.runtime.switching;
 
 import io.quorate.api.GroupId;
 import io.quorate.api.NodeId;
@@ -18,7 +18,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.runtime.ReplicaObserver;
 import io.quorate.core.runtime.replica.Replica;
 import io.quorate.core.runtime.shared.ActorWaker;
-import io.quorate.core.switching.SwitchStatus.Phase;
+import io.quorate.core.runtime.switching.SwitchStatus.Phase;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
