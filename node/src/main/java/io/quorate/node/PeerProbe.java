@@ -8,6 +8,7 @@ import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.port.Gateway;
+import io.quorate.core.runtime.ThreadPools;
 import io.quorate.core.runtime.switching.ObsoleteBackendException;
 import io.quorate.core.runtime.switching.SwitchRequest;
 import io.quorate.core.runtime.switching.SwitchStatus;
@@ -61,7 +62,7 @@ final class PeerProbe {
     CompletableFuture<Boolean> switched =
         CompletableFuture.supplyAsync(
                 () -> findLatestSwitch(config, network) != null,
-                Thread.ofPlatform().daemon().name("quorate-probe")::start)
+                ThreadPools.cached("quorate-probe"))
             .exceptionally(failure -> false);
     NavigableMap<NodeId, Introduction> responses =
         ask(

@@ -27,7 +27,7 @@ public final class Timers {
       throw new IllegalArgumentException(
           "timer name must have at most "
               + NAME_CHARS_MAX
-              + " characters, but has "
+              + " characters, not "
               + timer.name().length());
     }
     if (byName.size() >= MAX && !byName.containsKey(timer.name())) {

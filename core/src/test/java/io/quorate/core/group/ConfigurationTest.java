@@ -158,7 +158,7 @@ class ConfigurationTest {
     assertThatThrownBy(() -> ChangeRequest.decode(Arrays.copyOf(cut, 4)))
         .hasMessage("malformed membership change request");
     byte[] later = THREE.encode();
-    later[0] = 3;
+    later[0] = 4;
     assertThatThrownBy(() -> Configuration.decode(later)).isInstanceOf(InvariantViolation.class);
   }
 }

@@ -115,7 +115,7 @@ class SlabTest {
 
   @Test
   void unknownKindsHalt() {
-    for (int number : new int[] {0, 12, 127, 128, 255}) {
+    for (int number : new int[] {0, 13, 127, 128, 255}) {
       byte[] frame = oneCommand().frame();
       frame[Entry.HEADER_BYTES] = (byte) number;
       var cursor = new Slab.Cursor().reset(sealed(frame, 1));
@@ -127,7 +127,7 @@ class SlabTest {
   @Test
   void kindsKeepTheirNumbers() {
     assertThat(Arrays.stream(CommandKind.values()).map(CommandKind::number))
-        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11);
+        .containsExactly(1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12);
     for (CommandKind kind : CommandKind.values()) {
       assertThat(CommandKind.ofNumber(kind.number())).isEqualTo(kind);
     }
