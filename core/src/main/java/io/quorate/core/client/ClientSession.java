@@ -10,6 +10,7 @@ import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
 import io.quorate.api.error.Overloaded;
+import io.quorate.core.apply.SealState;
 import io.quorate.core.group.GroupIdentity;
 import io.quorate.core.log.CommandKind;
 import io.quorate.core.port.Clock;
@@ -424,6 +425,9 @@ final class ClientSession implements Session {
     boolean current;
     synchronized (this) {
       current = from == attempt;
+      if (refusal.equals(SealState.SWITCHING)) {
+        backoff.growSlowly();
+      }
     }
     boolean known = current && client.route().failOver(from.node, refusal);
     boolean immediately = known && refusal.code() == RefusalCode.NOT_LEADER;

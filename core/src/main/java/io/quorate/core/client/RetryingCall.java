@@ -7,6 +7,7 @@ import io.quorate.api.Receipt;
 import io.quorate.api.error.ConsensusException;
 import io.quorate.api.error.ConsensusException.Outcome;
 import io.quorate.api.error.Indeterminate;
+import io.quorate.core.apply.SealState;
 import io.quorate.core.port.Gateway;
 import io.quorate.core.port.Gateway.ReplySink;
 import io.quorate.core.protocol.Refusal;
@@ -191,6 +192,9 @@ final class RetryingCall<T> implements ReplySink {
       inFlight = false;
       otherAttemptOpen = maybeApplied;
       maybeApplied |= refusal.code() == RefusalCode.INDETERMINATE;
+      if (refusal.equals(SealState.SWITCHING)) {
+        backoff.growSlowly();
+      }
       pause =
           leastPause
               + (requiresFailover(refusal.code()) ? backoff.nextDuringElection() : backoff.next());

@@ -13,6 +13,7 @@ import java.util.random.RandomGenerator;
 public final class Backoff {
   private static final int ELECTION_RETRIES = 12;
   private static final int ELECTION_CEILING_FACTOR = 4;
+  private static final int SLOW_GROWTH_DIVISOR = 16;
   private static final long STABLE_CONNECTION_NANOS = 1_000_000_000L;
 
   private final long minNanos;
@@ -20,6 +21,7 @@ public final class Backoff {
   private final RandomGenerator random;
   private long ceilingNanos;
   private int failures;
+  private boolean growsSlowly;
 
   /** Creates a backoff with no recorded failures. */
   public Backoff(Duration min, Duration max, RandomGenerator random) {
@@ -75,17 +77,27 @@ public final class Backoff {
     return nanos - random.nextLong(nanos / 2 + 1);
   }
 
+  /**
+   * Makes the upper bound grow by a sixteenth instead of doubling, until the next reset. This suits
+   * a planned pause, because the last delay is then only a small fraction of the pause.
+   */
+  public void growSlowly() {
+    growsSlowly = true;
+  }
+
   /** Resets the backoff to its minimum. */
   public void reset() {
     failures = 0;
+    growsSlowly = false;
     ceilingNanos = minNanos;
   }
 
-  /** Doubles the upper bound of the delay, and returns its previous value. */
+  /** Raises the upper bound of the delay, and returns its previous value. */
   private long countFailure() {
     long ceiling = ceilingNanos;
     failures++;
-    ceilingNanos = Math.min(maxNanos, 2 * ceiling);
+    boolean slow = growsSlowly && failures > ELECTION_RETRIES;
+    ceilingNanos = Math.min(maxNanos, ceiling + (slow ? ceiling / SLOW_GROWTH_DIVISOR : ceiling));
     return ceiling;
   }
 }

@@ -43,6 +43,21 @@ final class BackoffTest {
   }
 
   @Test
+  void slowGrowthKeepsTheDelaySmallComparedToThePause() {
+    backoff.growSlowly();
+    long paused = sum(20, backoff::nextDuringElection);
+    for (int i = 0; i < 100; i++) {
+      long delay = backoff.nextDuringElection();
+      assertThat(delay).isLessThan(paused / 4);
+      paused += delay;
+    }
+    assertThat(paused).isGreaterThan(Duration.ofSeconds(5).toNanos());
+
+    backoff.reset();
+    assertThat(sum(33, backoff::nextDuringElection)).isGreaterThan(1_000 * MS);
+  }
+
+  @Test
   void onlyAStableConnectionResetsTheReconnectDelay() {
     for (long ceiling : new long[] {2, 4, 8, 16, 32, 64, 128, 200, 200}) {
       assertThat(backoff.afterDisconnect(1_000 * MS)).isBetween(ceiling * MS / 2, ceiling * MS);
