@@ -467,6 +467,11 @@ public final class PaxosReplica implements ReplicaCore {
   }
 
   @Override
+  public void expediteElection(Now now) {
+    proposer.expedite(now);
+  }
+
+  @Override
   public long deadlineNanos() {
     Leader leading = leader;
     long role =

@@ -227,6 +227,18 @@ final class Proposer {
     }
   }
 
+  /**
+   * Starts phase 1 at the next tick, or resends its requests if it has already started. With lease
+   * reads, a new attempt must wait for the full timeout so that any lease expires.
+   */
+  void expedite(Now now) {
+    if (campaign != null) {
+      resendNanos = now.monotonicNanos();
+    } else if (!config.leases().reads()) {
+      deadlineNanos = now.monotonicNanos();
+    }
+  }
+
   /** Handles an election timeout, or resends unanswered phase 1 requests. */
   void tick(boolean diskStalled, Now now, Effects out) {
     Campaign current = campaign;

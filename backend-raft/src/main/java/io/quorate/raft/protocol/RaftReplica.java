@@ -495,6 +495,11 @@ public final class RaftReplica implements ReplicaCore {
   }
 
   @Override
+  public void expediteElection(Now now) {
+    elections.expedite(now);
+  }
+
+  @Override
   public long deadlineNanos() {
     LeaderState leading = leadership;
     long role =

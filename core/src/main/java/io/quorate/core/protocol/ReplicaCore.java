@@ -27,6 +27,12 @@ public interface ReplicaCore {
   long deadlineNanos();
 
   /**
+   * Hints that the group has no leader. The core may move its deadline forward in order to start an
+   * election or resend its requests. The default implementation does nothing.
+   */
+  default void expediteElection(Now now) {}
+
+  /**
    * Called by the runtime before {@link #saturated}, with the number of commands that are waiting
    * to be proposed. The core can use this number to decide whether to wait for a larger batch. The
    * default implementation does nothing.

@@ -226,6 +226,17 @@ public final class LeaderElection {
     }
   }
 
+  /**
+   * Expires the election timer early. This requires pre-vote, so that a failed attempt does not
+   * advance the term. With lease reads, the full timeout is needed for any lease to expire.
+   */
+  public void expedite(Now now) {
+    if (config.safeguards().preVote() && !config.safeguards().leaseReads()) {
+      unanswered = 0;
+      deadlineNanos = now.monotonicNanos();
+    }
+  }
+
   /** Starts an election at the leader's request (dissertation §3.10). */
   public void onTimeoutNow(NodeId from, boolean diskStalled, Now now, Effects out) {
     if (mayCampaign(diskStalled, out)) {

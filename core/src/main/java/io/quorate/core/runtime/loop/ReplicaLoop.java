@@ -43,6 +43,7 @@ public final class ReplicaLoop implements Actor {
   private final ConsensusClock time;
   private final HaltController halt;
   private final ElectionCommandBuffer leaderWait = new ElectionCommandBuffer();
+  private final EarlyElection earlyElection = new EarlyElection();
 
   private long appliedSeen;
   private boolean refused;
@@ -85,6 +86,11 @@ public final class ReplicaLoop implements Actor {
     core.restore(state, now, out);
     out.flush(core.log());
     status = core.status();
+  }
+
+  /** Starts an {@link EarlyElection}. Call this after {@link #restore}, before the loop starts. */
+  public void startEarlyElection(Now now) {
+    earlyElection.start(status.epoch(), now);
   }
 
   /**
@@ -160,6 +166,7 @@ public final class ReplicaLoop implements Actor {
     boolean backlogged = out.role().role() == Role.LEADER && commits.isBacklogged();
     due = Math.min(due, housekeeping.beforeProposals(now, out.role(), core.log()));
     commits.propose(held || backlogged, core, now, out);
+    due = Math.min(due, earlyElection.turn(core, out.role(), now));
     if (core.deadlineNanos() <= now.monotonicNanos()) {
       core.step(Event.Tick.INSTANCE, now, out);
     }

@@ -16,6 +16,11 @@ public abstract class ForwardingCore implements ReplicaCore {
   }
 
   @Override
+  public void expediteElection(Now now) {
+    core.expediteElection(now);
+  }
+
+  @Override
   public long deadlineNanos() {
     return core.deadlineNanos();
   }
