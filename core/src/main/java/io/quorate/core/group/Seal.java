@@ -2,9 +2,15 @@
 
 package io.quorate.core.group;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.quorate.api.NodeId;
 import io.quorate.core.log.ByteReader;
 import io.quorate.core.log.ByteWriter;
 import io.quorate.core.log.SnapshotRef;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +25,8 @@ import org.jspecify.annotations.Nullable;
  * @param slot the last slot of the old log, or 0 if the seal has not been applied yet
  * @param epochFloor the exclusive lower bound of the new backend's epochs, or 0 if the seal has not
  *     been applied yet
+ * @param knownStarts for each member, the id of a startup that preceded this seal, if the leader
+ *     knew of one. A member uses it to prove that its disk has not been replaced since
  */
 public record Seal(
     int generation,
@@ -28,7 +36,8 @@ public record Seal(
     BackendSpec predecessor,
     @Nullable UUID predecessorLog,
     long slot,
-    long epochFloor) {
+    long epochFloor,
+    SortedMap<NodeId, Long> knownStarts) {
 
   /** The format number of an encoded configuration that starts with a seal. */
   private static final byte CONFIGURATION_FORMAT = 3;
@@ -51,7 +60,15 @@ public record Seal(
       Configuration members,
       BackendSpec predecessor,
       @Nullable UUID predecessorLog) {
-    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0);
+    this(generation, id, successor, members, predecessor, predecessorLog, 0, 0, new TreeMap<>());
+  }
+
+  /** Returns a copy of this seal with the given startup ids. Those of non-members are dropped. */
+  public Seal withKnownStarts(Map<NodeId, Long> starts) {
+    SortedMap<NodeId, Long> kept = new TreeMap<>(starts);
+    kept.keySet().removeIf(node -> !members.has(node));
+    return new Seal(
+        generation, id, successor, members, predecessor, predecessorLog, slot, epochFloor, kept);
   }
 
   /**
@@ -62,7 +79,15 @@ public record Seal(
   public Seal appliedAt(long atSlot, long epoch) {
     long floor = (epoch / EPOCH_RANGE + 2) * EPOCH_RANGE;
     return new Seal(
-        generation, id, successor, members.from(floor), predecessor, predecessorLog, atSlot, floor);
+        generation,
+        id,
+        successor,
+        members.from(floor),
+        predecessor,
+        predecessorLog,
+        atSlot,
+        floor,
+        knownStarts);
   }
 
   /**
@@ -119,7 +144,9 @@ public record Seal(
     if (predecessorLog != null) {
       out.putUuid(predecessorLog);
     }
-    return out.putLong(slot).putLong(epochFloor).toBytes();
+    out.putLong(slot).putLong(epochFloor);
+    knownStarts.forEach((node, start) -> out.putBytes(node.value().getBytes(UTF_8)).putLong(start));
+    return out.toBytes();
   }
 
   /**
@@ -134,17 +161,23 @@ public record Seal(
       throw new IllegalArgumentException(
           "the seal has format " + format + ", but this release reads format " + FORMAT);
     }
-    Seal seal =
-        new Seal(
-            in.getInt(),
-            in.getUuid(),
-            BackendSpec.readFrom(in),
-            Configuration.readFrom(in),
-            BackendSpec.readFrom(in),
-            in.getFlag() ? in.getUuid() : null,
-            in.getLong(),
-            in.getLong());
-    in.end();
-    return seal;
+    return new Seal(
+        in.getInt(),
+        in.getUuid(),
+        BackendSpec.readFrom(in),
+        Configuration.readFrom(in),
+        BackendSpec.readFrom(in),
+        in.getFlag() ? in.getUuid() : null,
+        in.getLong(),
+        in.getLong(),
+        readStarts(in));
+  }
+
+  private static SortedMap<NodeId, Long> readStarts(ByteReader<IllegalArgumentException> in) {
+    SortedMap<NodeId, Long> starts = new TreeMap<>();
+    while (in.remaining() > 0) {
+      starts.put(NodeId.of(new String(in.getBytes(), UTF_8)), in.getLong());
+    }
+    return starts;
   }
 }

@@ -7,6 +7,7 @@ import io.quorate.core.greeting.Met;
 import io.quorate.core.greeting.Starts;
 import io.quorate.core.group.Configuration;
 import io.quorate.core.group.GroupView;
+import io.quorate.core.group.Seal;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,24 @@ public final class MembersFileConverter {
             : MembersRecord.decode(oldFile);
   }
 
-  /** Returns true if the data directory was created by a restore or by a lost-disk recovery. */
-  public boolean isReplacementDirectory() {
-    return old.starts().generation() > 0;
+  /**
+   * Returns true if this data directory may have replaced a lost one after the seal was proposed.
+   * The lost directory may then have held votes and entries of the new backend. Completing recovery
+   * in the old backend does not restore those.
+   */
+  public boolean mayHaveLostDiskSince(Seal seal) {
+    Long start = seal.knownStarts().get(self);
+    return old.starts().generation() > 0 && (start == null || !old.starts().ids().contains(start));
+  }
+
+  /** Returns the id of the last recorded startup of this replica and of each peer. */
+  public SortedMap<NodeId, Long> knownStarts() {
+    SortedMap<NodeId, Long> starts = new TreeMap<>();
+    old.peers().forEach((peer, known) -> starts.put(peer, known.last().id()));
+    if (!old.starts().isEmpty()) {
+      starts.put(self, old.starts().last().id());
+    }
+    return starts;
   }
 
   /**
@@ -39,7 +55,7 @@ public final class MembersFileConverter {
    *
    * @param members the membership at the position from which the replica starts, or {@link
    *     Configuration#UNKNOWN} if the replica is joining
-   * @param lostDisk whether the replica is still recovering from a lost disk
+   * @param lostDisk whether the replica must recover from a lost disk in the new backend
    * @param keepPeers whether to keep the recorded startups of the peers. Pass false if the group
    *     has used an object store since they were recorded, because peers may then discard their
    *     disks

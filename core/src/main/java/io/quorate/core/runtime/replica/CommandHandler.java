@@ -26,6 +26,7 @@ import io.quorate.core.runtime.shared.DiskMonitor;
 import io.quorate.core.runtime.shared.IdentityTracker;
 import io.quorate.core.runtime.shared.ReplyUtils;
 import io.quorate.core.session.GroupIdRecords;
+import io.quorate.core.session.KeepAlive;
 import io.quorate.core.session.OpenSession;
 import io.quorate.core.session.VersionRecords;
 import io.quorate.core.version.UpgradeRequest;
@@ -198,7 +199,7 @@ final class CommandHandler {
     byte[] payload = seal.encode();
     if (admit(refusalOf(CommandKind.SEAL, 0, 0), payload.length, sink, tag)) {
       sealsInFlight.incrementAndGet();
-      ReplySink reply = new SealReply(sink, sealsInFlight);
+      ReplySink reply = new SealReply(sink, sealsInFlight, this::announceCommit);
       batcher.append(CommandKind.SEAL, 0, 0, 0, payload, 0, payload.length, reply, tag);
       wakeLoop.run();
     }
@@ -209,10 +210,19 @@ final class CommandHandler {
     return sealsInFlight.get() > 0;
   }
 
-  private record SealReply(ReplySink sink, AtomicInteger inFlight) implements ReplySink {
+  /** Proposes a no-op, so that followers learn the commit slot before the next heartbeat. */
+  private void announceCommit() {
+    if (batcher.tryAppend(CommandKind.KEEP_ALIVE, KeepAlive.encode(new long[0], 0), null)) {
+      wakeLoop.run();
+    }
+  }
+
+  private record SealReply(ReplySink sink, AtomicInteger inFlight, Runnable onSealed)
+      implements ReplySink {
     @Override
     public void done(long tag, long index, long epoch, byte[] result) {
       inFlight.decrementAndGet();
+      onSealed.run();
       sink.done(tag, index, epoch, result);
     }
 

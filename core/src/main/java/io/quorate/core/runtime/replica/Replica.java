@@ -123,10 +123,12 @@ public final class Replica implements AutoCloseable {
    *
    * @param number the number of backend switches that preceded the running backend
    * @param state the state at the newest snapshot if it is still in memory, or null to restore it
+   * @param wasLeader whether this replica led the previous backend, and has just switched
    * @param onChange called on any thread when the role changes, a peer disconnects, or the replica
    *     is sealed or stopped
    */
-  public record Generation(int number, @Nullable Applier state, Runnable onChange) {}
+  public record Generation(
+      int number, @Nullable Applier state, boolean wasLeader, Runnable onChange) {}
 
   private final Components parts;
   private final Generation generation;
@@ -389,6 +391,9 @@ public final class Replica implements AutoCloseable {
           parts.applyOptions().skipped());
     }
     loop.restore(durable, parts.clock().now());
+    if (generation.wasLeader()) {
+      loop.startEarlyElection(clock.now());
+    }
     storage.members().begin(loop::status);
     identity.applied(applier.sessions().identity());
     String name = seat.group() + "-" + self;
@@ -555,6 +560,12 @@ public final class Replica implements AutoCloseable {
     return progress.appliedSlot();
   }
 
+  /** Returns true if this replica leads but may not have applied all entries of earlier leaders. */
+  public boolean isApplyingInheritedEntries() {
+    RoleChange current = role();
+    return current.role() == Role.LEADER && progress.appliedEpoch() < current.epoch();
+  }
+
   /** Returns the seal that ended this backend's log, or null if the log is not sealed. */
   public @Nullable Seal seal() {
     return applier.seal().pending();
@@ -588,7 +599,7 @@ public final class Replica implements AutoCloseable {
    * @throws StorageFault if the stored data is damaged or incompatible; nothing was changed
    */
   public static Replica start(Components parts) {
-    return start(parts, new Generation(0, null, () -> {}));
+    return start(parts, new Generation(0, null, false, () -> {}));
   }
 
   /** Starts a replica like {@link #start(Components)}, in a group that can switch its backend. */

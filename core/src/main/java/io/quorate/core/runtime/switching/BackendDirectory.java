@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,20 +102,29 @@ final class BackendDirectory {
     return Seal.generationOf(Seal.of(snapshot)) > generation();
   }
 
-  /** Returns true if this directory may replace one that was lost together with its votes. */
-  boolean mayReplaceLostDisk() {
-    return !usesObjectStore() && membersFile().isReplacementDirectory();
+  /** Returns true if this replica may have voted in the seal's backend with a disk that it lost. */
+  boolean mayHaveLostDiskSince(Seal seal) {
+    return !usesObjectStore() && membersFile().mayHaveLostDiskSince(seal);
+  }
+
+  /** Returns the id of the last known startup of each replica; see {@link Seal#knownStarts}. */
+  Map<NodeId, Long> knownStarts() {
+    Map<NodeId, Long> starts = membersFile().knownStarts();
+    BackendRecord current = record;
+    if (current != null) {
+      current.seal().knownStarts().forEach(starts::putIfAbsent);
+    }
+    return starts;
   }
 
   /**
    * Computes the initial state of the next backend without changing anything.
    *
    * @param snapshot the snapshot to start from, or null if the new leader will send one
-   * @param lostDisk whether this replica may have voted in the new backend with a disk that it lost
    */
-  BackendRecord plan(
-      Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot, boolean lostDisk)
+  BackendRecord plan(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
+    boolean lostDisk = mayHaveLostDiskSince(seal);
     GroupView members =
         snapshot == null
             ? new GroupView(0, lostDisk ? seal.members() : Configuration.UNKNOWN)

@@ -56,9 +56,9 @@ public interface ReplicaEnvironment {
   /** Returns the disk space that is available for snapshots. Thread-safe. */
   long freeBytes();
 
-  /** Returns the other replicas whose addresses are known. */
+  /** Returns the other replicas whose addresses are known. Thread-safe. */
   List<NodeId> peers();
 
-  /** Returns a client connection to another replica, opening it on first use. */
+  /** Returns a client connection to another replica, opening it on first use. Thread-safe. */
   Gateway gateway(NodeId peer);
 }

@@ -49,6 +49,7 @@ final class SwitchDriver implements Actor {
   private final OldLogCleaner cleaner;
 
   private long sealedAtNanos = NOT_SET;
+  private boolean wasLeader;
   private long leaderLostAtNanos = NOT_SET;
   private long retryNanos = Long.MIN_VALUE;
 
@@ -142,6 +143,7 @@ final class SwitchDriver implements Actor {
     download = null;
     if (sealedAtNanos == NOT_SET) {
       sealedAtNanos = nowNanos;
+      wasLeader = replica != null && replica.role().role() == Role.LEADER;
       peers.reset();
     }
     peers.poll(owner.identity(), nowNanos, FAST_POLL_NANOS);
@@ -151,9 +153,7 @@ final class SwitchDriver implements Actor {
     Seal seal = Objects.requireNonNull(Seal.of(snapshot));
     BackendSpec target = chooseTarget(seal);
     if (createRemoteLog(seal, target, snapshot)) {
-      // After a restart the old backend is not running, and cannot tell whether it had recovered.
-      boolean recovering = replica == null ? !isOwn(snapshot) : replica.isRecovering();
-      switchTo(seal, target, snapshot, recovering && directory.mayReplaceLostDisk());
+      switchTo(seal, target, snapshot);
     }
     return nowNanos + FAST_POLL_NANOS;
   }
@@ -186,11 +186,6 @@ final class SwitchDriver implements Actor {
 
   private static boolean isReadyToSwitch(SwitchStatus peer) {
     return peer.phase() == Phase.SAVING || peer.phase() == Phase.CREATING;
-  }
-
-  /** Returns true if this replica wrote the snapshot. A snapshot id includes its writer's name. */
-  private boolean isOwn(SnapshotRef snapshot) {
-    return snapshot.id().contains("-" + self + "-");
   }
 
   /**
@@ -278,7 +273,7 @@ final class SwitchDriver implements Actor {
     SnapshotRef snapshot = Objects.requireNonNull(status.snapshot());
     Seal seal = Objects.requireNonNull(Seal.of(snapshot));
     if (replica != null && !directory.usesObjectStore()) {
-      boolean lostDisk = replica.isRecovering() && directory.mayReplaceLostDisk();
+      boolean lostDisk = replica.isRecovering() && directory.mayHaveLostDiskSince(seal);
       boolean canVote = replica.components().storage().members().isMember() && !lostDisk;
       boolean remote = environment.remoteLog(status.backend()) != null;
       boolean empty = replica.appliedSlot() == 0 && directory.newestSnapshot() == null;
@@ -293,7 +288,7 @@ final class SwitchDriver implements Actor {
       }
       if (!canVote && !remote && empty) {
         // The replica cannot be elected, so it can wait for the new leader to send the state.
-        switchTo(seal, status.backend(), null, lostDisk);
+        switchTo(seal, status.backend(), null);
         return;
       }
     }
@@ -307,15 +302,15 @@ final class SwitchDriver implements Actor {
     download = new SnapshotFetcher(environment, self, peer, snapshot, wake);
   }
 
-  private void switchTo(
-      Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot, boolean lostDisk)
+  private void switchTo(Seal seal, BackendSpec target, @Nullable SnapshotRef snapshot)
       throws IOException {
-    BackendRecord plan = directory.plan(seal, target, snapshot, lostDisk);
+    BackendRecord plan = directory.plan(seal, target, snapshot);
     sealedAtNanos = NOT_SET;
     leaderLostAtNanos = NOT_SET;
     problem = "";
     peers.reset();
-    owner.switchTo(plan, snapshot);
+    owner.switchTo(plan, snapshot, wasLeader);
+    wasLeader = false;
     wake.run();
   }
 

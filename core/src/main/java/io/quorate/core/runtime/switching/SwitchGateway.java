@@ -111,9 +111,34 @@ record SwitchGateway(
   @Override
   public void admin(AdminCommand command, ReplySink sink, long tag) {
     Replica replica = replicaFor(sink, tag);
-    if (replica != null) {
-      replica.gateway().admin(command, sink, tag);
+    if (replica == null) {
+      return;
     }
+    Runnable forward = () -> replica.gateway().admin(command, sink, tag);
+    if (command instanceof AdminCommand.ChangeMembers && replica.isApplyingInheritedEntries()) {
+      // Wait until those entries are applied. If one of them is a seal, the protocol would
+      // acknowledge a change that never takes effect.
+      replica.readBarrier(ReadConsistency.LINEARIZABLE, new AfterBarrier(forward, sink, tag));
+    } else {
+      forward.run();
+    }
+  }
+
+  /** Runs an action if a read barrier succeeds, and otherwise passes the error to the caller. */
+  private record AfterBarrier(Runnable action, ReplySink caller, long callerTag)
+      implements ReplySink {
+    @Override
+    public void done(long tag, long index, long epoch, byte[] result) {
+      action.run();
+    }
+
+    @Override
+    public void refused(long tag, Refusal refusal) {
+      ReplyUtils.refuse(caller, callerTag, refusal);
+    }
+
+    @Override
+    public void flush() {}
   }
 
   @Override
@@ -136,6 +161,7 @@ record SwitchGateway(
               sink,
               tag,
               replica -> {
+                owner.connectToPeers();
                 CheckResult result = validator.check(replica, check.target(), check.members());
                 ReplyUtils.done(sink, tag, 0, 0, result.encode());
               });
@@ -153,7 +179,7 @@ record SwitchGateway(
       ReplyUtils.refuse(sink, tag, Refusal.notLeader(role.leader()));
     } else {
       validator.checkSeal(replica, seal);
-      replica.proposeSeal(seal, sink, tag);
+      replica.proposeSeal(seal.withKnownStarts(validator.directory().knownStarts()), sink, tag);
     }
   }
 

@@ -11,12 +11,14 @@ import io.quorate.core.group.Seal;
 import io.quorate.core.log.LogBase;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.Backend;
+import io.quorate.core.port.MessageCodec;
 import io.quorate.core.port.RemoteLog;
 import io.quorate.core.protocol.ReplicaCore;
 import io.quorate.core.protocol.Seat;
 import io.quorate.core.runtime.replica.Replica;
 import java.io.IOException;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.UUID;
@@ -38,6 +40,7 @@ record SwitchValidator(ReplicaEnvironment environment, BackendDirectory director
     UUID currentLog = null;
     try {
       checkSettings(replica, target, members);
+      loadCodec(environment.backend(target));
       votersNeeded = environment.backend(target).votersNeeded(members.voters().size());
     } catch (IllegalArgumentException e) {
       problems.add(String.valueOf(e.getMessage()));
@@ -118,6 +121,15 @@ record SwitchValidator(ReplicaEnvironment environment, BackendDirectory director
       }
     } catch (Backend.CannotRecover | InvariantViolation e) {
       throw new IllegalArgumentException(e.getMessage(), e);
+    }
+  }
+
+  /** Loads the backend's message classes, which would otherwise delay its first election. */
+  private static void loadCodec(Backend backend) {
+    try {
+      var unused = backend.codec().decode(new MessageCodec.WireMessage(new byte[0], List.of()));
+    } catch (MessageCodec.MalformedMessage expected) {
+      // An empty message is invalid, but parsing it has loaded the classes.
     }
   }
 

@@ -12,6 +12,7 @@ import io.quorate.core.group.Seal;
 import io.quorate.core.group.peers.Membership;
 import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.port.ActorHost;
+import io.quorate.core.port.Gateway;
 import io.quorate.core.port.LogStore.NoSpace;
 import io.quorate.core.port.LogStore.StorageFault;
 import io.quorate.core.port.ReplicaDoor;
@@ -76,7 +77,7 @@ public final class SwitchingReplica implements AutoCloseable {
         new SwitchGateway(group, self, this, new SwitchValidator(environment, directory), worker);
     if (directory.successorSnapshot() == null) {
       try {
-        start(null);
+        start(null, false);
       } catch (ObsoleteBackendException e) {
         LOG.info("not starting the previous backend, which the group has left: {}", e.getMessage());
       }
@@ -90,12 +91,14 @@ public final class SwitchingReplica implements AutoCloseable {
     waker.attach(handles.getFirst());
   }
 
-  private void start(@Nullable Applier state) {
+  private void start(@Nullable Applier state, boolean wasLeader) {
     int generation = directory.generation();
     Replica.Components components = environment.open(generation, directory.backend());
     startPending = false;
     try {
-      replica = Replica.start(components, new Replica.Generation(generation, state, waker::wake));
+      replica =
+          Replica.start(
+              components, new Replica.Generation(generation, state, wasLeader, waker::wake));
     } catch (NoSpace | IllegalArgumentException | UncheckedIOException e) {
       // The driver must not retry a partial start.
       throw generation == 0 ? e : new StorageFault(String.valueOf(e.getMessage()), e);
@@ -105,7 +108,7 @@ public final class SwitchingReplica implements AutoCloseable {
   /** Starts the new backend if the last switch could not open its object store. */
   synchronized void retryStart() {
     if (startPending && !isStopped()) {
-      start(null);
+      start(null, false);
     }
   }
 
@@ -176,6 +179,20 @@ public final class SwitchingReplica implements AutoCloseable {
     return problem.isEmpty() && halted != null ? halted : problem;
   }
 
+  /** Opens the connections that a switch needs, so that this does not add to the clients' pause. */
+  void connectToPeers() {
+    byte[] request = new SwitchRequest.Status().encode();
+    for (NodeId peer : environment.peers()) {
+      PeerCall unused =
+          PeerCall.send(
+              () -> environment.gateway(peer),
+              Gateway.Subject.SWITCH,
+              request,
+              Long.MAX_VALUE,
+              () -> {});
+    }
+  }
+
   GroupIdentity identity() {
     Replica running = replica;
     return running == null
@@ -197,8 +214,10 @@ public final class SwitchingReplica implements AutoCloseable {
    * Stops the old backend, converts the data directory, and starts the new backend.
    *
    * @param snapshot the snapshot that the plan starts from, or null if it starts without state
+   * @param wasLeader whether this replica was the leader when the log was sealed
    */
-  synchronized void switchTo(BackendRecord plan, @Nullable SnapshotRef snapshot) {
+  synchronized void switchTo(
+      BackendRecord plan, @Nullable SnapshotRef snapshot, boolean wasLeader) {
     if (isStopped()) {
       return;
     }
@@ -226,7 +245,7 @@ public final class SwitchingReplica implements AutoCloseable {
     }
     LOG.info("switched to backend {} after slot {}", plan.backend().name(), plan.seal().slot());
     startPending = true;
-    start(reusable ? state : null);
+    start(reusable ? state : null, wasLeader);
   }
 
   synchronized void markOldLogDeleted(BackendRecord record) {

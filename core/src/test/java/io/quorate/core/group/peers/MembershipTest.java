@@ -9,7 +9,9 @@ import io.quorate.api.NodeId;
 import io.quorate.api.Role;
 import io.quorate.core.greeting.Greeting;
 import io.quorate.core.greeting.Starts;
+import io.quorate.core.group.BackendSpec;
 import io.quorate.core.group.Configuration;
+import io.quorate.core.group.Seal;
 import io.quorate.core.log.ChainHash;
 import io.quorate.core.log.Entry;
 import io.quorate.core.log.EntryKind;
@@ -19,6 +21,7 @@ import io.quorate.core.protocol.ReplicaStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -183,6 +186,25 @@ final class MembershipTest {
     assertThat(a.handshakeWith(b)).isTrue();
     a.start();
     assertThat(a.handshakeWith(b)).isTrue();
+  }
+
+  @Test
+  void diskReplacedAfterASealCountsAsLostEvenIfRecoveryHasCompleted() {
+    recover(a, 100);
+    assertThat(a.handshakeWith(b)).isTrue();
+    var backend = new BackendSpec("vsr", "");
+    Seal proposed =
+        new Seal(1, new UUID(0, 1), backend, Configuration.ofVoters(ALL), backend, null)
+            .withKnownStarts(new MembersFileConverter(B, b.disk).knownStarts());
+    Seal seal = Seal.decode(proposed.encode()).appliedAt(7, 1);
+    a.start();
+    assertThat(new MembersFileConverter(A, a.disk).mayHaveLostDiskSince(seal)).isFalse();
+
+    recover(a, 100);
+    assertThat(a.handshakeWith(b)).isTrue();
+    a.role = Role.FOLLOWER;
+    a.start();
+    assertThat(new MembersFileConverter(A, a.disk).mayHaveLostDiskSince(seal)).isTrue();
   }
 
   private static void recover(TestNode machine, long wallSeconds) {
