@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerDialer {
   private static final Logger log = LoggerFactory.getLogger(PeerDialer.class);
+  private static final long SWITCH_DELAY_NANOS = 200_000_000;
 
   private final PeerConfig config;
   private final PeerLink link;
@@ -81,12 +82,25 @@ final class PeerDialer {
    * Dials immediately if this replica normally initiates the connection, and after a delay
    * otherwise.
    */
-  synchronized void start() {
+  void start() {
+    start(initialDelayNanos());
+  }
+
+  private synchronized void start(long delayNanos) {
     if (initiator) {
       dial();
     } else if (!closed) {
-      retry = EventLoops.shared().schedule(this::dial, initialDelayNanos());
+      retry = EventLoops.shared().schedule(this::dial, delayNanos);
     }
+  }
+
+  /**
+   * Starts dialing like {@link #start()}, but with a short delay. A peer that switched its backend
+   * earlier was rejected by this replica, and may not retry for a long time. Without any delay,
+   * replicas that switch together would open duplicate connections and lose their first messages.
+   */
+  void startAfterSwitch() {
+    start(SWITCH_DELAY_NANOS);
   }
 
   /**

@@ -62,10 +62,12 @@ final class PeerRegistry {
 
   synchronized void start() {
     started = true;
-    // After a backend switch, dial all peers immediately. A peer that switched earlier was rejected
-    // by this replica, and may be waiting for a long retry delay.
-    dialers.values().forEach(config.generation() == 0 ? PeerDialer::start : PeerDialer::dialAtOnce);
-    dialAnnouncedMembers();
+    if (config.generation() == 0) {
+      dialers.values().forEach(PeerDialer::start);
+      dialAnnouncedMembers();
+    } else {
+      dialers.values().forEach(PeerDialer::startAfterSwitch);
+    }
   }
 
   /** Updates the membership, connecting to new members and disconnecting from removed ones. */
