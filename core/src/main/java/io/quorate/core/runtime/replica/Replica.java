@@ -19,7 +19,6 @@ import io.quorate.core.log.SnapshotRef;
 import io.quorate.core.metrics.ConsensusMetrics;
 import io.quorate.core.outbox.OutboxQuery;
 import io.quorate.core.outbox.OutboxRunner;
-import io.quorate.core.port.Actor;
 import io.quorate.core.port.ActorHost;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.Clock;
@@ -77,9 +76,7 @@ import io.quorate.core.runtime.storage.SnapshotScrubber;
 import io.quorate.core.runtime.storage.SnapshotServer;
 import io.quorate.core.session.SessionLimits;
 import io.quorate.core.time.ConsensusClock;
-import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -156,7 +153,7 @@ public final class Replica implements AutoCloseable {
   /** Runs side effects, or null if no effect handlers are registered. */
   private final @Nullable OutboxRunner runner;
 
-  private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
+  private final ReplicaActors actors;
 
   private Replica(Components parts, Generation generation) {
     this.parts = parts;
@@ -173,6 +170,7 @@ public final class Replica implements AutoCloseable {
             });
     Seat seat = parts.seat();
     NodeId self = seat.self();
+    actors = new ReplicaActors(parts.host(), seat.group() + "-" + self, halt);
     ReplicaStorage storage = parts.storage();
     LogStore log = storage.log();
     SnapshotStore store = storage.snapshots();
@@ -396,28 +394,27 @@ public final class Replica implements AutoCloseable {
     }
     storage.members().begin(loop::status);
     identity.applied(applier.sessions().identity());
-    String name = seat.group() + "-" + self;
     if (verifier.isEnabled()) {
-      verifier.waker.attach(host(name + "-verify", verifier));
+      verifier.waker.attach(actors.start("verify", verifier));
     }
-    applyHandle = host(name + "-apply", apply);
+    applyHandle = actors.start("apply", apply);
     tasks.waker.attach(applyHandle);
-    snapshotWriter.waker.attach(host(name + "-snapshot", snapshotWriter));
-    ActorHost.Handle writerHandle = host(name + "-log", writer);
-    ActorHost.Handle readerHandle = host(name + "-catch-up", reader);
+    snapshotWriter.waker.attach(actors.start("snapshot", snapshotWriter));
+    ActorHost.Handle writerHandle = actors.start("log", writer);
+    ActorHost.Handle readerHandle = actors.start("catch-up", reader);
     writer.waker.attach(writerHandle);
     reader.waker.attach(readerHandle);
-    queue.waker.attach(host(name + "-loop", loop));
+    queue.waker.attach(actors.start("loop", loop));
     if (parts.backend().repairs() && !limits.scrubEvery().isZero()) {
       LogScrubber scrubber =
           new LogScrubber(log, loop::status, corruption, halt, metrics, limits.scrubEvery());
-      host(name + "-scrub", scrubber).wake();
+      actors.start("scrub", scrubber).wake();
     }
     if (snapshotScrubber.hasWork()) {
-      host(name + "-snapshot-scrub", snapshotScrubber).wake();
+      actors.start("snapshot-scrub", snapshotScrubber).wake();
     }
     if (runner != null) {
-      runner.begin(host(name + "-effects", runner));
+      runner.begin(actors.start("effects", runner));
     }
     excludeIfRequired();
     parts.transport().start(peers);
@@ -445,7 +442,7 @@ public final class Replica implements AutoCloseable {
     tasks.wake();
     snapshotWriter.wake();
     if (halt.halted() || verifier.suspension() != null) {
-      wakeAll();
+      actors.wakeAll();
     }
   }
 
@@ -516,13 +513,13 @@ public final class Replica implements AutoCloseable {
   /** Excludes this replica from its group until it is restarted. */
   public void exclude(String reason) {
     halt.exclude(reason);
-    wakeAll();
+    actors.wakeAll();
   }
 
   /** Halts this replica because of a fault. */
   public void halt(String reason) {
     halt.halt(reason);
-    wakeAll();
+    actors.wakeAll();
   }
 
   /** Describes a full disk or a failed snapshot, or returns an empty string. */
@@ -586,13 +583,6 @@ public final class Replica implements AutoCloseable {
     return parts;
   }
 
-  /** Wakes all actors so that they notice a halt or suspension and fail their pending requests. */
-  private void wakeAll() {
-    for (ActorHost.Handle each : handles) {
-      each.wake();
-    }
-  }
-
   /**
    * Restores the state, verifies the log, and joins the group.
    *
@@ -643,12 +633,8 @@ public final class Replica implements AutoCloseable {
   public @Nullable Applier stop() {
     parts.transport().close();
     halt.close();
-    for (int i = handles.size() - 1; i >= 0; i--) {
-      if (!handles.get(i).equals(applyHandle)) {
-        handles.get(i).close();
-      }
-    }
-    boolean applyStopped = closeApplyLoop();
+    boolean applyStopped =
+        actors.close(applyHandle, applier, watchdog, parts.applyOptions().applyTimeout());
     if (runner != null) {
       runner.stop();
     }
@@ -660,37 +646,5 @@ public final class Replica implements AutoCloseable {
     snapshotServer.refuseEverything();
     snapshotScrubber.close();
     return applyStopped ? applier : null;
-  }
-
-  /** Waits for the apply loop, unless it is stuck in a command. Returns true if it has stopped. */
-  private boolean closeApplyLoop() {
-    long call = applier.running();
-    Duration timeout =
-        watchdog.stallReason() == null ? parts.applyOptions().applyTimeout() : Duration.ZERO;
-    while (!applyHandle.close(timeout)) {
-      if (call != 0 && call == applier.running()) {
-        LOG.warn("closing the replica while a call to the state machine is still running");
-        return false;
-      }
-      call = applier.running();
-      timeout = parts.applyOptions().applyTimeout();
-    }
-    return true;
-  }
-
-  private ActorHost.Handle host(String name, Actor actor) {
-    ActorHost.Handle handle =
-        parts
-            .host()
-            .host(
-                name,
-                actor,
-                failure -> {
-                  LOG.debug("{} failed", name, failure);
-                  halt.halt(name, failure);
-                  wakeAll();
-                });
-    handles.add(handle);
-    return handle;
   }
 }

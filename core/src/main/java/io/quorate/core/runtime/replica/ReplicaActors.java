@@ -1,0 +1,77 @@
+// Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
+
+package io.quorate.core.runtime.replica;
+
+import io.quorate.core.apply.Applier;
+import io.quorate.core.port.Actor;
+import io.quorate.core.port.ActorHost;
+import io.quorate.core.runtime.apply.ApplyWatchdog;
+import io.quorate.core.runtime.shared.HaltController;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Starts, wakes and stops the actors of a replica. If one of them fails, the replica halts. */
+final class ReplicaActors {
+  private static final Logger LOG = LoggerFactory.getLogger(Replica.class);
+
+  private final ActorHost host;
+  private final String namePrefix;
+  private final HaltController halt;
+  private final List<ActorHost.Handle> handles = new CopyOnWriteArrayList<>();
+
+  ReplicaActors(ActorHost host, String namePrefix, HaltController halt) {
+    this.host = host;
+    this.namePrefix = namePrefix;
+    this.halt = halt;
+  }
+
+  ActorHost.Handle start(String nameSuffix, Actor actor) {
+    String name = namePrefix + "-" + nameSuffix;
+    ActorHost.Handle handle =
+        host.host(
+            name,
+            actor,
+            failure -> {
+              LOG.debug("{} failed", name, failure);
+              halt.halt(name, failure);
+              wakeAll();
+            });
+    handles.add(handle);
+    return handle;
+  }
+
+  /** Wakes all actors so that they notice a halt or suspension and fail their pending requests. */
+  void wakeAll() {
+    for (ActorHost.Handle handle : handles) {
+      handle.wake();
+    }
+  }
+
+  /**
+   * Stops the actors in the reverse order of their start, and the apply loop last.
+   *
+   * @return false if the apply loop is stuck in a call to the state machine
+   */
+  boolean close(
+      ActorHost.Handle applyLoop, Applier applier, ApplyWatchdog watchdog, Duration applyTimeout) {
+    for (int i = handles.size() - 1; i >= 0; i--) {
+      if (!handles.get(i).equals(applyLoop)) {
+        handles.get(i).close();
+      }
+    }
+    long call = applier.running();
+    Duration timeout = watchdog.stallReason() == null ? applyTimeout : Duration.ZERO;
+    while (!applyLoop.close(timeout)) {
+      if (call != 0 && call == applier.running()) {
+        LOG.warn("closing the replica while a call to the state machine is still running");
+        return false;
+      }
+      call = applier.running();
+      timeout = applyTimeout;
+    }
+    return true;
+  }
+}
