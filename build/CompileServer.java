@@ -17,19 +17,26 @@ import java.util.UUID;
 import java.util.spi.ToolProvider;
 
 /**
- * Runs all compilations of one Maven build in one JVM, so that javac and Error Prone warm up once.
- * Maven starts it, and {@code build/javac} is its client; see ADR 0014.
+ * Runs all compilations of a Maven build in a single JVM, so that javac and Error Prone warm up
+ * only once. Maven starts this server, and {@code build/javac} is its client; see ADR 0014.
  *
- * <p>A request consists of two lines: the token and an {@code @argfile} for javac. The response is
- * the exit status of javac on one line, followed by its output.
+ * <p>A request consists of two lines: the authentication token and an {@code @argfile} for javac.
+ * The response is the exit status of javac on one line, followed by its output.
  */
 final class CompileServer {
   private static final long STACK_BYTES = 16 << 20;
 
-  /** Annotation processors run arbitrary code, so other users of the machine must not get in. */
+  /**
+   * Authenticates clients. Other local users must not be able to submit requests, because
+   * annotation processors can run arbitrary code.
+   */
   private static final String TOKEN = UUID.randomUUID().toString();
 
-  /** Listens until the parent process exits. The argument is the file that clients read. */
+  /**
+   * Serves requests until the parent process exits.
+   *
+   * @param args the file to which the process id, port and token are written for clients
+   */
   public static void main(String[] args) throws IOException {
     ProcessHandle self = ProcessHandle.current();
     self.parent().orElseThrow().onExit().thenRun(() -> System.exit(0));
@@ -60,7 +67,7 @@ final class CompileServer {
         client.getOutputStream().write((status + "\n" + output).getBytes(UTF_8));
       }
     } catch (IOException e) {
-      // The client gets no status, and then starts a compiler of its own.
+      // Ignore the failure. A client that receives no exit status runs javac itself.
     }
   }
 }

@@ -17,9 +17,11 @@ import java.util.stream.Stream;
 /**
  * Checks the formatting of every Java file, or fixes it with {@code apply}. Files must follow
  * google-java-format, have sorted imports and no unused ones, and start with the license header.
- * Maven runs this from the repository root, and fails the build if it leaves a list of bad files.
+ * Maven runs this program from the repository root, and fails the build if it finds unformatted
+ * files.
  *
- * <p>Correct files are cached by size and timestamp, so unchanged files are not read again.
+ * <p>The size and timestamp of each formatted file are cached, so unchanged files are not read
+ * again.
  */
 final class Format {
   private static final Path CACHE = Path.of("target", "formatter", "good-files");
@@ -48,7 +50,8 @@ final class Format {
     for (Formatted each : changed.parallelStream().map(file -> format(file, header)).toList()) {
       String name = each.file.toString();
       if (each.after == null) {
-        continue; // The compiler explains syntax errors better.
+        // Skip files that do not parse, because the compiler reports syntax errors more clearly.
+        continue;
       }
       if (!each.after.equals(each.before)) {
         if (!apply) {
@@ -64,7 +67,7 @@ final class Format {
     Files.deleteIfExists(BAD);
     if (!bad.isEmpty()) {
       Files.write(BAD, bad);
-      System.err.println("Not formatted (with the first line that differs):");
+      System.err.println("The following files are not formatted (first differing line shown):");
       bad.forEach(line -> System.err.println("  " + line));
     }
   }

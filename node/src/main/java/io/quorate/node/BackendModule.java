@@ -33,12 +33,12 @@ public abstract class BackendModule implements Module {
     this.backend = Objects.requireNonNull(backend, "backend");
   }
 
-  /** Returns a module that selects this backend for the group with this annotation. */
+  /** Returns a module that selects this backend for the group with the given binding annotation. */
   public final Module annotatedWith(Class<? extends Annotation> annotation) {
     return selection(GroupBindingKeys.annotatedWith(annotation));
   }
 
-  /** Returns a module that selects this backend for the group with this annotation. */
+  /** Returns a module that selects this backend for the group with the given binding annotation. */
   public final Module annotatedWith(Annotation annotation) {
     return selection(GroupBindingKeys.annotatedWith(annotation));
   }

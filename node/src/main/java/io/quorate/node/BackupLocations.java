@@ -32,7 +32,8 @@ final class BackupLocations {
         Path name = path.getFileName();
         Path directory = path.getParent();
         if (name == null || name.toString().isEmpty()) {
-          throw new IllegalArgumentException("\"" + address + "\" is not a file name");
+          throw new IllegalArgumentException(
+              "\"" + address + "\" has no file name. Use a path such as /backups/monday");
         }
         return new BackupAddress(directory == null ? "" : directory.toString(), name.toString());
       }

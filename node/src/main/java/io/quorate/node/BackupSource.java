@@ -41,12 +41,13 @@ final class BackupSource {
   }
 
   /**
-   * Finds the candidates by requesting the status of every replica.
+   * Requests the status of every replica to find those that can provide a backup.
    *
    * @throws IOException if no replica with a usable state is reachable
    */
   static BackupSource of(QuorateClient client) throws IOException {
-    client.findMembers(RESPONSE_TIMEOUT); // The configured members may be outdated.
+    // Refresh the member list, because the configured one may be outdated.
+    client.findMembers(RESPONSE_TIMEOUT);
     SortedMap<NodeId, CompletableFuture<ReplicaReport>> asked = new TreeMap<>();
     client
         .members()
@@ -68,7 +69,7 @@ final class BackupSource {
       }
     }
     if (usable.isEmpty()) {
-      throw new IOException("no replica can be backed up: " + String.join("; ", others));
+      throw new IOException("no replica is available for a backup: " + String.join("; ", others));
     }
     usable.sort(
         Comparator.<ReplicaReport, Boolean>comparing(each -> each.protocol().role() == Role.LEADER)
@@ -108,7 +109,8 @@ final class BackupSource {
         if (!busy || System.nanoTime() > deadline) {
           throw new IOException(node + " failed to take a snapshot: " + why.getMessage(), e);
         }
-        Waits.pause(RETRY_DELAY); // An earlier snapshot is still being written.
+        // Retry later, because the replica is still writing an earlier snapshot.
+        Waits.pause(RETRY_DELAY);
       }
     }
   }

@@ -129,7 +129,7 @@ public final class Backups {
       if (wanted.isKnown() && !wanted.equals(BackupSource.groupId(from))) {
         failures.add(
             from.protocol().self()
-                + " has no group id or belongs to another group of the same name: correct the"
+                + " has no group id or belongs to another group with the same name. Correct the"
                 + " addresses in quorate.members");
         continue;
       }
@@ -147,11 +147,13 @@ public final class Backups {
         write(store, name, manifest, snapshot, progress);
         return manifest;
       } catch (UncheckedIOException e) {
-        // Reading from the replica failed. Failures of the backup store are checked IOExceptions.
+        // An unchecked exception means that reading from the replica failed, so try the next
+        // replica. The backup store throws checked IOExceptions instead.
         failures.add(unlessInterrupted(Objects.requireNonNullElse(e.getCause(), e)));
       }
     }
-    throw new IOException("no replica could be backed up: " + String.join("; ", failures));
+    throw new IOException(
+        "the backup failed on every available replica: " + String.join("; ", failures));
   }
 
   private static String unlessInterrupted(Throwable failure) throws InterruptedIOException {
@@ -249,8 +251,7 @@ public final class Backups {
     if (!header.group().equals(manifest.group())
         || header.slot() != manifest.slot()
         || header.lastIndex() != manifest.index()) {
-      throw new CorruptSnapshot(
-          "it contains the " + header + ", which does not match its manifest");
+      throw new CorruptSnapshot("the snapshot header does not match the manifest: " + header);
     }
     for (SnapshotSection section : SnapshotSection.values()) {
       if (section != SnapshotSection.OUTBOX || snapshot.hasOutbox()) {

@@ -47,7 +47,10 @@ public final class ClientSettings {
         options.windowMax());
   }
 
-  /** Returns a copy that switches to another replica after this long without a response. */
+  /**
+   * Returns a copy with the given timeout per attempt, after which the client tries another
+   * replica.
+   */
   public ClientSettings withAttemptTimeout(Duration attempt) {
     return with(
         options.timeout(), attempt, options.retryMin(), options.retryMax(), options.windowMax());

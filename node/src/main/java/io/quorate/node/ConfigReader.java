@@ -38,8 +38,8 @@ import org.slf4j.LoggerFactory;
 /** Reads a configuration and reports all errors in one {@link ConfigurationException}. */
 final class ConfigReader {
   /**
-   * The backend sections. All are allowed whichever backend is selected, so that switching backends
-   * is a one-line change.
+   * The names of the backend sections. Sections of unselected backends are allowed, so that users
+   * can choose another backend by changing one line.
    */
   private static final List<String> BACKENDS = List.of("raft", "vsr", "s3", "paxos");
 
@@ -59,7 +59,7 @@ final class ConfigReader {
     this(warnings -> config, false);
   }
 
-  /** A source that can be reread, so that some settings can be reloaded. */
+  /** A configuration source that can be read again to reload settings at run time. */
   interface Source {
     Config read(Consumer<String> warnings);
   }
@@ -263,8 +263,8 @@ final class ConfigReader {
       root.problem(
           "members",
           found
-              ? "is missing or empty. List a replica with its host:port, or use serve --join"
-                  + " host:port and pass --connect host:port to other commands"
+              ? "is missing or empty. List at least one replica with its host:port. Alternatively,"
+                  + " pass --join HOST:PORT to serve, or --connect HOST:PORT to other commands"
               : "is missing or empty. List every replica with its host:port");
     }
     texts.forEach((name, address) -> {
@@ -281,7 +281,7 @@ final class ConfigReader {
         }
         members.put(node, endpoint);
       } catch (IllegalArgumentException e) {
-        section.problem(name, "is not an address: " + e.getMessage());
+        section.problem(name, "is not a valid address: " + e.getMessage());
       }
     });
     document.agree("members", String.join(",", texts.keySet()));
@@ -294,8 +294,8 @@ final class ConfigReader {
   }
 
   /**
-   * Resolves the node id. A node that is not listed in {@code members} is accepted if it has a data
-   * directory, because a node that joined later stores its address there.
+   * Resolves the node id. The node does not have to be listed in {@code members} if it has a data
+   * directory, because nodes that join an existing group store their address in that directory.
    */
   private NodeId node(
       @Nullable NodeId wanted, SortedMap<NodeId, Endpoint> members, Path groupDirectory) {
@@ -364,7 +364,7 @@ final class ConfigReader {
     try {
       return Optional.of(Endpoint.parse(port ? "127.0.0.1:" + text.get() : text.get()));
     } catch (IllegalArgumentException e) {
-      root.problem("http", "is neither a port nor host:port: " + e.getMessage());
+      root.problem("http", "must be a port or host:port: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -493,8 +493,8 @@ final class ConfigReader {
   }
 
   /**
-   * Records a validation failure as a configuration problem, unless reading the same values has
-   * already recorded one.
+   * Runs the supplier and records a validation failure as a configuration problem. To avoid
+   * duplicates, the failure is ignored if the supplier has already recorded a problem.
    */
   private <T> @Nullable T checked(Supplier<? extends @Nullable T> reading) {
     int before = document.problems().size();
@@ -539,7 +539,7 @@ final class ConfigReader {
     }
     root.problem(
         key,
-        "names \""
+        "is set to \""
             + name
             + "\", which is not on the class path; available: "
             + names(plugins, nameOf));

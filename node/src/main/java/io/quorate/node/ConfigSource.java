@@ -45,7 +45,7 @@ final class ConfigSource {
     return read(file, overrides, warning -> {});
   }
 
-  /** Like {@link #read(Path, Map)}, and reports repeated keys and missing includes. */
+  /** Like {@link #read(Path, Map)}, but also reports repeated keys and missing includes. */
   static Config read(Path file, Map<String, String> overrides, Consumer<String> warnings) {
     String name = file.toString();
     if (Files.isDirectory(file)) {
@@ -67,11 +67,14 @@ final class ConfigSource {
     }
     if (parsed.isEmpty()) {
       throw new ConfigurationException(
-          name + " is empty; it needs a section " + ROOT + " { ... } with group, backend, members");
+          name
+              + " is empty. Add a "
+              + ROOT
+              + " { ... } section that sets group, backend and members");
     }
     if (!parsed.root().containsKey(ROOT)) {
       throw new ConfigurationException(
-          name + " has no section " + ROOT + " { ... } around its settings");
+          name + " has no " + ROOT + " { ... } section. Put all settings inside that section");
     }
     return resolve(
         overrides(overrides)

@@ -15,15 +15,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backend that a replica's data directory belongs to. After a backend switch, the configuration
- * may name an earlier or a later one.
+ * The backend that a replica's data directory belongs to. After a backend switch, it may differ
+ * from the configured backend.
  *
  * @param storedName the name that the storage engine expects, which is still that of the previous
  *     backend if a switch was interrupted
- * @param record the directory's last switch, or null if there was none
+ * @param record the last backend switch recorded in the directory, or null if there was none
  */
 record DirectoryBackend(BackendSpec spec, String storedName, @Nullable BackendRecord record) {
-  /** Determines the backend. This call blocks, and may contact the other replicas. */
+  /**
+   * Determines the backend of the replica's data directory. This call blocks, and may contact the
+   * other replicas.
+   */
   static DirectoryBackend of(QuorateConfig config, ReplicaPlugins plugins) {
     String stored = plugins.storage().storedBackend(config.dataDirectory());
     BackendRecord record = readRecord(plugins.storage(), config.dataDirectory());
@@ -33,7 +36,8 @@ record DirectoryBackend(BackendSpec spec, String storedName, @Nullable BackendRe
     }
     String configured = plugins.backend().name();
     if (stored != null && !stored.equals(configured)) {
-      // Either the replica missed a switch, or the configuration is wrong and opening will fail.
+      // Check whether the replica missed a backend switch. If it did not, the configuration is
+      // wrong, and opening the directory will fail later.
       Seal missed = findMissedSeal(config, plugins, stored);
       if (missed != null) {
         return new DirectoryBackend(
@@ -64,7 +68,10 @@ record DirectoryBackend(BackendSpec spec, String storedName, @Nullable BackendRe
     return snapshots.isEmpty() ? null : Seal.of(snapshots.getLast());
   }
 
-  /** Returns a directory's last switch, or null if there was none. The directory may be in use. */
+  /**
+   * Returns the last backend switch recorded in a data directory, or null if there was none. This
+   * method can be called while the replica is running.
+   */
   static @Nullable BackendRecord readRecord(StorageEngine storage, Path directory) {
     byte[] bytes = storage.readBackendFile(directory);
     try {

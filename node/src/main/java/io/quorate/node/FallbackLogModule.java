@@ -11,10 +11,12 @@ import io.quorate.api.ReplicatedLog;
 /**
  * Provides the node's {@link ReplicatedLog} unless the application binds that type itself.
  *
- * <p>Programs that were written for earlier releases had to bind the log, and any explicit binding
- * here, even the default of an {@code OptionalBinder}, would be a duplicate binding. A converted
- * constant is the only binding that Guice creates on demand for an interface without Guice
- * annotations. The constant is the empty string, which Guice would inject anyway.
+ * <p>Applications written for earlier releases bind the log themselves. Any explicit binding in
+ * this module, even an {@code OptionalBinder} default, would conflict with theirs, so a
+ * just-in-time binding is needed. For an interface without Guice annotations, Guice creates such a
+ * binding only by converting a string constant. This module therefore binds a constant and
+ * registers a converter that returns the log. The constant is the empty string, which is also what
+ * Guice injects for an unbound {@code String}.
  */
 final class FallbackLogModule extends AbstractModule {
   @Override

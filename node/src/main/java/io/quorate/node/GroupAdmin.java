@@ -92,8 +92,8 @@ public final class GroupAdmin {
    *
    * @param version the version to activate, or 0 for the highest version that any voter supports
    * @return a future that fails with {@link io.quorate.api.error.ReadRefused} if a voter does not
-   *     support the version, or a higher one is active. After a timeout the version may be active
-   *     nevertheless
+   *     support the version, or a higher one is active. If the request times out, the version may
+   *     still have been activated
    */
   public CompletableFuture<VersionChange> upgrade(int version) {
     return send(new UpgradeRequest(version, force, false));
@@ -115,7 +115,7 @@ public final class GroupAdmin {
     return collect(new Origin(0, 0), false, new ArrayList<>());
   }
 
-  /** Lists only the dead letters among the {@link #effects}. */
+  /** Lists the effects that have become dead letters. They are a subset of {@link #effects}. */
   public CompletableFuture<List<PendingEffect>> deadLetters() {
     return collect(new Origin(0, 0), true, new ArrayList<>());
   }

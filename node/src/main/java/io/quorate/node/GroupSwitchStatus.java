@@ -19,13 +19,13 @@ import java.util.SortedMap;
 import java.util.stream.Stream;
 
 /**
- * The responses to one round of status requests.
+ * The backend switch status of a group, collected by querying each replica once.
  *
  * @param replicas the replicas that returned their status
  * @param failures the errors from the other replicas
  */
 record GroupSwitchStatus(SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Response> failures) {
-  /** The end of the error with which earlier releases reject an unknown request. */
+  /** The suffix of the error message that earlier releases return for an unknown request. */
   private static final String OLD_RELEASE_ERROR = "it runs another release";
 
   /** The status of one replica. */
@@ -42,19 +42,25 @@ record GroupSwitchStatus(SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Re
     return replicas.values().stream().map(Entry::status);
   }
 
-  /** Returns the most recent seal that any replica has applied. */
+  /**
+   * Returns the most recent seal that any replica has applied. A seal is the log entry that starts
+   * a backend switch.
+   */
   Optional<Seal> latestSeal() {
     return statuses()
         .flatMap(status -> Stream.ofNullable(status.seal()))
         .max(Comparator.comparingInt(Seal::generation));
   }
 
-  /** Returns the latest seal if a reachable member has not completed that switch. */
+  /** Returns the seal of the latest backend switch if a reachable member is still switching. */
   Optional<Seal> unfinishedSeal() {
     return latestSeal().filter(seal -> !isComplete(seal));
   }
 
-  /** Returns the current members, or those in the seal if the new backend has no leader. */
+  /**
+   * Returns the current members. While the new backend has no leader, returns the members recorded
+   * at the start of the switch.
+   */
   List<NodeId> members(Seal seal) {
     Configuration members =
         leader()
@@ -66,7 +72,7 @@ record GroupSwitchStatus(SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Re
     return members.members().stream().map(Member::node).toList();
   }
 
-  /** Returns true if the backend that follows the seal has committed an entry. */
+  /** Returns true if the new backend of the given switch has committed an entry. */
   boolean isServing(Seal seal) {
     return statuses()
         .anyMatch(status ->
@@ -91,7 +97,7 @@ record GroupSwitchStatus(SortedMap<NodeId, Entry> replicas, SortedMap<NodeId, Re
         || (status.generation() == seal.generation() && status.phase() == Phase.ACTIVE);
   }
 
-  /** Describes a member's progress in the switch that the seal started. */
+  /** Describes a member's progress in the given backend switch. */
   String describeProgress(NodeId node, Seal seal) {
     Entry replica = replicas.get(node);
     if (replica == null) {

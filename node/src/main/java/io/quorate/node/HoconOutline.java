@@ -104,7 +104,8 @@ final class HoconOutline {
     if (accept("{")) {
       blocks.push(new Block(block.prefix() + (key.isEmpty() ? "" : key + "."), new HashMap<>()));
     } else if (assigns && !value.contains("${")) {
-      // A substitution may be optional, or extend the earlier value, so it is not a duplicate.
+      // Check only values without substitutions for duplicates, because a substitution may be
+      // optional or may extend the earlier value.
       Assignment assignment = new Assignment(block.prefix(), key, value, line);
       Assignment earlier = block.assignments().put(key, assignment);
       if (earlier != null) {

@@ -29,11 +29,13 @@ final class HoconSyntaxHints {
               "[=:{,]\\s*((?:\\[[0-9a-fA-F:.%]+\\]|[\\w.-]+):\\d{1,5})\\b",
               "an address needs quotes: \"%s\""),
           new ErrorPattern(
-              "(\\\\)", "a backslash must be doubled and quoted, as in \"C:\\\\data\"; or use /"),
+              "(\\\\)",
+              "a backslash must be escaped inside quotes, as in \"C:\\\\data\". You can also use /"
+                  + " in paths"),
           new ErrorPattern("(\\w[\\w.-]*)\\s*:\\s*$", "a section needs braces: %s { ... }"),
           new ErrorPattern(
               "[=:]\\s*(\\d+,\\d+)",
-              "the comma in %s starts another setting. Use a decimal point and no thousands"
+              "the number %s contains a comma. Use a decimal point and no thousands"
                   + " separator"));
 
   private HoconSyntaxHints() {}

@@ -20,7 +20,8 @@ record InjectableComponent<T>(Key<? extends T> key, @Nullable T instance) {
     return new InjectableComponent<>(Objects.requireNonNull(key, "key"), null);
   }
 
-  @SuppressWarnings("unchecked") // The class of a T is a subtype of T.
+  // The cast is safe, because the runtime class of a T is always a subtype of T.
+  @SuppressWarnings("unchecked")
   static <T> InjectableComponent<T> ofInstance(T instance) {
     return new InjectableComponent<>(Key.get((Class<? extends T>) instance.getClass()), instance);
   }

@@ -20,8 +20,8 @@ import java.util.List;
  * Forces a replica to continue as a single-member group after a majority is permanently lost.
  *
  * <p>Every entry in its log is treated as committed. Acknowledged commands that it never received
- * are lost. The new group and the members of the old group reject each other. Indexes and epochs
- * continue above any that the old group could have reached.
+ * are lost. The new group and the members of the old group reject each other. The new group's
+ * indexes and epochs are higher than any that the old group could have reached.
  *
  * <p>The replica's files stay open until this object is closed.
  */

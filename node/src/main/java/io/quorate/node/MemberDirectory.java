@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gateways to the local and remote members of a group. If a member is unreachable, the others
- * are asked for its address, because the configured one may be outdated.
+ * Manages the connections to the local and remote members of a group. If a member is unreachable,
+ * the others are asked for its address, because the configured one may be outdated.
  */
 final class MemberDirectory implements GatewayDirectory {
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
@@ -206,8 +206,9 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   /**
-   * Merges the member lists that other replicas returned. Adds unknown members, and removes the
-   * unreachable member if there were responses and none of them lists it.
+   * Merges the member lists returned by other replicas into this directory. Unknown members are
+   * added. The member {@code missing} is removed if at least one list was returned and no list
+   * contains it.
    */
   synchronized void learn(NodeId missing, List<SortedMap<NodeId, Endpoint>> reported) {
     SortedMap<NodeId, Endpoint> named = new TreeMap<>();
@@ -263,12 +264,16 @@ final class MemberDirectory implements GatewayDirectory {
   }
 
   private synchronized void move(NodeId node, RemoteReplica from, Endpoint to) {
-    if (from.equals(remotes.get(node))) { // Skip if the address changed during the probe.
+    // Reconnect only if the connection has not been replaced in the meantime.
+    if (from.equals(remotes.get(node))) {
       connect(node, to);
     }
   }
 
-  /** Reconnects at the address that other replicas report. Returns false if there is no new one. */
+  /**
+   * Reconnects to a member at the address that other replicas report for it. Returns false if they
+   * have not reported a different address.
+   */
   synchronized boolean tryReportedAddress(NodeId node) {
     Endpoint elsewhere = reported.get(node);
     if (elsewhere == null || elsewhere.equals(addresses.get(node)) || !remotes.containsKey(node)) {
@@ -278,7 +283,10 @@ final class MemberDirectory implements GatewayDirectory {
     return true;
   }
 
-  /** Returns the addresses of the known members, with the configured one for the local replica. */
+  /**
+   * Returns the addresses of all known members. The local replica is listed with its configured
+   * address.
+   */
   synchronized SortedMap<NodeId, Endpoint> addresses() {
     SortedMap<NodeId, Endpoint> known = new TreeMap<>(addresses);
     known.keySet().retainAll(nodes);

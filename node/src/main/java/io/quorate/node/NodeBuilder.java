@@ -112,7 +112,9 @@ public final class NodeBuilder {
   static void checkMaxAge(String type, Duration maxAge, Set<String> registeredTypes) {
     if (!registeredTypes.contains(type)) {
       throw new IllegalArgumentException(
-          "effects of type " + type + " have no handler. Register it before setting a maximum age");
+          "effects of type "
+              + type
+              + " have no handler. Register a handler before setting a maximum age");
     }
     if (!maxAge.isPositive()) {
       throw new IllegalArgumentException("maxAge must be positive, was " + maxAge);

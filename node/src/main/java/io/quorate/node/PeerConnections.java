@@ -19,11 +19,14 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client connections with which a replica follows a backend switch. They are needed only during
- * a switch or while there is no leader, so they are closed when idle. This class is thread-safe.
+ * Manages the client connections that a replica opens to its peers to catch up with a backend
+ * switch. Idle connections are closed, because they are needed only during a switch or while there
+ * is no leader. This class is thread-safe.
  */
 final class PeerConnections implements AutoCloseable {
-  /** Longer than the timeout of any call on these connections. */
+  /**
+   * The idle timeout. It is longer than any call timeout, so that no pending call is interrupted.
+   */
   private static final long IDLE_SECONDS = 15;
 
   private static final ScheduledExecutorService TIMER = ThreadPools.timer("quorate-peer-idle");
@@ -50,7 +53,8 @@ final class PeerConnections implements AutoCloseable {
           .computeIfAbsent(address, to -> network.connectAsReplica(group, to))
           .gateway();
     } catch (StartException e) {
-      throw new UncheckedIOException(e.getMessage(), new IOException(e)); // The caller retries.
+      // Report the failure as an I/O error, which the caller retries.
+      throw new UncheckedIOException(e.getMessage(), new IOException(e));
     }
   }
 

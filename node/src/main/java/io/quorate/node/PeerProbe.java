@@ -37,13 +37,17 @@ import org.jspecify.annotations.Nullable;
  * same name. Nodes that do not respond are ignored. All methods block.
  */
 final class PeerProbe {
-  /** The probe timeout at bootstrap. A machine that is down delays the first start by this long. */
+  /**
+   * The timeout for contacting a peer before bootstrapping a group. If a peer is down, the first
+   * start can be delayed by this amount.
+   */
   private static final Duration BOOTSTRAP_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
 
   /**
-   * The maximum wait for a response. It exceeds both probe timeouts, which the connections enforce.
+   * An upper bound on the wait for a response. Normally the shorter timeout of the request expires
+   * first.
    */
   private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(12);
 
@@ -58,7 +62,8 @@ final class PeerProbe {
   static void checkBootstrap(QuorateConfig config, Network network) {
     List<NodeId> configured = List.copyOf(config.members().keySet());
     List<NodeId> others = configured.stream().filter(node -> !node.equals(config.node())).toList();
-    // Run both probes at once, so that a machine that is down delays the start only once.
+    // Check for a backend switch concurrently with the membership check, so that an unreachable
+    // peer causes only one timeout.
     CompletableFuture<Boolean> switched =
         CompletableFuture.supplyAsync(
                 () -> findLatestSwitch(config, network) != null,
@@ -95,12 +100,14 @@ final class PeerProbe {
   private static void rejectIfSwitched(boolean switched) {
     if (switched) {
       throw new ObsoleteBackendException(
-          "this replica has no data, and a peer reports a backend switch");
+          "this replica has no data and cannot create the group, because a peer reports that the"
+              + " group has switched backends");
     }
   }
 
   /**
-   * Checks the configured nodes that have never been members of this replica's group.
+   * Checks for a conflicting group on the configured nodes that have never been members of this
+   * replica's group.
    *
    * @throws StartException if they have bootstrapped a separate group with the same name
    */

@@ -184,7 +184,8 @@ public final class QuorateClient implements AutoCloseable {
     if (first == null) {
       throw new StartException("no replica can be reached: " + String.join("; ", failures));
     }
-    members.putAll(reached); // Prefer addresses that are known to work.
+    // Prefer the addresses at which replicas were just reached to those that they advertise.
+    members.putAll(reached);
     return new GroupConfig(first.group(), "", members, Optional.empty(), "", transport);
   }
 
@@ -227,7 +228,8 @@ public final class QuorateClient implements AutoCloseable {
       // Sort for a stable message, because responses arrive in any order.
       Collections.sort(mismatches);
       throw new StartException(
-          "the configuration is for group %s, but %s; correct the group or the addresses"
+          ("the configuration is for group %s, but %s."
+                  + " Correct quorate.group or the addresses in quorate.members")
               .formatted(group.group(), String.join(", ", mismatches)));
     }
   }
@@ -269,9 +271,9 @@ public final class QuorateClient implements AutoCloseable {
    * log, and blocks until the new backend is serving clients. If the same switch is already in
    * progress, it waits for that switch instead, so the call can safely be repeated.
    *
-   * <p>Interrupting the thread before the seal is sent aborts the switch. After that, an interrupt
-   * only ends the wait. The client's timeout limits the time without progress, but not the time
-   * that replicas spend on writing or transferring snapshots.
+   * <p>Interrupting the thread before the request to seal the log is sent aborts the switch. After
+   * that, an interrupt only ends the wait. The client's timeout limits the time without progress,
+   * but not the time that replicas spend on writing or transferring snapshots.
    *
    * @throws SwitchException if a check fails, or the call is aborted or times out. Its {@link
    *     SwitchException#outcome} indicates whether the switch has started

@@ -65,10 +65,10 @@ public final class QuorateModule implements Module {
   private final Module bindings;
 
   /**
-   * Creates a module for a replica of an existing state machine. {@link ReplicatedLog} can be
-   * injected, and the application may also bind it itself. Unlike the {@linkplain
-   * #builder(QuorateConfig) builder}, this constructor binds no {@code TypedLog} and no {@link
-   * Clock}; the replica uses the system clock.
+   * Creates a module for a replica that uses the given state machine instance. {@link
+   * ReplicatedLog} can be injected, and the application may also bind it itself. Unlike the
+   * {@linkplain #builder(QuorateConfig) builder}, this constructor binds no {@code TypedLog} and no
+   * {@link Clock}; the replica uses the system clock.
    */
   public QuorateModule(QuorateConfig config, StateMachine stateMachine) {
     this(
@@ -178,7 +178,7 @@ public final class QuorateModule implements Module {
       return effect(type, handler, EffectOptions.DEFAULT);
     }
 
-    /** Adds the handler that is bound to a key. */
+    /** Adds an effect handler that is obtained from the injector with the given key. */
     public Builder effect(
         String type, Key<? extends EffectHandler> handler, EffectOptions options) {
       return addEffect(type, InjectableComponent.of(handler), options);
@@ -189,7 +189,7 @@ public final class QuorateModule implements Module {
       return effect(type, handler, EffectOptions.DEFAULT);
     }
 
-    /** Adds an existing handler. Guice does not inject its fields or methods. */
+    /** Adds an effect handler instance. Guice does not inject its fields or methods. */
     public Builder effect(String type, EffectHandler handler, EffectOptions options) {
       return addEffect(type, InjectableComponent.ofInstance(handler), options);
     }
@@ -294,7 +294,8 @@ public final class QuorateModule implements Module {
 
     private Module bindings(boolean bindsLogsAndClock) {
       if (stateMachine == null) {
-        throw new IllegalStateException("the module has no state machine. Call stateMachine().");
+        throw new IllegalStateException(
+            "the module has no state machine. Call stateMachine() before build().");
       }
       return new ReplicaBindings(configReader, keys, stateMachine, extensions, bindsLogsAndClock);
     }
@@ -321,8 +322,8 @@ public final class QuorateModule implements Module {
     }
 
     /**
-     * Wraps a handler so that it waits for the node to start. Pending effects can run before {@code
-     * start()} returns, when an injected log is not yet usable.
+     * Wraps an effect handler so that it waits for the node to start. Otherwise a pending effect
+     * could run before {@code start()} returns, while the handler's injected log is still unusable.
      */
     private static EffectHandler afterStart(Provider<QuorateNode> node, EffectHandler handler) {
       return (payload, attempt) -> {

@@ -226,7 +226,7 @@ public final class QuorateNode implements AutoCloseable {
       try {
         listener.run();
       } catch (RuntimeException e) {
-        LOG.warn("a backend listener failed", e);
+        LOG.warn("a backend change listener threw an exception", e);
       }
     }
   }

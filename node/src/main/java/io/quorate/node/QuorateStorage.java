@@ -64,7 +64,8 @@ public final class QuorateStorage {
   }
 
   static Optional<SharedLog> sharedLog(QuorateConfig config) {
-    // DEVELOPMENT creates singletons lazily: the transport and storage engine are not needed.
+    // Use Stage.DEVELOPMENT, which creates singletons lazily, to avoid creating the transport and
+    // the storage engine.
     return Guice.createInjector(
             Stage.DEVELOPMENT,
             new ExplicitBindingsModule(),
@@ -74,14 +75,17 @@ public final class QuorateStorage {
   }
 
   /**
-   * Returns true if {@link #inspectLog} applies to a group, because the configuration or a backend
-   * switch recorded on this machine selects a backend with a shared log.
+   * Returns true if the group's backend has a shared log that {@link #inspectLog} can read. Both
+   * the configuration and any backend switch recorded on this machine are considered.
    */
   public static boolean hasSharedLog(QuorateConfig config) {
     return findSharedLog(config).isPresent();
   }
 
-  /** Prefers the configuration, because a local directory may have missed a later switch. */
+  /**
+   * Returns the group's shared log, if any. The configured backend is checked first, because the
+   * backend recorded in a local data directory may be outdated.
+   */
   private static Optional<SharedLog> findSharedLog(QuorateConfig config) {
     return sharedLog(config)
         .or(() ->
@@ -89,7 +93,10 @@ public final class QuorateStorage {
                 .flatMap(record -> sharedLog(DirectoryBackend.overlay(config, record.backend()))));
   }
 
-  /** Returns the latest switch that is recorded in the group's data directories on this machine. */
+  /**
+   * Returns the latest backend switch that is recorded in the group's data directories on this
+   * machine.
+   */
   static Optional<BackendRecord> lastLocalSwitch(QuorateConfig config) {
     StorageEngine storage = ReplicaPlugins.of(config).storage();
     List<BackendRecord> records = new ArrayList<>();
@@ -98,7 +105,7 @@ public final class QuorateStorage {
         Optional.ofNullable(DirectoryBackend.readRecord(storage, directory))
             .ifPresent(records::add);
       } catch (StartException ignored) {
-        // A damaged directory must not prevent the inspection of the rest of the group.
+        // Skip a damaged directory, so that the rest of the group can still be inspected.
       }
     }
     return records.stream().max(Comparator.comparingInt(record -> record.seal().generation()));

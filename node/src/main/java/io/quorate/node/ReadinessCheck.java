@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A follower's commit position never exceeds its own log, so it does not show how far behind the
  * follower is. This class uses a read barrier instead, which completes once the replica has applied
- * everything that the group had committed. One barrier is enough until the replica loses its
- * leader, so probes neither wake an idle group nor cost object store requests.
+ * everything that the group had committed. The result is cached until the replica loses its leader,
+ * so repeated readiness probes do not wake an idle group or cause object store requests.
  */
 final class ReadinessCheck {
   /**
@@ -46,7 +46,9 @@ final class ReadinessCheck {
     });
   }
 
-  /** Returns true if the replica has caught up. Starts a barrier if needed, but does not block. */
+  /**
+   * Returns true if the replica has caught up. Starts a read barrier if needed, but does not block.
+   */
   synchronized boolean isReady(ReplicaReport report) {
     if (!report.isServed() || report.role() == Role.RECOVERING) {
       barrier = null;

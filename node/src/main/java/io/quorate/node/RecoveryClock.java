@@ -22,8 +22,8 @@ final class RecoveryClock {
   }
 
   /**
-   * Waits until a time returned by {@link #nextSecond}. Does not wait for a time that is more than
-   * one second away.
+   * Waits until the given time, as returned by {@link #nextSecond}. Returns immediately if that
+   * time is more than one second in the future.
    */
   static void await(long second) {
     Duration left = Duration.between(Instant.now(), Instant.ofEpochSecond(second));

@@ -134,8 +134,8 @@ final class ReplicaBindings extends PrivateModule {
     // Bind eagerly in every Guice stage, so that creating the injector reports wiring errors.
     bind(privateKey(ApplicationComponents.class))
         .toProvider(() -> {
-          // Do not create the node here. A provision listener may start the node, which needs this
-          // object.
+          // Do not request the node here, because that could cause a dependency cycle. A provision
+          // listener may start the node, and starting it requires these components.
           owner.get().requireExclusive(injector.get());
           NodeBuilder builder = QuorateNode.builder(config.get(), machine.get());
           bound.forEach(extension -> extension.accept(builder, node));

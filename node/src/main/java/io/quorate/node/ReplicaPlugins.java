@@ -35,7 +35,8 @@ record ReplicaPlugins(
               Stage.PRODUCTION,
               new ExplicitBindingsModule(),
               binder -> {
-                // Requesting the providers reports all missing bindings at once.
+                // Request the providers up front, so that Guice reports all missing bindings
+                // together.
                 Stream.of(Backend.class, StorageEngine.class, Network.class)
                     .forEach(binder::getProvider);
                 config.plugins().forEach(binder::install);

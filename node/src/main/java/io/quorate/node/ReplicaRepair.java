@@ -172,7 +172,8 @@ public final class ReplicaRepair {
    */
   private boolean continuesSharedLog(SnapshotHeader header) throws IOException {
     Optional<SharedLog> log = QuorateStorage.sharedLog(config);
-    // If the replica has missed a backend switch, its log in the bucket no longer exists.
+    // Skip the check if there is no shared log. If the replica has missed a backend switch, its log
+    // has already been removed from the bucket.
     if (log.isEmpty() || Seal.generationOf(Seal.of(header.draft("peer"))) > generation) {
       return true;
     }
@@ -187,7 +188,7 @@ public final class ReplicaRepair {
                 });
     if (!damage.isEmpty() && !hashes.contains(header.hash())) {
       throw new IOException(
-          "the snapshot cannot be compared with the bucket: "
+          "cannot verify the snapshot against the log in the bucket: "
               + damage.getFirst()
               + ". Try again, or run quorate admin inspect --config");
     }

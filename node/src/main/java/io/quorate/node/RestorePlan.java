@@ -45,9 +45,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A plan for restoring a backup as a new group. See {@link Backups#planRestore}.
  *
- * <p>The new group's log continues after the backup's last entry. Indexes and epochs continue above
- * a floor derived from the time of the restore, so they never repeat those of the old group or of
- * an earlier recovery.
+ * <p>The new group's log continues after the backup's last entry. Its indexes and epochs start
+ * above a value derived from the time of the restore, so they never repeat those of the old group
+ * or of an earlier recovery.
  */
 public final class RestorePlan {
   private final BackupPlugin.Place place;
@@ -102,7 +102,7 @@ public final class RestorePlan {
       throw new ConfigurationException(
           "the restore number must be a time in seconds since 1970, was "
               + given
-              + ". Pass the number that was printed for the first member");
+              + ". Pass the number that was printed when the first member was restored");
     }
     QuorateConfig group =
         node.isPresent()

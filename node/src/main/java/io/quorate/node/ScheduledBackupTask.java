@@ -108,7 +108,7 @@ final class ScheduledBackupTask implements Lead.Duty {
       try (QuorateClient client = QuorateClient.connect(group)) {
         var manifest = Backups.take(client, groupId.get(), store, name, BackupProgress.NONE);
         LOG.info(
-            "wrote backup {}, up to slot {}, {} bytes",
+            "wrote backup {} (last slot: {}, size: {} bytes)",
             store.describe(name),
             manifest.slot(),
             manifest.sizeBytes());
@@ -144,9 +144,8 @@ final class ScheduledBackupTask implements Lead.Duty {
     }
     if (others > othersReported) {
       LOG.warn(
-          "{} contains {} backups of a group named {} that do not have this group's id"
-              + " {}. They will not be deleted automatically; delete them when they are no"
-              + " longer needed",
+          "{} contains {} backups with the group name {} whose group id is not {}. They will not be"
+              + " deleted automatically; delete them when they are no longer needed",
           schedule.settings().to(),
           others,
           group.group(),
@@ -164,7 +163,7 @@ final class ScheduledBackupTask implements Lead.Duty {
     } catch (InterruptedIOException e) {
       throw e;
     } catch (IOException e) {
-      LOG.debug("cannot read {}", name, e);
+      LOG.debug("ignoring unreadable backup {}", name, e);
       // Ignore an unreadable backup. Its group is unknown, and it must not block new backups.
       return false;
     }

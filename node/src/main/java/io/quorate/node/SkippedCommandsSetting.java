@@ -63,7 +63,7 @@ public final class SkippedCommandsSetting {
   public void add(CommandId id) throws IOException {
     Path target = file.toRealPath();
     if (!Files.isRegularFile(target) || !Files.isWritable(target)) {
-      throw new IOException("it is not a writable file");
+      throw new IOException("the file is read-only or is not a regular file");
     }
     // Create the temporary file in the same directory, so that relative includes resolve and the
     // move is atomic.
@@ -79,7 +79,7 @@ public final class SkippedCommandsSetting {
       verify(draft, id);
       Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE);
     } catch (ConfigException | ConfigurationException e) {
-      throw new IOException("its syntax cannot be edited automatically", e);
+      throw new IOException("the file uses syntax that cannot be edited automatically", e);
     } finally {
       Files.deleteIfExists(draft);
     }

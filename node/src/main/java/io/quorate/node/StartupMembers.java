@@ -46,7 +46,8 @@ record StartupMembers(
             ? Membership.unknown(config.node(), startId)
             : Membership.read(file, config.node(), configured, startId);
     if (usesObjectStore) {
-      // The members register in the store. The file only provides their addresses at the switch.
+      // With an object store, members register themselves in the bucket. The members file only
+      // supplies the addresses that they had at the last backend switch.
       SortedSet<NodeId> voters = new TreeSet<>(config.members().keySet());
       voters.add(config.node());
       return new StartupMembers(
@@ -86,7 +87,10 @@ record StartupMembers(
     return Collections.unmodifiableSortedMap(known);
   }
 
-  /** Returns the addresses that a membership contains. The initial members usually have none. */
+  /**
+   * Returns the addresses stored in a membership configuration. The addresses of the initial
+   * members are usually not stored.
+   */
   static SortedMap<NodeId, Endpoint> addressesIn(Configuration members) {
     SortedMap<NodeId, Endpoint> addresses = new TreeMap<>();
     for (Member member : members.members()) {

@@ -23,7 +23,10 @@ import org.jspecify.annotations.Nullable;
 final class TypedLogBindings {
   private TypedLogBindings() {}
 
-  /** Returns the key of the log, or empty if the type does not determine C, R and Q. */
+  /**
+   * Returns the Guice key of the {@code TypedLog}, or empty if the state machine type has no
+   * concrete type arguments.
+   */
   static Optional<Key<?>> key(GroupBindingKeys keys, TypeLiteral<?> machine) {
     if (!TypedStateMachine.class.isAssignableFrom(machine.getRawType())
         || !(machine.getSupertype(TypedStateMachine.class).getType()
@@ -36,7 +39,7 @@ final class TypedLogBindings {
               TypeLiteral.get(
                   Types.newParameterizedType(TypedLog.class, typed.getActualTypeArguments()))));
     } catch (ConfigurationException e) {
-      return Optional.empty(); // Guice refuses a key that contains a type variable.
+      return Optional.empty(); // Guice does not allow keys that contain type variables.
     }
   }
 

@@ -1,7 +1,7 @@
 // Copyright the Quorate authors. SPDX-License-Identifier: Apache-2.0
 
 /**
- * API: Starting a replica: configuration, wiring with Guice, life cycle.
+ * API: Classes for configuring, starting and stopping replicas and clients.
  *
  * <p>Starting points: {@link io.quorate.node.QuorateConfig} and {@link
  * io.quorate.node.QuorateNode}; {@link io.quorate.node.QuorateModule} and {@link

@@ -86,8 +86,8 @@ final class ConfigFilesTest {
           members { n1 = [::1]:7101 } | an address needs quotes: "[::1]:7101"
           members { n1 = “127.0.0.1:7101” } | use straight quotes (") instead of “
           s3.endpoint = http://127.0.0.1:9000 | a URL needs quotes: "http://127.0.0.1:9000"
-          data-dir = C:\\data | a backslash must be doubled and quoted, as in "C:\\\\data"; or use /
-          snapshot.keep = 1,5 | the comma in 1,5 starts another setting. Use a decimal point and no thousands separator
+          data-dir = C:\\data | a backslash must be escaped inside quotes, as in "C:\\\\data". You can also use / in paths
+          snapshot.keep = 1,5 | the number 1,5 contains a comma. Use a decimal point and no thousands separator
           """)
   void explainsCommonSyntaxErrors(String line, String message) {
     String file = FILE.replace("  data-dir = \"Köln\"", line);

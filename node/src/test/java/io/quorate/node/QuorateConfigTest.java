@@ -126,7 +126,7 @@ class QuorateConfigTest {
     assertThatThrownBy(() -> QuorateConfig.parse(MINIMAL, N1, Map.of("http", "yes")))
         .isInstanceOf(ConfigurationException.class)
         .hasMessageContaining("quorate.http")
-        .hasMessageContaining("is neither a port nor host:port: \"yes\" has no port");
+        .hasMessageContaining("must be a port or host:port: \"yes\" has no port");
   }
 
   @Test
@@ -201,11 +201,11 @@ class QuorateConfigTest {
           sessions.max = {} | 'quorate.sessions.max (line 6) must be a single value'
           sessions.expire-after = 1 ms | 'quorate.sessions.expire-after (line 6) must be between 1 s and 30 d, was 1 ms'
           snapshot.keep = 0 | 'quorate.snapshot.keep (line 6) must be a whole number between 1 and 100, was 0'
-          members.n3 = "127.0.0.1" | 'quorate.members.n3 (line 6) is not an address: "127.0.0.1" has no port; use host:port'
-          members.n3 = "127.0.0.1:http" | 'quorate.members.n3 (line 6) is not an address: "127.0.0.1:http" has no valid port; use host:port with a port from 1 to 65535'
-          members.n3 = "127.0.0.1:70000" | 'quorate.members.n3 (line 6) is not an address: the port must be 1 to 65535, was 70000'
-          members.n3 = "::1:7103" | 'quorate.members.n3 (line 6) is not an address: "::1:7103" is ambiguous; use [address]:port for an IPv6 address'
-          members.n3 = ":7103" | 'quorate.members.n3 (line 6) is not an address: ":7103" has no valid host; use host:port'
+          members.n3 = "127.0.0.1" | 'quorate.members.n3 (line 6) is not a valid address: "127.0.0.1" has no port; use host:port'
+          members.n3 = "127.0.0.1:http" | 'quorate.members.n3 (line 6) is not a valid address: "127.0.0.1:http" has no valid port; use host:port with a port from 1 to 65535'
+          members.n3 = "127.0.0.1:70000" | 'quorate.members.n3 (line 6) is not a valid address: the port must be between 1 and 65535, was 70000'
+          members.n3 = "::1:7103" | 'quorate.members.n3 (line 6) is not a valid address: "::1:7103" is ambiguous; use [address]:port for an IPv6 address'
+          members.n3 = ":7103" | 'quorate.members.n3 (line 6) is not a valid address: ":7103" has no valid host; use host:port'
           members.n3 = "" | 'quorate.members.n3 (line 6) has no address; use host:port'
           members.n3 = null | 'quorate.members.n3 has no address; use host:port'
           members.n3 = "127.0.0.1:7101" | 'quorate.members.n3 (line 6) has the same address as n1: 127.0.0.1:7101'
@@ -214,10 +214,10 @@ class QuorateConfigTest {
           data-dir = “data” | 'quorate.data-dir (line 6) has quotes that would become part of the path. Use straight double quotes, or none'
           data-dir = data; | 'quorate.data-dir (line 6) ends with a semicolon that would become part of the path. Remove it'
           data-dir = "C:\\new" | 'quorate.data-dir (line 6) contains a control character, such as a newline or tab. Double each backslash, or use /'
-          backend = paxos | 'quorate.backend (line 6) names "paxos", which is not on the class path; available: raft'
+          backend = paxos | 'quorate.backend (line 6) is set to "paxos", which is not on the class path; available: raft'
           backend = null | 'quorate.backend is missing. Set it to one of raft'
-          storage = tape | 'quorate.storage (line 6) names "tape", which is not on the class path; available: nothing'
-          transport = pigeon | 'quorate.transport (line 6) names "pigeon", which is not on the class path; available: nowhere'
+          storage = tape | 'quorate.storage (line 6) is set to "tape", which is not on the class path; available: nothing'
+          transport = pigeon | 'quorate.transport (line 6) is set to "pigeon", which is not on the class path; available: nowhere'
           group = null | 'quorate.group is missing'
           group = "a b" | 'quorate.group (line 6) cannot be used: group id "a b" must be 1 to 64 letters, digits, ''.'', ''-'' or ''_'', and not begin with ''.'''
           tls { certificate = nowhere.pem, key = nowhere.pem } | 'quorate.tls.certificate (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.key (line 6) refers to the file nowhere.pem, which does not exist or cannot be read; quorate.tls.authority is missing'
@@ -264,10 +264,12 @@ class QuorateConfigTest {
         .isEqualTo(
             List.of(
                 empty
-                    + " is empty; it needs a section quorate { ... } with group, backend,"
+                    + " is empty. Add a quorate { ... } section that sets group, backend and"
                     + " members"));
     assertThat(refusal(foreign))
-        .isEqualTo(List.of(foreign + " has no section quorate { ... } around its settings"));
+        .isEqualTo(
+            List.of(
+                foreign + " has no quorate { ... } section. Put all settings inside that section"));
     assertThat(refusal(broken).get(0)).startsWith(broken + ", line 3 is not valid HOCON: ");
     assertThat(refusal(open).get(0)).contains("line 2").contains("${nobody}");
   }

@@ -247,7 +247,7 @@ class QuorateNodeTest {
     Module lifecycle = binder -> binder.bindListener(Matchers.any(), starter);
     Module replica = new QuorateModule(config, new EchoStateMachine());
 
-    // The fake network refuses every port, so this error shows that start() got that far.
+    // The fake network reports every port as in use, so this error proves that start() was called.
     assertThatThrownBy(() -> Guice.createInjector(lifecycle, replica))
         .hasCauseInstanceOf(StartException.class)
         .hasMessageContaining("is in use");

@@ -27,7 +27,7 @@ final class ReadinessCheckTest {
         return barriers.getLast();
       });
 
-  /** Checks a replica that has applied all of its own log. */
+  /** Runs the readiness check for a replica that has applied every entry in its log. */
   private boolean isReady(Role role, @Nullable NodeId leader) {
     ReplicaStatus status =
         new ReplicaStatus(NodeId.of("n1"), role, "", 1, leader, "", 1, 9, 9, 9, List.of());

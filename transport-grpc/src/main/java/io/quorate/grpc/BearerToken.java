@@ -74,7 +74,9 @@ public record BearerToken(Path file, boolean plainText) {
     try {
       token = TextFiles.read(file, new DataSize(LENGTH_MAX)).strip();
     } catch (ConfigurationException e) {
-      token = ""; // The exception may quote part of the token, so use the message below instead.
+      // Discard the exception, because its message may contain part of the token. The check below
+      // reports the error instead.
+      token = "";
     } catch (IOException e) {
       throw new TokenException(
           "quorate.grpc.token-file: cannot read " + file.toAbsolutePath() + " as text", e);
@@ -100,8 +102,8 @@ public record BearerToken(Path file, boolean plainText) {
   }
 
   /**
-   * Returns the SHA-256 hashes of the token on its own, followed by LF, and followed by CRLF. The
-   * last two allow users to configure the hash of a token file that ends with a newline.
+   * Returns three SHA-256 hashes: of the token, of the token plus LF, and of the token plus CRLF.
+   * The last two allow users to configure the hash of a token file that ends with a newline.
    */
   public static List<String> hashes(String token) {
     return List.of(hash(token), hash(token + "\n"), hash(token + "\r\n"));

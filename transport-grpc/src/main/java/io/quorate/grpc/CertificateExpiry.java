@@ -32,7 +32,7 @@ record CertificateExpiry(String subject, Instant end, Duration lifetime) {
   }
 
   /**
-   * Returns the expiry of the remote certificate if that caused the connection failure.
+   * Returns the expiry of the remote certificate if the connection failed because it has expired.
    *
    * @param from the remote address
    */

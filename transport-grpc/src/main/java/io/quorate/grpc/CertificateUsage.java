@@ -7,7 +7,10 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 
-/** A role in the TLS handshake, which a certificate's key usage extensions may forbid. */
+/**
+ * The role of a certificate in a TLS handshake. Key usage extensions can restrict the allowed
+ * roles.
+ */
 enum CertificateUsage {
   SERVER("serverAuth", "1.3.6.1.5.5.7.3.1", "accept connections"),
   CLIENT("clientAuth", "1.3.6.1.5.5.7.3.2", "connect to a replica");

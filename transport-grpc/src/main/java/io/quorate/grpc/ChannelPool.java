@@ -55,7 +55,8 @@ public final class ChannelPool {
     if (known != null) {
       try {
         opened.accept(known);
-      } catch (Throwable e) { // report every failure, or the caller would wait forever
+      } catch (Throwable e) {
+        // Report every failure, or the caller would wait forever.
         known.shutdownNow();
         failed.accept(Status.INTERNAL.withDescription(String.valueOf(e.getMessage())).withCause(e));
       }
@@ -77,8 +78,8 @@ public final class ChannelPool {
   }
 
   /**
-   * Returns a handle to the pooled connection. If there is none, adds {@code made} to the pool, or
-   * returns null if {@code made} is null.
+   * Returns a handle to the pooled connection for an endpoint. If the pool has no such connection,
+   * the channel {@code made} is added to it. Returns null if neither is available.
    */
   private synchronized @Nullable ManagedChannel acquire(
       Endpoint endpoint, @Nullable ManagedChannel made) {
@@ -107,7 +108,7 @@ public final class ChannelPool {
     }
   }
 
-  /** One user's handle to a shared connection. Shutting it down does not affect other users. */
+  /** A handle to a shared connection. Shutting it down does not affect other handles. */
   private final class ChannelHandle extends ManagedChannel {
     private final Endpoint endpoint;
     private final PooledChannel shared;

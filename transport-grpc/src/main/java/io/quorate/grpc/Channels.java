@@ -75,7 +75,8 @@ public final class Channels {
     }
     try {
       Thread.ofPlatform().daemon().name("quorate-connect").start(work);
-    } catch (OutOfMemoryError e) { // cannot create more threads
+    } catch (OutOfMemoryError e) {
+      // The JVM throws this error if it cannot create another thread.
       failed.accept(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()).withCause(e));
     }
   }

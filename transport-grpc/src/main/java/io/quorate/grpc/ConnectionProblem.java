@@ -32,7 +32,7 @@ public record ConnectionProblem(Kind kind, String text) {
     OTHER_NODE,
     /** The members' configurations do not match. */
     OTHER_CONFIGURATION,
-    /** One replica has lost state since the two were last connected, and must recover. */
+    /** One of the two replicas has lost state since they were last connected, and must recover. */
     STATE_LOST,
     /** The remote replica is starting, shutting down or switching its backend. */
     NOT_READY,
@@ -69,7 +69,7 @@ public record ConnectionProblem(Kind kind, String text) {
     if (has(cause, SSLException.class) || details.contains("ssl") || details.contains("tls")) {
       return new ConnectionProblem(
           Kind.TLS,
-          "TLS with "
+          "the TLS connection to "
               + endpoint
               + " failed: "
               + reason(status)
@@ -96,7 +96,7 @@ public record ConnectionProblem(Kind kind, String text) {
               + endpoint
               + " is not a Quorate replica ("
               + reason(status)
-              + "); check host and port");
+              + "). Check the host and port");
     }
     return new ConnectionProblem(
         Kind.UNREACHABLE, "no connection to " + endpoint + ": " + reason(status));

@@ -22,7 +22,8 @@ public record Endpoint(String host, int port) {
   /** Rejects a blank host or an out-of-range port. */
   public Endpoint {
     if (host.isBlank()) {
-      throw new IllegalArgumentException("an address needs a host, as in \"10.0.0.1:7101\"");
+      throw new IllegalArgumentException(
+          "the address has no host. Use host:port, such as \"10.0.0.1:7101\"");
     }
     if (port < 0 || port > 65_535) {
       throw new IllegalArgumentException(
@@ -41,7 +42,9 @@ public record Endpoint(String host, int port) {
       host = host.substring(1, host.length() - 1);
     } else if (host.indexOf(':') >= 0) {
       throw new IllegalArgumentException(
-          "\"" + text + "\": write an IPv6 address in brackets, as in [::1]:7101");
+          "\""
+              + text
+              + "\" is not a valid address. Put an IPv6 address in brackets, as in [::1]:7101");
     }
     try {
       return new Endpoint(host, Integer.parseInt(text.substring(colon + 1)));
@@ -61,7 +64,7 @@ public record Endpoint(String host, int port) {
       return host.equals("localhost")
           || isLiteral() && InetAddress.getByName(host).isLoopbackAddress();
     } catch (UnknownHostException e) {
-      return false; // not a valid address literal
+      return false; // The host is not a valid IP address.
     }
   }
 
@@ -80,7 +83,8 @@ public record Endpoint(String host, int port) {
     try {
       addresses = InetAddress.getAllByName(host);
     } catch (UnknownHostException e) {
-      throw (UnknownHostException) new UnknownHostException("the host is unknown").initCause(e);
+      throw (UnknownHostException)
+          new UnknownHostException("the host name cannot be resolved").initCause(e);
     }
     for (InetAddress address : addresses) {
       if (isLocalOrLiteral() || canBind(address)) {

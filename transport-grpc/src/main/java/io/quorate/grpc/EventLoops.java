@@ -150,8 +150,8 @@ public final class EventLoops {
   }
 
   /**
-   * Stops the threads permanently, in a process that is about to exit. Otherwise the JVM waits 300
-   * ms for them, because they are blocked in native code.
+   * Stops the event loop threads permanently. Call this just before the process exits, because the
+   * JVM otherwise waits 300 ms for threads that are blocked in native code.
    */
   public void shutDown() {
     boolean unused =

@@ -121,7 +121,7 @@ final class PrivateKeys {
           default -> "";
         };
     if (algorithm.isEmpty()) {
-      return true; // other algorithms are checked by the first handshake
+      return true; // For other algorithms, a mismatch is detected during the first TLS handshake.
     }
     try {
       Signature signature = Signature.getInstance(algorithm);
@@ -132,7 +132,7 @@ final class PrivateKeys {
       signature.update((byte) 0);
       return signature.verify(signed);
     } catch (GeneralSecurityException e) {
-      return false; // different curve or key length
+      return false; // The keys have different curves or lengths.
     }
   }
 }

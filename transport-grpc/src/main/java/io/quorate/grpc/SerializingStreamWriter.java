@@ -55,7 +55,9 @@ public final class SerializingStreamWriter {
       try {
         write.run();
       } catch (Throwable e) {
-        fail(e); // Rethrowing would leave the counter above 0, and the stream would hang silently.
+        // Do not rethrow. The request count would stay above 0, so no thread would ever write to
+        // the stream again.
+        fail(e);
       }
       seen = requests.addAndGet(-seen);
     } while (seen != 0);
@@ -64,9 +66,9 @@ public final class SerializingStreamWriter {
   private void fail(Throwable thrown) {
     log.error("failed to write to a stream", thrown);
     try {
-      abort.accept(Status.INTERNAL.withDescription("cannot send: " + thrown));
+      abort.accept(Status.INTERNAL.withDescription("failed to write to the stream: " + thrown));
     } catch (RuntimeException e) {
-      log.debug("the stream had already ended", e);
+      log.debug("failed to abort the stream after a write error", e);
     }
   }
 }

@@ -99,7 +99,7 @@ public final class ServerTls extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // Netty still calls this on every context
+  @SuppressWarnings("deprecation") // Netty still calls this deprecated method.
   public ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return current.applicationProtocolNegotiator();
   }

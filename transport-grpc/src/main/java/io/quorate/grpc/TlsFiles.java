@@ -67,7 +67,7 @@ public record TlsFiles(Path certificate, Path key, Path trusted, boolean clientC
         TlsIdentity.of(this).recordPeerCertificate(endpoint, presented);
       }
     } catch (SSLPeerUnverifiedException e) {
-      return; // no certificate was presented
+      return; // The remote side did not present a certificate.
     }
   }
 

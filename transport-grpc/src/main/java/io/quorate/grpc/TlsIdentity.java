@@ -46,7 +46,7 @@ final class TlsIdentity {
   private final Map<Endpoint, CertificateExpiry> others = new ConcurrentHashMap<>();
   private final Map<String, Integer> warned = new ConcurrentHashMap<>();
   private volatile KeyMaterial material;
-  private @Nullable String lastError; // guarded by reading
+  private @Nullable String lastError; // Guarded by the "reading" lock.
 
   private TlsIdentity(TlsFiles files) {
     this.files = files;
@@ -81,14 +81,14 @@ final class TlsIdentity {
 
   private void reload() {
     if (!reading.tryLock()) {
-      return; // another thread is already reloading
+      return; // Another thread is already reloading the files.
     }
     try {
       KeyMaterial found = read();
       lastError = null;
       if (!found.equals(material)) {
         material = found;
-        log.info("new connections use the renewed TLS files: {}", found.expiry().message(now()));
+        log.info("reloaded the TLS files for new connections: {}", found.expiry().message(now()));
       }
     } catch (IllegalArgumentException e) {
       String text = String.valueOf(e.getMessage());
@@ -111,7 +111,7 @@ final class TlsIdentity {
     if (theirs.isPresent()) {
       return theirs.get().message(now());
     }
-    TlsIdentity own = ALL.get(files); // absent if the files were never valid
+    TlsIdentity own = ALL.get(files); // Null if the files have never been loaded successfully.
     return own == null ? null : own.fault(CertificateUsage.CLIENT).orElse(null);
   }
 

@@ -127,7 +127,8 @@ final class ServerTlsTest {
 
   @Test
   void followsSwappedSymlink() throws Exception {
-    // Kubernetes rotates a secret by swapping the directory symlink that its files point through.
+    // Kubernetes mounts a secret's files through a symlink to a directory, and rotates the secret
+    // by replacing that symlink.
     Path secret = Files.createDirectories(directory.resolve("secret"));
     Path link = secret.resolve("..data");
     TlsFiles mounted =

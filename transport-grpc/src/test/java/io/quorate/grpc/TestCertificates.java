@@ -140,7 +140,7 @@ public final class TestCertificates {
             "-dname",
             "CN=" + name,
             "-storetype",
-            "JKS", // PKCS12 is much slower because of its key derivation.
+            "JKS", // Use JKS, because key derivation makes PKCS12 much slower.
             "-keypass",
             "changeit",
             "-storepass",

@@ -23,7 +23,7 @@ final class PreferredLeaderMutantsTest implements MutantSuite {
                 .replace(TRACKER, "DOUBLINGS_MAX = 6", "DOUBLINGS_MAX = 0"),
             RaftScenariosTest.class,
             "aPreferredLeaderThatKeepsCrashingIsTriedLessOften",
-            "terms of the crashing leader"),
+            "number of times the crashing replica became leader"),
         MutantCase.story(
             SourceMutant.named("transfer leadership to a lagging member")
                 .replace(TRACKER, "slot >= streak.commitSlot", "true"),

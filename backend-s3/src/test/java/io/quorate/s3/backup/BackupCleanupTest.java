@@ -140,6 +140,6 @@ public final class BackupCleanupTest {
 
     assertThatThrownBy(() -> BackupManifest.decode("monday", manifest))
         .isInstanceOf(DamagedBackup.class)
-        .hasMessageContaining("its manifest is empty");
+        .hasMessageContaining("the manifest is empty");
   }
 }

@@ -167,7 +167,7 @@ class GroupCommandsTest {
           .hasLineCount(1)
           .startsWith("quorate: the configuration is for group invoices, but node n")
           .contains(" belongs to group orders")
-          .endsWith("; correct the group or the addresses\n");
+          .endsWith(". Correct quorate.group or the addresses in quorate.members\n");
     }
     assertThat(run("kv", "get", "astray").code()).isEqualTo(1);
   }

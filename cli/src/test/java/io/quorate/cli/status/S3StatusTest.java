@@ -87,7 +87,7 @@ class S3StatusTest {
     String address = text.replaceFirst("(?s).*n1 = \"([^\"]*)\".*", "$1");
     Files.writeString(config, text.replaceFirst("members .*", ""));
     assertThat(CommandResult.of("serve", "--config", config.toString(), "--node", "n1").err())
-        .contains("quorate.members is missing or empty", "serve --join host:port");
+        .contains("quorate.members is missing or empty", "--join HOST:PORT to serve");
 
     QuorateConfig joining =
         QuorateConfig.joining(config, NODE, Optional.of(Endpoint.parse(address)), Map.of());

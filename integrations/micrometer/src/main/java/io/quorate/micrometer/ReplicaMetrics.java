@@ -327,7 +327,7 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
       gauge(
           "quorate.backup.failures",
           null,
-          "Number of failed attempts since the newest scheduled backup",
+          "Number of failed backup attempts since the last successful scheduled backup",
           report -> counterOrNaN(report, "backups_failed"));
     }
 
@@ -409,8 +409,8 @@ public final class ReplicaMetrics implements MeterBinder, AutoCloseable {
               .tags(tags.and(more))
               .baseUnit(unit)
               .description(description)
-              // Counters reference the status cache weakly, so the gauges keep it from being
-              // garbage collected.
+              // Keep the status cache from being garbage collected. Micrometer's counters hold only
+              // a weak reference to it.
               .strongReference(true)
               .register(registry));
     }

@@ -9,7 +9,10 @@ import io.quorate.node.QuorateNode;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Briefly caches a replica's status, so that meters read together share it. Thread-safe. */
+/**
+ * Caches a replica's status for a short time, so that meters that are read together use the same
+ * sample. This class is thread-safe.
+ */
 final class StatusCache {
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 

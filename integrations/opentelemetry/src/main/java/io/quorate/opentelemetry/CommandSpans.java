@@ -67,8 +67,8 @@ public final class CommandSpans implements CommandTracer {
   }
 
   /**
-   * Returns true if the command is sampled. The SDK's trace id sampler with the same ratio keeps
-   * all such commands.
+   * Returns true if the command is sampled. This decision is consistent with OpenTelemetry's trace
+   * id ratio sampler: with the same ratio, that sampler keeps every command selected here.
    */
   @Override
   public boolean traces(Nonce nonce, long sequence) {
@@ -174,7 +174,10 @@ public final class CommandSpans implements CommandTracer {
         .setAttribute(SEQUENCE, command.sequence());
   }
 
-  /** Logs only the first failure. An exception from a span processor must not stop the replica. */
+  /**
+   * Logs the first tracing failure and ignores later ones. Failures are not rethrown, because a
+   * faulty span processor must not stop the replica.
+   */
   private void warn(RuntimeException e) {
     if (warned.compareAndSet(false, true)) {
       LOG.warn(

@@ -124,7 +124,7 @@ public record BackupManifest(
    */
   public static BackupManifest decode(String backup, byte[] bytes) throws DamagedBackup {
     if (bytes.length == 0) {
-      throw new DamagedBackup(backup, "its manifest is empty. Use another backup");
+      throw new DamagedBackup(backup, "the manifest is empty. Use another backup");
     }
     String text = new String(bytes, StandardCharsets.UTF_8);
     if (!text.startsWith(FIRST + "=")) {
@@ -147,16 +147,16 @@ public record BackupManifest(
     if (!Integer.toString(FORMAT).equals(facts.get(FIRST))) {
       throw new DamagedBackup(
           backup,
-          "it has format "
+          "the backup has format "
               + facts.get(FIRST)
               + ", but this release reads format "
               + FORMAT
-              + "; use a newer release");
+              + ". Use a newer release");
     }
     try {
       return of(facts);
     } catch (IllegalArgumentException | DateTimeParseException e) {
-      throw new DamagedBackup(backup, "its manifest is invalid: " + e.getMessage());
+      throw new DamagedBackup(backup, "the manifest is invalid: " + e.getMessage());
     }
   }
 

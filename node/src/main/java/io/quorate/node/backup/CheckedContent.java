@@ -57,7 +57,8 @@ public final class CheckedContent extends InputStream {
         progress.at(done, sizeBytes);
       }
       if (done > sizeBytes) {
-        throw new DamagedBackup(name, "its content exceeds the expected " + sizeBytes + " bytes");
+        throw new DamagedBackup(
+            name, "the content is longer than the expected " + sizeBytes + " bytes");
       }
       if (count < 0) {
         verifyEnd();
@@ -84,10 +85,10 @@ public final class CheckedContent extends InputStream {
     if (done < sizeBytes) {
       throw new DamagedBackup(
           name,
-          "it is truncated: only " + done + " of the " + sizeBytes + " content bytes are present");
+          "the content is truncated: only " + done + " of the " + sizeBytes + " bytes are present");
     }
     if (!verified && !MessageDigest.isEqual(digest.digest(), sha256)) {
-      throw new DamagedBackup(name, "the SHA-256 of its content does not match the manifest");
+      throw new DamagedBackup(name, "the SHA-256 of the content does not match the manifest");
     }
     verified = true;
   }

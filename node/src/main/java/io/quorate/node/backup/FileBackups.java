@@ -107,7 +107,8 @@ public final class FileBackups implements BackupStore {
   }
 
   /**
-   * Creates directories and syncs their parents, so that a power failure cannot lose the backup.
+   * Creates directories and syncs their parents, so that a power failure does not cause the backup
+   * to be lost.
    */
   private static void createDurably(Path directory) throws IOException {
     Path parent = directory.getParent();
@@ -120,7 +121,8 @@ public final class FileBackups implements BackupStore {
 
   private static void refuseExisting(Path file) throws IOException {
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a directory. Specify a file in it");
+      throw new IOException(
+          file + " is a directory. Specify the path of the backup file to create");
     }
     if (Files.exists(file)) {
       throw new IOException(file + " already exists. Choose another name, or remove it first");
@@ -151,7 +153,7 @@ public final class FileBackups implements BackupStore {
   private InputStream open(String name) throws IOException {
     Path file = backupDirectory.resolve(name);
     if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a directory. Specify one of the backups in it");
+      throw new IOException(file + " is a directory. Specify the path of a backup file");
     }
     try {
       return new BufferedInputStream(Files.newInputStream(file), 1 << 16);
@@ -193,8 +195,8 @@ public final class FileBackups implements BackupStore {
   public void close() {}
 
   /**
-   * A backup file being written. It uses a stream, because an interrupt would close a channel and
-   * look like a disk failure.
+   * A backup file that is being written. It uses a stream rather than a {@code FileChannel},
+   * because an interrupt closes a channel, which would be reported as a disk failure.
    */
   private final class FileDraft extends OutputStream implements Draft {
     private final Path file;
@@ -243,7 +245,7 @@ public final class FileBackups implements BackupStore {
         out.close();
         Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
         OperatingSystem.syncDirectory(backupDirectory.toAbsolutePath());
-        // Other temporary files for this backup are now obsolete.
+        // Delete any temporary files left by earlier attempts to write this backup.
         deleteParts(String.valueOf(file.getFileName()));
       } catch (IOException e) {
         throw cannotWrite(file, e);

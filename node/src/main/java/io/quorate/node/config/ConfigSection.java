@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class ConfigSection {
-  /** Matches {@code ${NAME}} and {@code $NAME} in a value whose substitutions are resolved. */
+  /** Matches any {@code ${NAME}} or {@code $NAME} that remains in a value after substitution. */
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{[^}]+}|(?<!\\w)\\$[A-Z_]{2,}\\b");
 
   private static final String VARIABLE_ADVICE =
@@ -181,7 +181,7 @@ public final class ConfigSection {
 
   /**
    * Warns if a name such as {@code 007} was parsed as a number. The value is not corrected, because
-   * it may locate existing data.
+   * it may be part of the path to existing data.
    */
   private void checkDigits(String key, String text) {
     ConfigValue value = document.find(written(key));

@@ -32,7 +32,7 @@ public final class ConfigurationException extends RuntimeException {
 
   private static String join(List<String> problems) {
     if (problems.isEmpty()) {
-      throw new IllegalArgumentException("the list of problems is empty");
+      throw new IllegalArgumentException("problems must not be empty");
     }
     return problems.size() == 1
         ? problems.get(0)

@@ -15,7 +15,7 @@ public record Endpoint(String host, int port) implements Comparable<Endpoint> {
       throw new IllegalArgumentException("the host is missing");
     }
     if (port < 1 || port > 65535) {
-      throw new IllegalArgumentException("the port must be 1 to 65535, was " + port);
+      throw new IllegalArgumentException("the port must be between 1 and 65535, was " + port);
     }
   }
 

@@ -16,7 +16,10 @@ import java.util.regex.Pattern;
  * because an application may keep its own settings in the same file, under any name.
  */
 final class MisplacedSettings {
-  /** Keys that are read only if their section exists, or whose names the user chooses. */
+  /**
+   * Matches valid keys that may not have been read: those in optional sections, and those with
+   * user-defined names.
+   */
   private static final Pattern OPTIONAL_KEYS =
       Pattern.compile(
           "tls\\.(certificate|key|authority)|backup\\.(to|every|keep)|members\\.[^.]+"

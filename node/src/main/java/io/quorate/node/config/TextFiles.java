@@ -48,7 +48,7 @@ public final class TextFiles {
     if (Files.isDirectory(file)) {
       throw new IOException(file + " is a directory");
     }
-    // A pipe reports a size of zero, so the read must be bounded too.
+    // Limit the read in addition to checking the size, because a pipe reports a size of zero.
     if (Files.size(file) <= limit.bytes()) {
       try (InputStream in = Files.newInputStream(file)) {
         byte[] content = in.readNBytes(limit.toIntBytes());

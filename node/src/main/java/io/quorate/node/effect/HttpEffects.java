@@ -137,7 +137,7 @@ public final class HttpEffects implements EffectHandler {
         requests,
         (payload, answer) -> null,
         (payload, answer) -> {
-          throw new GivenUp("the receiver refused it: " + describe(answer));
+          throw new GivenUp("the receiver refused the request: " + describe(answer));
         },
         Set.of(),
         DEFAULT_REFUSALS);
@@ -205,7 +205,7 @@ public final class HttpEffects implements EffectHandler {
       if (refusedStatuses.contains(status)) {
         return refused.command(payload, answer);
       }
-      String failure = "the response is neither a success nor a refusal: " + describe(answer);
+      String failure = "unexpected HTTP response: " + describe(answer);
       Duration delay = retryAfter(answer.headers());
       if (!delay.isPositive()) {
         throw new IOException(failure);
@@ -232,8 +232,8 @@ public final class HttpEffects implements EffectHandler {
   }
 
   /**
-   * Handles the response after a redirect changed the method to GET. The response may be a login
-   * page.
+   * Handles the response after a redirect changed the method to GET. A 2xx status alone does not
+   * prove success, because the redirect may lead to a login page.
    */
   private byte @Nullable [] afterRedirect(byte[] payload, HttpResponse<byte[]> answer)
       throws Exception {

@@ -104,8 +104,8 @@ public final class JdbcEffects implements EffectHandler {
   }
 
   /**
-   * Limits how long the driver waits for the database, because an interrupt does not end a socket
-   * read. On close, restores the previous limit.
+   * Sets a connection's network timeout, and restores the previous value when closed. The timeout
+   * is needed because a socket read cannot be interrupted.
    */
   private record NetworkTimeout(Connection connection, OptionalInt previousMillis)
       implements AutoCloseable {

@@ -29,9 +29,9 @@ public final class BackendSettings {
   }
 
   /**
-   * Returns the section from which to read the election timeout and the clock drift. A lease
-   * depends on these values at every voter, so with leases all replicas must agree on them. Without
-   * leases they can be changed on one replica at a time.
+   * Returns the section from which to read the election timeout and the clock drift. If leases are
+   * enabled, all replicas must use the same values, because lease safety depends on them. Otherwise
+   * the values can be changed on one replica at a time.
    */
   public static ConfigSection leaseTiming(ConfigSection section, boolean leases) {
     return leases ? section.clusterWide() : section;

@@ -75,7 +75,7 @@ public interface Network {
      *     replicas in {@code place} may use {@link Network#connectAsReplica} even while unlisted
      */
     default void replaceTransport(Place place, int generation, boolean membersRegister) {
-      throw new UnsupportedOperationException("this network cannot replace its transport");
+      throw new UnsupportedOperationException("this network does not support backend switching");
     }
 
     /** Starts serving remote clients. Until then, they must retry later or at another replica. */
@@ -148,9 +148,9 @@ public interface Network {
   RemoteReplica connect(@Nullable GroupId group, Endpoint address);
 
   /**
-   * Creates the connection with which a replica follows a backend switch. If the remote replica
-   * would accept the caller's credentials from a peer, it must serve its switch status and its
-   * snapshots on this connection, regardless of the access rules for clients.
+   * Creates a connection that a replica uses to catch up with a backend switch. If the caller has
+   * valid peer credentials, the remote replica must serve its switch status and snapshots on this
+   * connection, regardless of the access rules for clients.
    */
   default RemoteReplica connectAsReplica(GroupId group, Endpoint address) {
     return connect(group, address);

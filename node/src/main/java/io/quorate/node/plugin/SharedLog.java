@@ -35,7 +35,7 @@ public interface SharedLog {
    * @throws StartException if the log cannot be reached
    */
   default List<String> read(GroupId group, Consumer<Entry> entries) {
-    throw new StartException("this backend cannot list the entries of its log");
+    throw new StartException("this backend does not support listing log entries");
   }
 
   /**
@@ -49,8 +49,7 @@ public interface SharedLog {
   }
 
   /**
-   * Creates a group from a backup. On return the group is complete; on failure none is created.
-   * This call blocks.
+   * Creates a group from a backup. If this method fails, no group is created. This call blocks.
    *
    * @param members the members in ascending order
    * @throws IOException if the state cannot be written

@@ -69,7 +69,8 @@ public interface StorageEngine {
      * @param initializer recovers the empty log and writes its initial state
      */
     default void replaceLog(String backend, Consumer<LogStore> initializer) {
-      throw new UnsupportedOperationException("this storage engine cannot replace its log");
+      throw new UnsupportedOperationException(
+          "this storage engine does not support backend switching");
     }
 
     /** Returns the free disk space, or {@link Long#MAX_VALUE} if it is unknown. Thread-safe. */
@@ -149,6 +150,6 @@ public interface StorageEngine {
    * @throws StartException if the directory is in use, or holds no replica
    */
   default List<String> readLog(Path directory, Consumer<Entry> entries) {
-    throw new StartException("this storage cannot list the entries of its log");
+    throw new StartException("this storage engine does not support listing log entries");
   }
 }

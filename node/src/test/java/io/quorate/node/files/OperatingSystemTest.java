@@ -17,7 +17,10 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Uses child processes, because a JVM's system language is fixed at startup. */
+/**
+ * Tests the detection of full disks. The tests use child processes, because the language of system
+ * error messages cannot be changed in a running JVM.
+ */
 @Tag("full")
 @EnabledOnOs(OS.LINUX)
 final class OperatingSystemTest {

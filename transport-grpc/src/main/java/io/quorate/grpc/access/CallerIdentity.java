@@ -61,7 +61,8 @@ public final class CallerIdentity {
     if (wanted.compareTo(level) <= 0) {
       return true;
     }
-    level = evaluate(access.rules()); // The members may have changed.
+    // Evaluate the rules again before denying access, because the caller may have become a member.
+    level = evaluate(access.rules());
     return wanted.compareTo(level) <= 0;
   }
 

@@ -107,7 +107,8 @@ public record CertificateNames(Set<String> all) {
   /** Expands an IPv6 address to the unabbreviated form in which certificates report it. */
   private static String expandIpv6(String address) {
     try {
-      return InetAddress.getByName(address).getHostAddress(); // A literal needs no DNS lookup.
+      // This does not query DNS, because the argument is an IP address literal.
+      return InetAddress.getByName(address).getHostAddress();
     } catch (UnknownHostException e) {
       return address;
     }

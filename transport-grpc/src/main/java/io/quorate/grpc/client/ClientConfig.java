@@ -83,7 +83,9 @@ public record ClientConfig(
     /** Validates the limits. */
     public Limits {
       if (callsMax < 1 || queueBytesMax < 1 || frameBytes < 1 || messageBytesMax < 1) {
-        throw new IllegalArgumentException("client limits must be positive");
+        throw new IllegalArgumentException(
+            "callsMax, queueBytesMax, frameBytes and messageBytesMax must be positive, but got "
+                + "%s, %s, %s, %s".formatted(callsMax, queueBytesMax, frameBytes, messageBytesMax));
       }
       if (!backoffMin.isPositive() || backoffMax.compareTo(backoffMin) < 0) {
         throw new IllegalArgumentException(

@@ -79,7 +79,7 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
    */
   private final Object sendLock = new Object();
 
-  private long lastSentGroupId; // guarded by order
+  private long lastSentGroupId; // Guarded by sendLock.
 
   ClientStream(
       ClientConfig config,
@@ -120,7 +120,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     timeout =
         EventLoops.shared()
             .schedule(
-                () -> abort("no handshake within " + handshakeTimeout.toMillis() + " ms"),
+                () ->
+                    abort(
+                        "the handshake did not complete within "
+                            + handshakeTimeout.toMillis()
+                            + " ms"),
                 handshakeTimeout.toNanos());
   }
 
@@ -196,10 +200,11 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
           tag,
           Refusal.of(
               RefusalCode.OVERLOADED,
-              config.limits().callsMax()
-                  + " calls to "
+              "too many pending calls to "
                   + endpoint
-                  + " are already pending, which is the limit"));
+                  + " (limit: "
+                  + config.limits().callsMax()
+                  + ")"));
       return;
     }
     RecordSender.OfferResult offer;
@@ -356,7 +361,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
     if (wanted != null && !hello.getGroup().equals(wanted.value())) {
       return new ConnectionProblem(
           Kind.OTHER_GROUP,
-          "node %s at %s belongs to group \"%s\", but this client expects group \"%s\"; correct the address or the group"
+          ("node %s at %s belongs to group \"%s\", but this client expects group \"%s\"."
+                  + " Correct the address or the group name")
               .formatted(hello.getNode(), endpoint, hello.getGroup(), wanted));
     }
     return null;
@@ -383,7 +389,8 @@ final class ClientStream extends ClientCall.Listener<CallFrame> {
             "the connection to " + endpoint + " was lost (" + RefusalCodec.describe(status) + ")",
             RefusalCode.NOT_READY);
       }
-    } finally { // always notify the owner, which schedules the reconnect
+    } finally {
+      // Always notify the owner of this stream, so that it can schedule a reconnect.
       owner.onEnd(this, problem, connected ? System.nanoTime() - connectedNanos : 0);
     }
   }

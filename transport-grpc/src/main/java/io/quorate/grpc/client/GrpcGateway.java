@@ -132,7 +132,8 @@ public final class GrpcGateway implements Gateway, AutoCloseable {
       next = new ClientStream(config, endpoint, attempts++, handshakeTimeout(), this::onEnd);
       stream = next;
       next.start();
-    } catch (Throwable e) { // even after an OutOfMemoryError, a retry must be scheduled
+    } catch (Throwable e) {
+      // Catch errors too, so that a retry is scheduled even after an OutOfMemoryError.
       if (next == null) {
         retryAfter(0);
       } else {

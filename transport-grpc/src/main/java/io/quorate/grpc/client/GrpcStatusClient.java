@@ -164,7 +164,8 @@ public final class GrpcStatusClient {
           @Override
           public void onCompleted() {
             channel.shutdownNow();
-            answer.completeExceptionally( // no effect if a response arrived
+            // This has no effect if a response has already completed the future.
+            answer.completeExceptionally(
                 new ConnectionFailedException(
                     Kind.UNREACHABLE, endpoint + " closed the call without a response"));
           }

@@ -38,7 +38,7 @@ final class CallFrameMarshaller implements MethodDescriptor.Marshaller<CallFrame
       // For gRPC's streams, available() is the exact remaining length.
       bytes = PeerFrameMarshaller.readExactly(in, in.available());
     } catch (IOException e) {
-      throw new UncheckedIOException("reading from memory failed", e);
+      throw new UncheckedIOException("failed to read a buffered gRPC frame", e);
     }
     if (bytes.length < PeerFrameMarshaller.PREFIX_BYTES) {
       return new CallFrame.Malformed("a truncated frame of " + bytes.length + " bytes");

@@ -115,7 +115,7 @@ final class PeerFrameMarshaller implements MethodDescriptor.Marshaller<PeerFrame
         default -> new PeerFrame.Malformed("a frame of unknown type " + prefix[0]);
       };
     } catch (IOException e) {
-      throw new UncheckedIOException("reading from memory failed", e);
+      throw new UncheckedIOException("failed to read a buffered gRPC frame", e);
     }
   }
 

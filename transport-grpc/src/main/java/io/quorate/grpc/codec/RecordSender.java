@@ -66,11 +66,11 @@ public final class RecordSender {
   private boolean flushed;
   private boolean stopped;
 
-  private volatile @Nullable Executor loop; // null until open
+  private volatile @Nullable Executor loop; // Null until open() is called.
   private volatile CallFrame.@Nullable Hello hello;
   private volatile @Nullable CloseStatus ending;
   private volatile boolean ended;
-  private boolean closed; // accessed only in the drain loop
+  private boolean closed; // Accessed only by the thread that is writing to the stream.
 
   /**
    * Creates a sender. Records are queued but not sent until {@code open} is called.
@@ -293,7 +293,7 @@ public final class RecordSender {
 
   private void reuse(RecordBatch records) {
     if (records.capacity() > 2 * frameBytes) {
-      return; // do not retain a buffer that grew for a rare large record
+      return; // Do not reuse a buffer that grew to hold an unusually large record.
     }
     records.clear();
     lock.lock();

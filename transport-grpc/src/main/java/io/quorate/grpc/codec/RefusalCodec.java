@@ -180,7 +180,7 @@ public final class RefusalCodec {
     try {
       return NodeId.of(text);
     } catch (IllegalArgumentException e) {
-      return null; // ignore an invalid leader hint
+      return null; // Ignore an invalid leader hint.
     }
   }
 

@@ -81,7 +81,9 @@ final class AccessConfigParser {
         .texts()
         .forEach((name, text) -> {
           String hash = text.strip().toLowerCase(Locale.ROOT);
-          if (!SHA_256.matcher(hash).matches()) { // do not echo the value: it may be the token
+          // Omit the value from the error, because the user may have entered the token instead of
+          // its hash.
+          if (!SHA_256.matcher(hash).matches()) {
             section.problem(
                 ConfigSection.keyOf(name),
                 "is not a SHA-256 hash. Use the 64 hex digits that sha256sum prints for the token"

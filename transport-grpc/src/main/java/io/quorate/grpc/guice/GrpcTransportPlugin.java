@@ -142,7 +142,7 @@ public final class GrpcTransportPlugin implements TransportPlugin {
           return member;
         }
       } catch (IllegalArgumentException e) {
-        return null; // reported when the members are parsed
+        return null; // The invalid address is reported when quorate.members is parsed.
       }
     }
     return null;

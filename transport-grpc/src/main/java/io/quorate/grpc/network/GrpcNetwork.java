@@ -127,7 +127,10 @@ public final class GrpcNetwork implements Network {
         }
         if (!logged.equals(e.getMessage())) {
           logged = String.valueOf(e.getMessage());
-          log.warn("waiting up to {} s for DNS: {}", timeout.toSeconds(), logged);
+          log.warn(
+              "waiting up to {} s for the listen address to resolve: {}",
+              timeout.toSeconds(),
+              logged);
         }
       }
       try {
@@ -318,7 +321,8 @@ public final class GrpcNetwork implements Network {
       if (wanted != null && !wanted.equals(serverInfo.group())) {
         return CompletableFuture.failedFuture(
             new IOException(
-                "node %s on %s belongs to group %s, not to %s; correct the address or the group"
+                ("node %s on %s belongs to group %s, not to %s."
+                        + " Correct the address or the group name")
                     .formatted(serverInfo.node(), endpoint, serverInfo.group(), wanted)));
       }
       SortedMap<NodeId, io.quorate.node.config.Endpoint> members = new TreeMap<>();

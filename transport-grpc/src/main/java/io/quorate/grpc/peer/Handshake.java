@@ -116,8 +116,8 @@ final class Handshake {
   }
 
   /**
-   * Returns true if the handshake includes membership information, in which case the replica rather
-   * than the transport checks membership. See {@link Greeting}.
+   * Returns true if the handshake includes membership information. If so, the transport leaves the
+   * membership check to the replica. See {@link Greeting}.
    */
   private static boolean hasMembership(PeerHello theirs) {
     return admission(theirs).word() != Admission.Word.UNTOLD;
@@ -156,14 +156,16 @@ final class Handshake {
     if (!theirs.getGroup().equals(config.group().value())) {
       return new ConnectionProblem(
           Kind.OTHER_GROUP,
-          "%s belongs to group \"%s\", but %s belongs to group \"%s\". Correct quorate.group or the addresses"
+          ("%s belongs to group \"%s\", but %s belongs to group \"%s\"."
+                      + " Correct quorate.group or the addresses")
                   .formatted(peer, theirs.getGroup(), self, config.group())
               + " in quorate.members");
     }
     if (expected != null && !expected.value().equals(peer)) {
       return new ConnectionProblem(
           Kind.OTHER_NODE,
-          "found node %s at %s, where %s expects %s. Correct the addresses in quorate.members"
+          ("found node %s at %s, but %s expected node %s at that address."
+                  + " Correct the addresses in quorate.members")
               .formatted(peer, members.get(expected), self, expected));
     }
     if (theirs.getBackendGeneration() != config.generation()) {

@@ -53,7 +53,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
     }
     if (config.tls() != null && !hasCertificate(call)) {
       call.close(
-          Status.UNAUTHENTICATED.withDescription("a replica must present a certificate"),
+          Status.UNAUTHENTICATED.withDescription("the peer did not present a TLS certificate"),
           new Metadata());
       return new ServerCall.Listener<>() {};
     }
@@ -156,7 +156,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
 
     private void refuse(@Nullable NodeId peer, @Nullable ConnectionProblem mismatch) {
       PeerLink found = peer == null ? null : peers.link(peer);
-      String text = mismatch == null ? "not a member" : mismatch.text();
+      String text = mismatch == null ? "the peer is not a member of this group" : mismatch.text();
       if (mismatch != null && found != null) {
         found.failed(mismatch);
       } else if (mismatch == null || mismatch.isPersistent()) {
@@ -164,7 +164,8 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       }
       if (mismatch != null && mismatch.kind() != ConnectionProblem.Kind.OTHER_NODE) {
         stream.sendHandshake(
-            Handshake.createHello(config)); // lets the peer detect the same mismatch
+            // Reply anyway, so that the peer can report the mismatch too.
+            Handshake.createHello(config));
       }
       stream.close(Status.FAILED_PRECONDITION.withDescription(text));
     }
@@ -176,10 +177,12 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       PeerLink found = peers.link(peer);
       UUID incarnation = Handshake.incarnation(hello);
       if (found != null && found.isConnectedToOtherThan(incarnation)) {
-        // Another process is already connected under this name. Reject the caller before recording
-        // its incarnation, which would lock out the connected process. If that process is dead, the
-        // keepalive closes its connection and a later attempt succeeds.
-        String text = "another process with the name " + peer + " is connected to " + config.self();
+        // Another process is already connected under this name. Reject the caller before its
+        // handshake is recorded, because recording it would lock out the connected process. If the
+        // connected process has died, the keepalive will close its connection, and the caller's
+        // next attempt can succeed.
+        String text =
+            "another process with the name " + peer + " is already connected to " + config.self();
         logRefusal(text);
         stream.close(Status.UNAVAILABLE.withDescription(text));
         return;
@@ -201,7 +204,9 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (ended) {
         return;
       }
-      if (!inbox.isOpen()) { // no replica state is available for the handshake
+      // The handshake includes the replica's state, which is available only while the replica is
+      // running.
+      if (!inbox.isOpen()) {
         stream.close(Status.UNAVAILABLE.withDescription("the replica is starting or closing"));
         return;
       }
@@ -216,7 +221,7 @@ final class PeerAcceptor implements ServerCallHandler<PeerFrame, PeerFrame> {
       if (peerLink.connected() && config.self().compareTo(peerLink.peer()) < 0) {
         // Both replicas have dialed each other. Keep the existing connection, because this
         // replica's name sorts first.
-        stream.close(Status.UNAVAILABLE.withDescription("already connected"));
+        stream.close(Status.UNAVAILABLE.withDescription("the replicas are already connected"));
         return;
       }
       stream.open(loop);

@@ -66,7 +66,7 @@ public record PeerConfig(
     members = Collections.unmodifiableSortedMap(new TreeMap<>(members));
     if (!members.containsKey(self)) {
       throw new IllegalArgumentException(
-          "members: node " + self + " is not among " + members.keySet());
+          "node " + self + " is not one of the members " + members.keySet());
     }
   }
 

@@ -143,7 +143,8 @@ final class PeerDialer {
   }
 
   private synchronized void dial() {
-    idle = true; // set before the check, so that a concurrent disconnect is not missed
+    // Set the flag before checking the link, so that a concurrent disconnect is not missed.
+    idle = true;
     if (closed || link.connected()) {
       return;
     }
@@ -172,7 +173,8 @@ final class PeerDialer {
       ConnectionProblem problem = ConnectionProblem.of(endpoint, status, config.tls());
       persistent = problem.isPersistent();
       link.failed(problem);
-    } finally { // always schedule the next attempt
+    } finally {
+      // Always schedule the next connection attempt.
       onEnd(number, persistent, 0);
     }
   }
@@ -194,7 +196,8 @@ final class PeerDialer {
 
   private synchronized void onEnd(int number, boolean persistent, long lastedNanos) {
     if (number <= ended) {
-      return; // An attempt that fails while starting may report its end twice.
+      // Ignore duplicate notifications, which can occur if an attempt fails while it is starting.
+      return;
     }
     ended = number;
     attempt = null;
@@ -235,7 +238,7 @@ final class PeerDialer {
                   () ->
                       stream.close(
                           Status.CANCELLED.withDescription(
-                              "no handshake within "
+                              "the handshake did not complete within "
                                   + config.limits().handshakeTimeout().toMillis()
                                   + " ms")),
                   config.limits().handshakeTimeout().toNanos());
@@ -298,7 +301,7 @@ final class PeerDialer {
       if (!initiator && link.connected()) {
         // The peer, which normally initiates the connection, has connected in the meantime. Both
         // sides keep that connection.
-        stream.close(Status.CANCELLED.withDescription("already connected"));
+        stream.close(Status.CANCELLED.withDescription("the replicas are already connected"));
         return;
       }
       established = true;
@@ -336,7 +339,8 @@ final class PeerDialer {
         if (failure != null) {
           link.failed(failure);
         }
-      } finally { // always schedule the next attempt
+      } finally {
+        // Always schedule the next connection attempt.
         long lastedNanos = established ? System.nanoTime() - establishedNanos : 0;
         onEnd(number, failure != null && failure.isPersistent(), lastedNanos);
       }

@@ -39,7 +39,7 @@ final class PeerLink {
     return live != null;
   }
 
-  /** Returns true if the active connection is to a different incarnation of the peer. */
+  /** Returns true if the active connection is to a peer process with a different incarnation ID. */
   synchronized boolean isConnectedToOtherThan(UUID incarnation) {
     return live != null && !incarnation.equals(liveIncarnation);
   }

@@ -171,8 +171,8 @@ final class PeerRegistry {
   }
 
   /**
-   * Dials a member without the usual delay after an inbound connection that used its name was
-   * rejected. This determines which process is actually running at the member's address.
+   * Dials a member immediately after rejecting an inbound connection that claimed to be from that
+   * member. Dialing shows which process is actually running at the member's address.
    */
   void refused(NodeId node) {
     PeerDialer dialer;

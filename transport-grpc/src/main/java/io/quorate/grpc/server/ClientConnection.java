@@ -168,7 +168,7 @@ final class ClientConnection extends ServerCall.Listener<CallFrame> implements R
       }
     }
     handler.flushHere();
-    sender.flush(); // sends the refusals generated above
+    sender.flush(); // Send any error responses that were queued above.
     answered();
   }
 

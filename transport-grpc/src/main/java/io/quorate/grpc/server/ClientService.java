@@ -102,7 +102,8 @@ final class ClientService implements ServerCallHandler<CallFrame, CallFrame> {
             });
     connections.add(connection);
     if (closed) {
-      connection.drain(); // A concurrent shutdown may have missed this connection.
+      // Drain the connection here, because a concurrent shutdown may have missed it.
+      connection.drain();
     }
     connection.start();
     return connection;

@@ -68,7 +68,10 @@ public record ServerConfig(
     /** Validates the limits. */
     public Limits {
       if (messageBytesMax < 1 || callsMax < 1 || repliesBytesMax < 1 || frameBytes < 1) {
-        throw new IllegalArgumentException("server limits must be positive");
+        throw new IllegalArgumentException(
+            "messageBytesMax, callsMax, repliesBytesMax and frameBytes must be positive, but got "
+                + "%s, %s, %s, %s"
+                    .formatted(messageBytesMax, callsMax, repliesBytesMax, frameBytes));
       }
     }
   }

@@ -192,9 +192,10 @@ final class SharedServerPort {
               + ": "
               + why
               + (taken
-                  ? "; stop the process that uses the port (another replica?), or change the"
+                  ? ". Stop the replica or other process that is using the port, or change the"
                       + " address"
-                  : "; use an address of this machine and a free port. Correct the address")
+                  : ". The host must be an address of this machine, and the port must be free."
+                      + " Correct the address")
               + addressSource(config),
           e);
     }
@@ -209,7 +210,7 @@ final class SharedServerPort {
               + config.listen()
               + ": "
               + e.getMessage()
-              + "; correct the address"
+              + ". Correct the address"
               + addressSource(config),
           e);
     }
@@ -279,7 +280,7 @@ final class SharedServerPort {
           });
     }
 
-    @SuppressWarnings("unchecked") // methods with the same name have the same types
+    @SuppressWarnings("unchecked") // Methods with the same name have the same types.
     private <Q, R> @Nullable ServerMethodDefinition<Q, R> wanted(
         String name, ServerMethodDefinition<Q, R> any, Metadata headers) {
       String group = GroupHeader.read(headers);

@@ -554,7 +554,8 @@ final class GrpcGatewayTest {
       assertThat(failed).isInstanceOf(ConnectionFailedException.class);
       assertThat(((ConnectionFailedException) failed).problem().kind()).isEqualTo(kind);
       assertThat(failed.getMessage()).contains(endpoint.toString()).contains(words);
-      // A command that races with a failing attempt may be reported as INDETERMINATE.
+      // Wait for the connection attempt to fail. A command submitted during the attempt could be
+      // reported as INDETERMINATE.
       Await.until("the attempt has ended", () -> gateway.problem().isPresent());
       submit(gateway, 1, answers);
       gateway.flush();
@@ -585,7 +586,7 @@ final class GrpcGatewayTest {
     try (GrpcServer server = serving(new EchoRequestHandler())) {
       ClientConfig other = new ClientConfig(GroupId.of("ledger"), null, QUICK.limits());
       assertProblem(
-          other, server.endpoint(), Kind.OTHER_GROUP, "\"orders\"", "\"ledger\"", "correct");
+          other, server.endpoint(), Kind.OTHER_GROUP, "\"orders\"", "\"ledger\"", "Correct");
       ClientConfig any = new ClientConfig(null, null, QUICK.limits());
       try (GrpcGateway gateway = GrpcGateway.connect(any, server.endpoint())) {
         assertThat(Await.value(gateway.handshake()).group()).isEqualTo(ORDERS);
@@ -629,7 +630,7 @@ final class GrpcGatewayTest {
           new Endpoint("127.0.0.1", http.getAddress().getPort()),
           Kind.NOT_QUORATE,
           "not a Quorate replica",
-          "check host and port");
+          "Check the host and port");
     } finally {
       http.stop(0);
     }
@@ -649,7 +650,7 @@ final class GrpcGatewayTest {
           SHORT_TIMEOUT,
           new Endpoint("127.0.0.1", silent.getLocalPort()),
           Kind.UNREACHABLE,
-          "no handshake within");
+          "handshake did not complete within");
     }
   }
 

@@ -189,7 +189,8 @@ final class GrpcNetworkTest {
 
   @Test
   void allThreadsAreTheSharedEventLoops() throws IOException, InterruptedException {
-    // Other tests use gRPC's default pools, whose threads exit shortly after their last use.
+    // Wait for the threads that other tests have left in gRPC's default pools. They exit shortly
+    // after their last use.
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().startsWith("grpc-")) {
         thread.join(Duration.ofSeconds(30));

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class GenerationTest {
   private static final Duration HOUR = Duration.ofHours(1);
 
-  /** With these limits, a connection that has to wait for a retry fails the test. */
+  /** Limits with retry delays so long that the test times out if a connection needs a retry. */
   private static final PeerConfig.Limits NO_RETRIES =
       new PeerConfig.Limits(1 << 20, 1 << 20, 1 << 20, HOUR, HOUR, HOUR, HOUR);
 

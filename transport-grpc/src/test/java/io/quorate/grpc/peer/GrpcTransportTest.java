@@ -191,7 +191,9 @@ final class GrpcTransportTest {
     }
   }
 
-  @ParameterizedTest // S3 replicas stop dialing a member that has deleted its registration
+  // With the S3 backend, replicas stop dialing a member that has deregistered, so that member must
+  // dial them when it restarts.
+  @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aForgottenMemberDialsWithoutWaiting(boolean knowsMembersBeforeStart) {
     try (TransportCluster group = new TransportCluster(A, B)) {

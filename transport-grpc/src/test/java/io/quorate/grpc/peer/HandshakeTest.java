@@ -108,7 +108,8 @@ final class HandshakeTest {
       a.start();
       assertThat(problem(a, B).kind()).isEqualTo(Kind.OTHER_NODE);
       assertThat(problem(a, B).text())
-          .contains("found node c at " + group.members.get(C), "expects b", "quorate.members");
+          .contains(
+              "found node c at " + group.members.get(C), "expected node b", "quorate.members");
       a.awaitConnected(C);
     }
   }
@@ -209,7 +210,8 @@ final class HandshakeTest {
       a.start();
       Await.until(
           "a connection problem is reported", () -> a.transport.peerProblems().containsKey(B));
-      assertThat(a.transport.peerProblems().get(B).text()).contains("no handshake within");
+      assertThat(a.transport.peerProblems().get(B).text())
+          .contains("handshake did not complete within");
     }
   }
 

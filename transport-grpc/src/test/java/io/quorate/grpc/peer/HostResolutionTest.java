@@ -66,7 +66,7 @@ final class HostResolutionTest {
   }
 
   @Test
-  @EnabledOnOs(OS.LINUX) // on Linux, all of 127.0.0.0/8 is loopback
+  @EnabledOnOs(OS.LINUX) // Linux treats all of 127.0.0.0/8 as loopback.
   void reconnectsAfterAddressChange() throws UnknownHostException {
     TestHostResolver.put("orders_moves", "127.0.0.1");
     GrpcServer first = server("127.0.0.1", 0);

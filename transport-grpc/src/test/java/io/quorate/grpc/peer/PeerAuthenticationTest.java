@@ -110,7 +110,7 @@ final class PeerAuthenticationTest {
       assertThat(unknown.transport.peerProblems().get(B).text()).contains("ann is not a member");
       assertThat(b.transport.connected(ann)).isFalse();
 
-      // Only replica A learns of the new member; B lags.
+      // Notify only replica A of the new member, to simulate that B is lagging.
       List<Member> all = new ArrayList<>();
       group.members.forEach((id, at) -> all.add(new Member(id, Part.VOTER, at.toString(), null)));
       a.transport.members(all);
@@ -163,7 +163,7 @@ final class PeerAuthenticationTest {
           "replica b has rejected the peer", () -> clone.transport.peerProblems().containsKey(B));
 
       assertThat(clone.transport.peerProblems().get(B).text())
-          .contains("another process with the name a is connected to b");
+          .contains("another process with the name a is already connected to b");
       assertThat(b.handshakes).containsExactly(A);
     }
   }

@@ -65,7 +65,7 @@ final class ThrottlingProxy implements AutoCloseable {
         out.write(piece, 0, read);
       }
     } catch (IOException e) {
-      // One socket was closed. The try block closes the other.
+      // One socket was closed. The try-with-resources statement closes the other one.
     }
   }
 

@@ -112,7 +112,7 @@ final class ExpiredCertificatesTest {
             GrpcGateway.connect(
                 new ClientConfig(GroupId.of("orders"), client, ClientConfig.Limits.DEFAULT),
                 server.endpoint())) {
-      assertThat(Await.failure(gateway.handshake())).hasMessageContaining("TLS with");
+      assertThat(Await.failure(gateway.handshake())).hasMessageContaining("the TLS connection to");
       Path both = directory.resolve("both.pem");
       Files.writeString(
           both, Files.readString(good.trusted()) + Files.readString(foreign.trusted()));

@@ -66,7 +66,7 @@ final class GrpcServerTest {
     assertThatThrownBy(() -> GrpcServer.bind(config(new Endpoint("no-such-host.invalid", 7101))))
         .isInstanceOf(ServerBindException.class)
         .hasMessageContaining("no-such-host.invalid")
-        .hasMessageContaining("unknown");
+        .hasMessageContaining("cannot be resolved");
   }
 
   @Test

@@ -95,7 +95,7 @@ final class OpensslCertificatesTest {
     try (GrpcServer server = server(files)) {
       assertThat(Await.value(status(files, server.endpoint())).healthy()).isTrue();
       assertThat(Await.failure(status(files, new Endpoint("localhost", server.port()))))
-          .hasMessageContaining("TLS with");
+          .hasMessageContaining("the TLS connection to");
       assertThat(Await.failure(status(anonymous, server.endpoint())))
           .hasMessageContaining(server.endpoint().toString());
     }
@@ -151,7 +151,8 @@ final class OpensslCertificatesTest {
     try (GrpcServer server = server(files)) {
       ReplicaReport report = server.withNetworkStatus(new EchoRequestHandler().report());
 
-      assertThat(Await.failure(status(files, server.endpoint()))).hasMessageContaining("TLS with");
+      assertThat(Await.failure(status(files, server.endpoint())))
+          .hasMessageContaining("the TLS connection to");
       assertThat(report.healthy()).isFalse();
       assertThat(report.health()).endsWith("Reissue it with the extended key usage serverAuth");
     }

@@ -155,7 +155,8 @@ public interface CodecContract<M extends ProtocolMessage> {
   /** Checks that an unknown message type is rejected with a specific error. */
   @Test
   default void unknownKindsAreRefused() {
-    byte[] future = {(byte) 0xfa, 0x07, 0x00}; // field 127, an empty message
+    // An unknown message type: protobuf field 127 with an empty body.
+    byte[] future = {(byte) 0xfa, 0x07, 0x00};
     assertRefused(future, List.of(), "unknown to this release");
   }
 

@@ -269,8 +269,8 @@ public abstract class DamagedLogContract {
   }
 
   /**
-   * Checks that the store detects a lost truncation even if a snapshot was taken after the
-   * truncation. The snapshot survives, but the log compaction that followed it is also lost.
+   * Checks that the store detects a lost truncation when there is a newer snapshot. The disk keeps
+   * the snapshot, but loses both the earlier truncation and the later log compaction.
    */
   @Test
   public void lostTruncationMakesHeadUncertainWithNewerSnapshot() throws IOException {

@@ -129,7 +129,7 @@ public final class DamagedLogStories {
       s.run(Duration.ofMillis(10));
     }
     ChainHash neverCommitted = old.disk().hashAt(slot);
-    assertThat(neverCommitted).as("the old leader has an uncommitted entry").isNotNull();
+    assertThat(neverCommitted).as("uncommitted entry on the old leader").isNotNull();
     s.crash(old);
     s.untilAnotherLeads(TIMEOUT, old);
     s.puts(2, committed, 10);

@@ -110,7 +110,12 @@ final class DisasterRecoveryClients {
           for (String word : words) {
             int times = Collections.frequency(found, word);
             if (times != 1) {
-              world.fail("the acknowledged write " + word + " occurs " + times + " times");
+              world.fail(
+                  "the acknowledged write "
+                      + word
+                      + " was applied "
+                      + times
+                      + " times instead of once");
             }
           }
         });
@@ -123,7 +128,8 @@ final class DisasterRecoveryClients {
           event = watch.next(Duration.ZERO)) {
         Long cut = recoveryFloors.ceiling(watchPosition);
         if (cut != null && event.index() > cut) {
-          world.fail("a watch continues across the recovery at index " + cut + " without an error");
+          world.fail(
+              "expected the watch to fail at the recovery index " + cut + ", but it continued");
         }
         watchPosition = event.index() + 1;
       }
@@ -145,7 +151,7 @@ final class DisasterRecoveryClients {
   private void checkIndex(long index, String what, boolean begunInThisGroup) {
     String other = acknowledged.putIfAbsent(index, what);
     if (other != null) {
-      world.fail("index " + index + " is reused: for " + other + " and for " + what);
+      world.fail("index " + index + " was assigned to both " + other + " and " + what);
     } else if (begunInThisGroup && index <= lostIndex) {
       world.fail("the index decreased from " + lostIndex + " to " + index + " for " + what);
     }

@@ -173,7 +173,7 @@ public final class DisasterRecoverySimulation {
       }
     }
     group.nodes().forEach(SimNode::crash);
-    driver.run(SECOND / 10); // deliver in-flight responses
+    driver.run(SECOND / 10); // Let in-flight responses arrive.
     skippedSeconds += random.chance(0.5) ? 0 : random.logBetween(1, YEARS_30);
     long second = wallSecond() + 1;
     driver.until(() -> wallSecond() >= second, "the wall clock reaches the recovery time");

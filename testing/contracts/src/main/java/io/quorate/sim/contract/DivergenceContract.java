@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Checks how a group handles a state machine that diverges, crashes or is upgraded. Each test
- * starts with three replicas and a sum of 1. An unexpected halt fails the test.
+ * starts with three replicas of a {@code SumStateMachine} whose sum is 1. An unexpected halt fails
+ * the test.
  */
 public interface DivergenceContract {
   /** Returns the backend under test. */
@@ -182,7 +183,7 @@ public interface DivergenceContract {
     group.stop(absent);
     group.breakReplica(broken, Variant.THROWS);
     group.add(TRIGGER);
-    group.until("both are suspended", () -> isSuspended(correct) && isSuspended(broken));
+    group.until("both replicas are suspended", () -> isSuspended(correct) && isSuspended(broken));
     CompletableFuture<byte[]> read = group.startRead();
     group.run(Duration.ofSeconds(3));
     assertThat(read).isNotCompleted();

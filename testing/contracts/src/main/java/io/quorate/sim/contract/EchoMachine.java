@@ -7,7 +7,7 @@ import io.quorate.api.statemachine.SnapshotSource;
 import io.quorate.api.statemachine.StateMachine;
 import java.io.InputStream;
 
-/** A state machine without state that returns each command and query as its result. */
+/** A stateless state machine that echoes each command and query. */
 public class EchoMachine implements StateMachine {
   @Override
   public byte[] apply(byte[] command, ApplyContext context) {

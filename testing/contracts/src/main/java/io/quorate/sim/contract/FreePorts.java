@@ -40,7 +40,7 @@ public final class FreePorts {
         failure = e;
       }
     }
-    throw new UncheckedIOException("no free port", failure);
+    throw new UncheckedIOException("cannot find a free loopback port", failure);
   }
 
   /** Returns distinct free ports in ascending order. */

@@ -51,7 +51,7 @@ public final class FullDiskStories {
     assertThat(s.count("leader.elected")).isEqualTo(elections);
     assertThat(full.disk().lastSlot()).isLessThan(leader.disk().lastSlot() - 20);
     s.run(LONG);
-    s.untilEqual(); // No operator action is needed.
+    s.untilEqual(); // The follower must catch up without operator action.
     s.check();
   }
 

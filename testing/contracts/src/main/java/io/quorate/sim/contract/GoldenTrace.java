@@ -150,7 +150,7 @@ public interface GoldenTrace {
     public void endSection(String part, Scenario scenario) {
       List<TraceLine> lines = scenario.world().trace().lines();
       if (lines.getFirst().number() > lastRecorded + 1) {
-        throw new AssertionError("the trace buffer no longer holds the start of section: " + part);
+        throw new AssertionError("the trace buffer overflowed while recording section: " + part);
       }
       text.append(text.isEmpty() ? "" : "\n").append("# ").append(part).append('\n');
       Set<String> known = new HashSet<>();

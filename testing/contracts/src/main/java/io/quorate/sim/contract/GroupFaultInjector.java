@@ -72,7 +72,10 @@ final class GroupFaultInjector {
     return node;
   }
 
-  /** Partitions one replica and the first writer from the other replicas and writers. */
+  /**
+   * Partitions the network so that the given replica and the first writing client are isolated from
+   * the rest.
+   */
   void split(SimNode alone) {
     for (SimNode other : group.nodes()) {
       if (!other.equals(alone)) {
@@ -122,8 +125,9 @@ final class GroupFaultInjector {
   }
 
   /**
-   * Changes the membership and lets more than a second pass. A disaster recovery derives its epoch
-   * from the clock, and assumes that VSR reconfigures at most once per second.
+   * Changes the membership and then waits for more than a second. The wait is needed because
+   * disaster recovery derives its epoch from the clock, and assumes that VSR reconfigures at most
+   * once per second.
    */
   private void change(MemberChange change, NodeId added, int size) {
     world.coverage().hit("disaster.members changed");

@@ -19,8 +19,8 @@ public interface MemberStories {
   Duration SOON = Duration.ofSeconds(10);
 
   /**
-   * How long to wait when checking that an entry does not commit. It is short enough that a leader
-   * without a quorum has not stepped down yet.
+   * How long to wait when checking that an entry does not commit. The wait must end before a leader
+   * without a quorum steps down.
    */
   Duration AT_ONCE = Duration.ofMillis(140);
 

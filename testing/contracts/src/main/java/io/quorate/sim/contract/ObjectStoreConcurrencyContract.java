@@ -67,7 +67,7 @@ public abstract class ObjectStoreConcurrencyContract {
             .isInstanceOf(ObjectResult.PreconditionFailed.class);
       }
     }
-    assertThat(winners).as("winners of round %s", round).hasSizeLessThanOrEqualTo(1);
+    assertThat(winners).as("successful writes in round %s", round).hasSizeLessThanOrEqualTo(1);
     Found found = reader.read(requests.get(0).key());
     List<Integer> authors = new ArrayList<>();
     for (int i = 0; i < requests.size(); i++) {

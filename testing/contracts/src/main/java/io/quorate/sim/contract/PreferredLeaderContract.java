@@ -24,7 +24,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Checks that leadership moves to a preferred member without flapping. The delay is one second. */
+/**
+ * Checks that leadership moves to a preferred member without flapping. The tests configure a delay
+ * of one second before leadership is transferred.
+ */
 public interface PreferredLeaderContract {
   /** Returns the backend under test. */
   SimBackend backend();
@@ -62,14 +65,14 @@ public interface PreferredLeaderContract {
       scenario.restart(preferred);
     }
 
-    assertThat(terms).as("terms of the crashing leader").isBetween(3, 6);
+    assertThat(terms).as("number of times the crashing replica became leader").isBetween(3, 6);
     scenario.check();
   }
 
   @Test
   default void conflictingPreferencesCauseNoTransfer() {
     Scenario scenario = Scenario.of(backend().ordinarily()).startCold();
-    // Each replica agrees with the next that the next ranks higher, which forms a cycle.
+    // Configure cyclic preferences: n1 prefers n2, n2 prefers n3, and n3 prefers n1.
     var settings = scenario.cluster().settings();
     settings.preferLeaders(NodeId.of("n1"), preferring("n2", "n1", "n3"));
     settings.preferLeaders(NodeId.of("n2"), preferring("n3", "n2", "n1"));
@@ -189,7 +192,7 @@ public interface PreferredLeaderContract {
       workload.checkAll();
 
       assertThat(world.failure()).as("seed %s", seed).isNull();
-      assertThat(returned).as("n3 leads with seed %s", seed).isTrue();
+      assertThat(returned).as("n3 is the leader (seed %s)", seed).isTrue();
     }
   }
 

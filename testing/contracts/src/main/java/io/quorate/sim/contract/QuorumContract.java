@@ -9,7 +9,9 @@ import io.quorate.sim.scenario.Scenario;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The scenarios for a backend that keeps its log on the disks of a quorum. */
+/**
+ * The scenarios that every backend must pass if it replicates its log to a quorum of local disks.
+ */
 public interface QuorumContract
     extends BackendContract,
         PreferredLeaderContract.WithQuorum,
@@ -39,7 +41,9 @@ public interface QuorumContract
   @Test
   default void commandsWaitForTheNextLeader() {
     boolean early = LostConnectionStories.commandsWaitForTheNextLeader(group(), failoverMax());
-    assertThat(early || !redirectsDuringElection()).as("redirected during the election").isTrue();
+    assertThat(early || !redirectsDuringElection())
+        .as("the client is redirected during the election")
+        .isTrue();
   }
 
   @Test // Rule: Throttle writes when a voter lags

@@ -8,7 +8,9 @@ import io.quorate.sim.SimResult;
 import io.quorate.sim.Simulation;
 import java.util.Set;
 
-/** Replays seeds that once exposed a bug, without the fault families that were added later. */
+/**
+ * Replays simulation seeds that once exposed a bug. Fault types that were added later are disabled.
+ */
 public final class RegressionSeeds {
   private static final Set<String> LATER_FAMILIES = Set.of("election", "drift", "other-group");
 

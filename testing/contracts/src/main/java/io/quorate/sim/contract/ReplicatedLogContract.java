@@ -222,8 +222,8 @@ public abstract class ReplicatedLogContract {
   @Test
   public void submitAsAppliesOnlyInGivenEpoch() {
     ReplicatedLog log = group.client();
-    // Submit a command to learn the current epoch. It may be applied twice because it has no
-    // session, so it updates y and not the counter under test.
+    // Submit a command to learn the current epoch. Use a separate counter, y, because a command
+    // without a session may be applied twice.
     long epoch = group.get(log.submitIdempotent(bytes("add y 1"))).epoch();
     assertThat(failureOf(group, log.submitAs(epoch + 1000, bytes("add x 1"))))
         .isInstanceOf(NotLeader.class)

@@ -29,7 +29,8 @@ public interface ReplicatedLogHarness extends AutoCloseable {
   /** Waits for the next event. */
   default Event next(Watch watch) {
     try {
-      return Objects.requireNonNull(watch.next(Duration.ofSeconds(60)), "no event within 60 s");
+      return Objects.requireNonNull(
+          watch.next(Duration.ofSeconds(60)), "timed out after 60 s waiting for an event");
     } catch (InterruptedException e) {
       throw new IllegalStateException("interrupted", e);
     }

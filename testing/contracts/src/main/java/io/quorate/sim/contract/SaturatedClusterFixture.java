@@ -63,14 +63,18 @@ final class SaturatedClusterFixture {
     slow = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
   }
 
-  /** Runs the load while one follower is down. */
+  /** Runs the workload while one follower is down. */
   Result runWithDeadFollower() {
     slow.crash();
     world.runUntil(world.now() + 1_000_000_000L);
     return run(1);
   }
 
-  /** Runs the load while one follower has this fraction of the other one's bandwidth. */
+  /**
+   * Runs the workload with one slow follower.
+   *
+   * @param speed the slow follower's bandwidth, as a fraction of the other follower's
+   */
   Result run(double speed) {
     cluster
         .network()

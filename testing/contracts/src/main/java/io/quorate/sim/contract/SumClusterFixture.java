@@ -91,7 +91,10 @@ final class SumClusterFixture {
     nodes().forEach(other -> other.loseConnection(node.id()));
   }
 
-  /** Changes the behavior of a running replica, as a change in its environment would. */
+  /**
+   * Changes the state machine variant of a running replica, to simulate a change in its
+   * environment.
+   */
   void breakReplica(SimNode node, Variant code) {
     node.expectHaltWithoutRestart();
     machineOf(node).setVariant(code);

@@ -25,7 +25,7 @@ final class SumStateMachine implements StateMachine {
     VERSION_1,
     /** A correct implementation of version 2. */
     VERSION_2,
-    /** A correct implementation of version 2 whose snapshots version 1 cannot read. */
+    /** A correct implementation of version 2 with a snapshot format that version 1 cannot read. */
     NEW_FORMAT,
     /**
      * A correct implementation of version 1 that is not thread-safe, so commands must be validated

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * violated, and that the faults are severe enough to exercise the backend's rarely used code paths.
  */
 public interface SwarmContract {
-  /** The first seed that every build runs. */
+  /** The first simulation seed. It is fixed, so every build runs the same simulations. */
   long FIRST = 2_000;
 
   /**

@@ -102,7 +102,7 @@ public abstract class TransportContract {
             transport.send(peer.self, List.of(TestMessage.of(PROBE, ++probes)));
             return peer.hasHeard(self);
           });
-      assertThat(reached).as("%s reaches %s", self, peer.self).isTrue();
+      assertThat(reached).as("%s can send messages to %s", self, peer.self).isTrue();
     }
 
     private void awaitCount(int wanted) {

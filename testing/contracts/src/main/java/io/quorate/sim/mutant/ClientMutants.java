@@ -37,7 +37,7 @@ public final class ClientMutants {
 
   /**
    * Returns a mutant in which a command is reported as not applied, although another client can
-   * resubmit it with its ticket.
+   * resubmit it with its retry ticket.
    */
   public static SourceMutant ticketIgnored() {
     return SourceMutant.named("report a command with a ticket as not applied")
@@ -46,7 +46,7 @@ public final class ClientMutants {
 
   /**
    * Returns a mutant that reports a skipped command as applied. A command can be skipped when
-   * another client resubmits a later command of the same session with a ticket.
+   * another client resubmits a later command of the same session with a retry ticket.
    */
   public static SourceMutant skippedIsApplied() {
     return SourceMutant.named("report a skipped command as applied")
@@ -78,7 +78,7 @@ public final class ClientMutants {
    * earlier events are unavailable.
    */
   public static SourceMutant eventsSilentlyLost() {
-    return SourceMutant.named("hide the events that a snapshot replaced")
+    return SourceMutant.named("do not report missing events after loading a snapshot")
         .replace("io.quorate.core.events.EventRingBuffer", "gone = lastDropped;", "");
   }
 

@@ -18,12 +18,12 @@ public final class DisasterRecoveryMutants {
     MutantCase.Worlds worlds = new MutantCase.Worlds(seeds, 1, 40);
     return List.of(
         new MutantCase(
-            SourceMutant.named("continue the survivor's indexes")
+            SourceMutant.named("do not advance the index in a forced recovery")
                 .replace(FORCED, "head.hash(), floor + 1,", "head.hash(), head.nextIndex(),"),
             worlds,
             "index"),
         new MutantCase(
-            SourceMutant.named("continue the survivor's epochs")
+            SourceMutant.named("do not advance the epoch in a forced recovery")
                 .replace(FORCED, "endingAt(found, end), floor)", "endingAt(found, end), 0)"),
             worlds,
             "decreased from"),
@@ -31,7 +31,7 @@ public final class DisasterRecoveryMutants {
             SourceMutant.named("keep the sessions of entries that may have been replaced")
                 .replace(FORCED, "if (!sessions.isEmpty())", "if (false)"),
             worlds,
-            "is reused"),
+            "was assigned to both"),
         new MutantCase(
             SourceMutant.named("derive the index floor from the data instead of the clock")
                 .replace(
@@ -52,6 +52,6 @@ public final class DisasterRecoveryMutants {
                 .replace(
                     "io.quorate.core.apply.Applier", "events.restart(entry.firstIndex() - 1);", ""),
             worlds,
-            "a watch continues across the recovery"));
+            "expected the watch to fail"));
   }
 }

@@ -37,7 +37,7 @@ public final class DivergenceMutants {
             "snapshot"),
         MutantCase.story(
             mutant(
-                "forget at a restart that the replica was outvoted",
+                "do not persist a detected divergence",
                 "runtime.apply.ResultVerifier",
                 "file.save(check.recordOf(outvoted));",
                 ""),
@@ -46,7 +46,7 @@ public final class DivergenceMutants {
             "halts"),
         MutantCase.story(
             mutant(
-                "let one peer outvote a replica",
+                "declare a replica diverged without a majority",
                 "verify.MajorityCheck",
                 "voters.quorumHolds(others::contains)",
                 "true"),

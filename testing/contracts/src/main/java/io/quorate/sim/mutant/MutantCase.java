@@ -59,7 +59,7 @@ public record MutantCase(SourceMutant mutant, Scene scene, String found) {
             .as("%s must have @Test, so that it also runs on the unmodified code", story)
             .isTrue();
         assertThat(mutant.tell(story.test(), story.method()))
-            .as("%s on the mutant \"%s\"", story, mutant)
+            .as("failure message of %s for the mutant \"%s\"", story, mutant)
             .isNotNull()
             .contains(found);
       }

@@ -17,7 +17,7 @@ public final class OutboxMutants {
    * previous leader.
    */
   public static SourceMutant effectsRunBeforeCatchUp() {
-    return SourceMutant.named("run effects before the barrier")
+    return SourceMutant.named("run effects before the new leader has caught up")
         .replace(
             REQUEST_HANDLER,
             "read(ReadConsistency.LINEARIZABLE, NOTHING, question, sink, tag);",
@@ -55,7 +55,7 @@ public final class OutboxMutants {
    * receiver cannot deduplicate it.
    */
   public static SourceMutant newKeyPerRetry() {
-    return SourceMutant.named("give a retry a new key")
+    return SourceMutant.named("use a new idempotency key for each retry")
         .replace(RUNNER, "idempotencyKey(group), epoch", "idempotencyKey(group) + number, epoch");
   }
 
@@ -68,13 +68,13 @@ public final class OutboxMutants {
 
   /** Returns a mutant in which snapshots omit pending timers. */
   public static SourceMutant timersNotSaved() {
-    return SourceMutant.named("lose timers in a snapshot")
+    return SourceMutant.named("omit timers from snapshots")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(new Timer[0], effects.toArray())");
   }
 
   /** Returns a mutant in which snapshots omit pending effects. */
   public static SourceMutant effectsNotSaved() {
-    return SourceMutant.named("lose effects in a snapshot")
+    return SourceMutant.named("omit effects from snapshots")
         .replace(OUTBOX, FREEZE, "new FrozenOutbox(timers.toArray(), new WaitingEffect[0])");
   }
 }

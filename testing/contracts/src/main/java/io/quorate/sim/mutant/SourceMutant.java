@@ -81,7 +81,7 @@ public final class SourceMutant {
   /**
    * Adds a replacement.
    *
-   * @deprecated Omit the module, which is now found from the class.
+   * @deprecated Use the overload without the module parameter.
    */
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // @InlineMe would require a new dependency.
@@ -92,7 +92,7 @@ public final class SourceMutant {
   /**
    * Adds a replacement.
    *
-   * @deprecated Omit the module, which is now found from the class.
+   * @deprecated Use the overload without the module parameter.
    */
   @Deprecated
   @SuppressWarnings("InlineMeSuggester") // @InlineMe would require a new dependency.
@@ -195,7 +195,7 @@ public final class SourceMutant {
               + name
               + "\": "
               + replacement.className()
-              + " no longer contains:\n"
+              + " no longer contains the text to replace:\n"
               + replacement.before());
     }
     String mutated =
@@ -206,7 +206,7 @@ public final class SourceMutant {
               + name
               + "\": "
               + replacement.className()
-              + " contains more than once:\n"
+              + " contains the text to replace more than once:\n"
               + replacement.before());
     }
     return mutated;

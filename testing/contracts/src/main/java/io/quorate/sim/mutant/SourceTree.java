@@ -32,7 +32,7 @@ public final class SourceTree {
     return directory;
   }
 
-  /** Returns the directories of all Maven modules, including those of profiles. */
+  /** Returns the directories of all Maven modules, including those declared in profiles. */
   public static List<Path> modules() {
     Path root = root();
     try {
@@ -46,11 +46,11 @@ public final class SourceTree {
     }
   }
 
-  /** Returns the first module that has a file, given by its path within the module. */
+  /** Returns the first module that contains the given file. The path is relative to the module. */
   public static Path moduleWith(String file) {
     return modules().stream()
         .filter(module -> Files.exists(module.resolve(file)))
         .findFirst()
-        .orElseThrow(() -> new AssertionError("no module has " + file));
+        .orElseThrow(() -> new AssertionError("no Maven module contains the file " + file));
   }
 }

@@ -64,6 +64,6 @@ public record ImmutableLog(
 
   @Override
   public String toString() {
-    return "log to slot " + slot + " of epoch " + epoch;
+    return "log ending at slot " + slot + " in epoch " + epoch;
   }
 }

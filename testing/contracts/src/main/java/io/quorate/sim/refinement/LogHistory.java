@@ -26,7 +26,7 @@ public final class LogHistory {
   public ImmutableLog of(ChainHash hash) {
     ImmutableLog log = logs.get(hash);
     if (log == null) {
-      throw new InvariantViolation("no replica ever had a log with the hash " + hash);
+      throw new InvariantViolation("the recorded log history has no entry with hash " + hash);
     }
     return log;
   }
@@ -41,7 +41,8 @@ public final class LogHistory {
         return log;
       }
     }
-    throw new InvariantViolation("no replica ever wrote slot " + slot + " in epoch " + epoch);
+    throw new InvariantViolation(
+        "the recorded log history has no entry at slot " + slot + " in epoch " + epoch);
   }
 
   /** Returns the result of applying a write to a log. */

@@ -20,7 +20,9 @@ final class SimSnapshotStoreTest extends SnapshotStoreContract {
 
     @Override
     public boolean corrupt(SnapshotRef snapshot, long offset) {
-      return false; // The simulator flags snapshots as corrupt instead of changing their bytes.
+      // Not supported, because the simulator flags snapshots as corrupt instead of changing their
+      // bytes.
+      return false;
     }
   }
 

@@ -64,7 +64,7 @@ class DamagedBackupsTest {
     TestGroup group = TestGroup.of(tempDir.resolve("new"), "vsr", 1, "");
     assertThatThrownBy(() -> group.restore(damaged.toString()))
         .isInstanceOf(DamagedBackup.class)
-        .hasMessageContaining(damaged + " is damaged: the SHA-256 of its content does not match");
+        .hasMessageContaining(damaged + " is damaged: the SHA-256 of the content does not match");
     assertThatThrownBy(() -> group.start("n1"))
         .isInstanceOf(StartException.class)
         .hasMessageContaining("was interrupted; run quorate recover");

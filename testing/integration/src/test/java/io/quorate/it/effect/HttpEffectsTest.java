@@ -84,7 +84,7 @@ class HttpEffectsTest {
   void inconclusiveStatusNeverCallsOnRefused(int status) {
     assertThatThrownBy(() -> verdictOf(charges(client, status + "")))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("neither a success nor a refusal: " + status);
+        .hasMessageContaining("unexpected HTTP response: " + status);
   }
 
   @Test

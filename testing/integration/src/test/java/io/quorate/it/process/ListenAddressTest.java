@@ -55,7 +55,8 @@ final class ListenAddressTest {
   @Test
   void waitsWhileItsRecordIsMissingOrStale() throws IOException {
     try (ChildJvm replica = serve("")) {
-      Await.until(() -> replica.err().contains("the host is unknown"), replica::output);
+      Await.until(
+          () -> replica.err().contains("the host name cannot be resolved"), replica::output);
       // No traffic is sent to this address. The replica only tries to bind to it.
       dns.put("n1.test", "192.0.2.1");
       Await.until(() -> replica.err().contains("resolves to 192.0.2.1"), replica::output);
@@ -71,7 +72,10 @@ final class ListenAddressTest {
       assertThat(replica.awaitExit()).isEqualTo(2);
       assertThat(replica.err())
           .contains(
-              "n1.test", "the host is unknown", "node n1 in quorate.members", "quorate.listen");
+              "n1.test",
+              "the host name cannot be resolved",
+              "node n1 in quorate.members",
+              "quorate.listen");
     }
   }
 

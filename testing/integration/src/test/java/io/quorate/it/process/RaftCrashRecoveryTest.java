@@ -117,7 +117,7 @@ class RaftCrashRecoveryTest extends AbstractCrashTest {
         .hasLineCount(1)
         .startsWith("quorate: the configuration is for group invoices, but node n1 at ")
         .contains(" belongs to group orders")
-        .contains("; correct the group or the addresses");
+        .contains(". Correct quorate.group or the addresses in quorate.members");
     assertThat(KvTestUtils.has(client, "f")).isFalse();
   }
 }
