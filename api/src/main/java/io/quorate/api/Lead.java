@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * One period of leadership of a replica, used to run leader-only work. It starts once the replica
- * has applied all earlier entries and confirmed that it is the leader. Each later leadership, on
- * any replica, has a new instance and a higher epoch.
+ * A handle for running work while this replica is the leader. An instance represents one period of
+ * leadership, which starts once the replica has applied all earlier entries and confirmed that it
+ * is the leader. Each later leadership, on any replica, has a new instance and a higher epoch.
  *
  * <p>A leader does not learn immediately that it has been replaced, so its tasks may overlap with
  * those of the next leader. Commands that they {@link #submit} during that time are rejected.
@@ -37,7 +37,10 @@ public interface Lead {
     void run() throws Exception;
   }
 
-  /** Returns the fencing token of this leadership, which is higher than all earlier ones. */
+  /**
+   * Returns the epoch of this leadership. It is higher than that of any earlier leader, so it can
+   * be used as a fencing token.
+   */
   long epoch();
 
   /**

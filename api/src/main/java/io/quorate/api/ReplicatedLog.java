@@ -60,7 +60,7 @@ public interface ReplicatedLog extends AutoCloseable {
 
   /**
    * Submits a command that is applied at most once, and only if it is logged in the given epoch.
-   * Use this for work done on behalf of a leader that must stop when the leader changes. If the
+   * Use this method for leader-only work that must not take effect after a leader change. If the
    * response is lost, the command is not retried and its outcome is indeterminate.
    *
    * @param epoch the required epoch, taken from a {@link Receipt} or a {@link Lead}
@@ -74,7 +74,7 @@ public interface ReplicatedLog extends AutoCloseable {
   /**
    * Retries a command submitted with {@link Session#submitRepeatable}, typically by a process that
    * has since exited. If the command was already applied, returns the original result; otherwise
-   * applies it now. This works until the command's session expires for lack of keep-alives.
+   * applies it now. This works until the command's session expires.
    *
    * <p>Resubmit the tickets of a session in their original order. Each call waits a few seconds for
    * the session's earlier commands, which are abandoned if they are not repeated in that time.
@@ -122,8 +122,8 @@ public interface ReplicatedLog extends AutoCloseable {
   }
 
   /**
-   * Closes this client and releases its resources. Pending calls complete with the outcome known so
-   * far. Sessions remain in the group until they expire.
+   * Closes this client and releases its resources. Pending calls are completed with whatever is
+   * known about their outcome at that point. Sessions remain in the group until they expire.
    */
   @Override
   void close();

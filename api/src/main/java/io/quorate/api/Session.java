@@ -18,11 +18,16 @@ import java.util.function.Consumer;
  */
 public interface Session extends AutoCloseable {
 
-  /** Returns the index of the command that opened the session. The group never reuses this id. */
+  /**
+   * Returns the session ID, which is the index of the command that opened the session. IDs are
+   * never reused within a group.
+   */
   long id();
 
   /**
    * Submits a command and retries it, with the same sequence number, until a response arrives.
+   *
+   * <p>The durability of a committed command depends on the backend.
    *
    * <p>On timeout the future fails, and the exception's outcome indicates whether the command may
    * have been applied. If so, the session keeps retrying until the outcome is known, because later
@@ -31,8 +36,8 @@ public interface Session extends AutoCloseable {
    *
    * @param command at most {@code limits.command} bytes. The array is not copied: do not modify it
    *     before the future completes, or at any time after {@link CompletableFuture#cancel}
-   * @return a future that completes once the command is committed, as durable as the backend
-   *     guarantees, and applied; or fails with a {@link io.quorate.api.error.ConsensusException}
+   * @return a future that completes once the command is committed and applied, or fails with a
+   *     {@link io.quorate.api.error.ConsensusException}
    */
   CompletableFuture<Receipt> submit(byte[] command);
 
@@ -62,7 +67,8 @@ public interface Session extends AutoCloseable {
 
   /**
    * Submits a command whose outcome can be recovered with {@link ReplicatedLog#repeat} if this
-   * process crashes. Otherwise it behaves like {@link #submit(byte[])}. Any holder of the ticket
+   * process crashes. Otherwise it behaves like {@link #submit(byte[])}. The call creates a ticket,
+   * which is a byte array that contains and identifies the command. Any process that has the ticket
    * can cause the command to be applied, so the outcome is never {@code NOT_APPLIED} once {@code
    * keep} has been called.
    *

@@ -110,8 +110,8 @@ public record PaxosConfig(
       long uncommittedBytesMax,
       long logWindowBytes) {
     /**
-     * The size limit for out-of-order entries. It keeps the hard state small enough for storage to
-     * hold a second copy outside the log.
+     * The maximum total size of out-of-order entries. These entries are stored in the hard state,
+     * which must stay small because the storage layer keeps a second copy of it outside the log.
      */
     private static final int AHEAD_BYTES_MAX = 24 << 10;
 

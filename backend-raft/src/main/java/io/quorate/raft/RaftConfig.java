@@ -75,8 +75,8 @@ public record RaftConfig(
     }
 
     /**
-     * Creates timing settings with an adaptive timeout limit of 3 s, or the given timeout if that
-     * is longer.
+     * Creates timing settings in which the adaptive election timeout can grow to 3 seconds, or to
+     * {@code electionTimeoutMax} if that is longer.
      */
     public Timing(
         Duration electionTimeoutMin,

@@ -67,8 +67,8 @@ public record VsrConfig(
     }
 
     /**
-     * Creates timing settings with an adaptive timeout limit of 3 s, or the given timeout if that
-     * is longer.
+     * Creates timing settings in which the adaptive view-change timeout can grow to 3 seconds, or
+     * to {@code viewChangeTimeout} if that is longer.
      */
     public Timing(
         Duration viewChangeTimeout, Duration heartbeatInterval, Duration diskStallTimeout) {

@@ -198,8 +198,8 @@ final class CborReader {
   }
 
   /**
-   * Returns the CBOR item's argument as a length, after checking that it does not exceed the
-   * remaining input.
+   * Returns the length declared in the current CBOR item's header, after checking that it does not
+   * exceed the remaining input.
    */
   private int checkedLength(int major) {
     int left = bytes.length - position;

@@ -121,7 +121,8 @@ final class RecordFormat extends CborFormat {
     } catch (RuntimeException | Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new IllegalStateException(e); // Accessors declare no exceptions.
+      // Unreachable, because record accessors cannot declare checked exceptions.
+      throw new IllegalStateException(e);
     }
   }
 
@@ -163,7 +164,8 @@ final class RecordFormat extends CborFormat {
     } catch (Error e) {
       throw e;
     } catch (Throwable e) {
-      throw new IllegalStateException(e); // Canonical constructors declare no exceptions.
+      // Unreachable, because canonical constructors cannot declare checked exceptions.
+      throw new IllegalStateException(e);
     }
   }
 }

@@ -16,7 +16,10 @@ import java.time.Duration;
 public record EffectOptions(
     int atOnce, Duration timeout, int attempts, Duration firstPause, Duration longestPause) {
 
-  /** A longer pause could overflow when it is added to a nanosecond timestamp. */
+  /**
+   * The upper limit for the retry backoff. A longer duration could overflow when it is added to a
+   * nanosecond timestamp.
+   */
   private static final Duration MAX_PAUSE = Duration.ofDays(36_500);
 
   /**

@@ -7,9 +7,9 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Thrown by an {@link EffectHandler} when the receiver asks for a delay, for example because of a
- * rate limit. The attempt counts as failed. The backoff is extended to the delay, but not beyond
- * {@link EffectOptions#longestPause}.
+ * Thrown by an {@link EffectHandler} when the external service asks for a delay, for example
+ * because of a rate limit. The attempt counts as failed. The next attempt waits for at least the
+ * requested delay, up to a maximum of {@link EffectOptions#longestPause}.
  */
 public final class RetryLater extends IOException {
   private static final long serialVersionUID = 1;

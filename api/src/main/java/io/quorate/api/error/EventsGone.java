@@ -14,14 +14,14 @@ public final class EventsGone extends ConsensusException {
   /**
    * Creates an exception with the given message and oldest available index.
    *
-   * @param firstIndex the lowest command index from which all events are retained
+   * @param firstIndex the earliest command index at which a new watch can start
    */
   public EventsGone(String message, long firstIndex) {
     super(message);
     this.firstIndex = firstIndex;
   }
 
-  /** Returns the lowest command index from which all events are retained. */
+  /** Returns the earliest command index from which all events are still available. */
   public long firstIndex() {
     return firstIndex;
   }

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class NotLeader extends ConsensusException {
   private static final long serialVersionUID = 1L;
 
-  @SuppressWarnings("serial") // Never serialized; the sealed hierarchy is for use within a process.
+  @SuppressWarnings("serial") // This exception is never serialized.
   private final @Nullable NodeId leader;
 
   /**

@@ -38,7 +38,10 @@ public interface ApplyContext {
    */
   long timeNanos();
 
-  /** Returns a generator seeded from the group and index, so all replicas get the same values. */
+  /**
+   * Returns a deterministic random number generator. Its seed is derived from the group and the
+   * command index, so all replicas get the same values.
+   */
   RandomGenerator random();
 
   /**

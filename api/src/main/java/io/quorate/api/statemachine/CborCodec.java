@@ -18,7 +18,7 @@ final class CborCodec<T> extends CborMapper<T> implements Codec<T> {
    * Returns the codec for a type. Codecs are cached because callers may look one up for every
    * value.
    */
-  @SuppressWarnings("unchecked") // The cache is keyed by the class.
+  @SuppressWarnings("unchecked") // Safe because each class is mapped to its own codec.
   static <T> Codec<T> of(Class<T> type, boolean lenient) {
     return (Codec<T>) (lenient ? LENIENT : STRICT).get(type);
   }

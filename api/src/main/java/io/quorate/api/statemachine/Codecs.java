@@ -5,7 +5,7 @@ package io.quorate.api.statemachine;
 import java.util.Optional;
 
 /**
- * The three codecs of a {@link TypedStateMachine}.
+ * The command, result and query codecs of a {@link TypedStateMachine}.
  *
  * @param <C> the command type
  * @param <R> the result type of commands and queries

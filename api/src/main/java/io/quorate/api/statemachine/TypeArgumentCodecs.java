@@ -26,8 +26,8 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
 
   /**
    * Caches whether a state machine class overrides {@code apply} but not {@code
-   * requiredVersionTyped}. Such a class may accept commands that its codec cannot decode, so they
-   * are not validated.
+   * requiredVersionTyped}. Such a class may accept commands that its codec cannot decode, so its
+   * commands are not validated before they are logged.
    */
   static final ClassValue<Boolean> ACCEPTS_ANY_BYTES =
       new ClassValue<>() {
@@ -81,7 +81,8 @@ final class TypeArgumentCodecs extends ClassValue<Codec<?>> {
     try {
       ResolvedType use = ResolvedType.of(machine).as(TypedStateMachine.class);
       if (use == null || use.arguments().isEmpty()) {
-        throw new IllegalArgumentException("the class has no type arguments");
+        throw new IllegalArgumentException(
+            "the class does not specify the type arguments of TypedStateMachine");
       }
       return new CborCodec<>(use.arguments().get(position), lenient);
     } catch (IllegalArgumentException e) {

@@ -50,7 +50,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
       try {
         S unused = source.join();
       } catch (CompletionException | CancellationException e) {
-        // The call below throws the same failure.
+        // Ignored, because super.join() below throws the same exception.
       }
     }
     return super.join();
@@ -62,7 +62,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
       try {
         S unused = source.get();
       } catch (ExecutionException | CancellationException e) {
-        // The call below throws the same failure.
+        // Ignored, because super.get() below throws the same exception.
       }
     }
     return super.get();
@@ -76,7 +76,7 @@ final class DecodingFuture<S, T> extends CompletableFuture<T> {
       try {
         S unused = source.get(timeout, unit);
       } catch (ExecutionException | CancellationException e) {
-        // The call below throws the same failure.
+        // Ignored, because super.get() below throws the same exception.
       }
     }
     return super.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS);

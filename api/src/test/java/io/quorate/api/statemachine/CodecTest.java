@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests derived codecs. The golden bytes pin a format that is stored in users' logs and snapshots.
+ * Tests the codecs that are derived from record types. The expected bytes must not change, because
+ * users' logs and snapshots are stored in this format.
  */
 class CodecTest {
 
@@ -139,7 +140,10 @@ class CodecTest {
     return HexFormat.of().parseHex(hex.replace(" ", ""));
   }
 
-  /** Covers each encoding rule in docs/library.md. A change would make users' data unreadable. */
+  /**
+   * Tests each encoding rule in docs/library.md. Changing the encoding would make existing data
+   * unreadable.
+   */
   @Test
   void encodingMatchesGoldenBytes() {
     Codec<Command> commands = Codec.of(Command.class);

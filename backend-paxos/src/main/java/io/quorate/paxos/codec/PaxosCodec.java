@@ -263,7 +263,8 @@ public final class PaxosCodec implements MessageCodec {
               head.getRecollection().getNonce(),
               notNegative(head.getRecollection().getLast(), "slot") - 1);
       case KIND_NOT_SET ->
-          throw new MalformedMessage("the message type is unknown to this release");
+          throw new MalformedMessage(
+              "the message type is unknown to this release; the sender may be running a newer one");
     };
   }
 

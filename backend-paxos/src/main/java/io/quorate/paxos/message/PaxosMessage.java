@@ -13,8 +13,8 @@ import java.util.List;
  */
 public sealed interface PaxosMessage extends ProtocolMessage {
   /**
-   * The attempt ID of a {@link Prepare} or {@link Promise} from an older release, which does not
-   * send this field.
+   * The attempt ID that is used when a {@link Prepare} or {@link Promise} comes from an older
+   * release that does not send attempt IDs.
    */
   long NO_ATTEMPT = 0;
 
@@ -52,9 +52,9 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   sealed interface ToLeader extends PaxosMessage {}
 
   /**
-   * Phase 1a, proposer to acceptors: requests a promise to reject earlier ballots, and a report of
-   * the accepted values. The proposer does not promise the ballot itself until enough acceptors
-   * have replied.
+   * Sent by a proposer to ask the acceptors to reject earlier ballots and to report the values that
+   * they have accepted (phase 1a). The proposer does not promise the ballot itself until enough
+   * acceptors have replied.
    *
    * @param last the last slot of the proposer's log
    * @param commit the slot up to which the proposer knows the log to be decided
@@ -71,7 +71,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Identifies the entry that an acceptor has accepted for one slot.
+   * A vote, which identifies the entry that an acceptor has accepted for one slot.
    *
    * @param in the latest ballot in which the entry was accepted
    * @param epoch the ballot in which the entry was created; slot and epoch identify an entry
@@ -80,7 +80,8 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record Vote(long slot, long in, long epoch, boolean whole) {}
 
   /**
-   * Phase 1b, acceptor to proposer: a durable promise, with the acceptor's votes.
+   * An acceptor's reply to {@link Prepare} (phase 1b), which lists the entries that it has
+   * accepted. It is sent only after the promise is durable.
    *
    * @param commit the slot up to which the log is decided
    * @param commitEpoch the epoch of the entry at {@code commit}
@@ -96,7 +97,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Acceptor to proposer: rejects a phase 1 or phase 2 request.
+   * Sent by an acceptor to reject a phase 1 or phase 2 request.
    *
    * @param ballot the rejected ballot
    * @param promised the ballot that the proposer must exceed; less than {@code ballot} if the
@@ -105,7 +106,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record Nack(long ballot, long promised) implements PaxosMessage {}
 
   /**
-   * Phase 2a, leader to acceptors: proposes contiguous entries in the leader's ballot.
+   * Sent by the leader to propose a contiguous range of entries to the acceptors (phase 2a).
    *
    * @param parentEpoch the epoch of the entry that precedes them
    * @param commit the slot up to which the log is decided
@@ -129,7 +130,8 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   }
 
   /**
-   * Phase 2b, acceptor to leader: reports the slots durably accepted in this ballot.
+   * Sent by an acceptor to report to the leader which slots it has durably accepted in this ballot
+   * (phase 2b).
    *
    * @param through the slot up to which the acceptor's log matches the leader's
    * @param beyond additional slots accepted after a gap
@@ -140,7 +142,7 @@ public sealed interface PaxosMessage extends ProtocolMessage {
       implements ToLeader {}
 
   /**
-   * Leader to all: a heartbeat, which also announces the decided slots.
+   * The leader's periodic heartbeat, which also tells the other replicas which slots are decided.
    *
    * @param last the last slot of the leader's log
    * @param commit the slot up to which the log is decided
@@ -160,7 +162,8 @@ public sealed interface PaxosMessage extends ProtocolMessage {
   record Fetch(long ballot, long from, long through) implements PaxosMessage {}
 
   /**
-   * Acceptor to proposer: the requested entries, in ascending order and possibly with gaps.
+   * An acceptor's reply to a proposer's {@link Fetch}. It contains the requested entries, in
+   * ascending order and possibly with gaps.
    *
    * @param commit the sender's commit slot when it read the entries; entries after it are accepted
    *     but may be undecided. {@link Long#MAX_VALUE} from an older release, which does not send it
@@ -182,7 +185,10 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     }
   }
 
-  /** Leader to follower: one chunk of a snapshot that replaces compacted entries. */
+  /**
+   * One chunk of a snapshot. The leader sends a snapshot to a follower that needs entries that have
+   * been compacted.
+   */
   record SnapshotChunk(long ballot, SnapshotRef snapshot, long offset, byte[] bytes)
       implements FromLeader {
     @Override
@@ -196,20 +202,25 @@ public sealed interface PaxosMessage extends ProtocolMessage {
     }
   }
 
-  /** Follower to leader: acknowledges the snapshot bytes before {@code nextOffset}. */
+  /** Sent by a follower to acknowledge the snapshot bytes before {@code nextOffset}. */
   record SnapshotAck(long ballot, String snapshotId, long nextOffset) implements ToLeader {}
 
   /**
-   * Follower to leader: requests a snapshot to replace a damaged entry that the follower has not
-   * applied yet. Sent when a peer cannot supply a copy of the entry because it has compacted its
-   * log.
+   * Asks the leader for a snapshot to replace a damaged entry that the follower has not applied
+   * yet. Sent when a peer cannot supply a copy of the entry because it has compacted its log.
    */
   record SnapshotWanted(long ballot, long slot) implements ToLeader {}
 
-  /** Leader to successor: transfers leadership once the successor has the entire log. */
+  /**
+   * Asks the target of a leadership transfer to start phase 1. The leader sends this message once
+   * the target has its entire log.
+   */
   record TakeOver(long ballot) implements FromLeader {}
 
-  /** Follower to leader: requests the slot that must be applied before serving a read. */
+  /**
+   * Asks the leader for the read index, which is the slot that the follower must apply before it
+   * serves a read.
+   */
   record ReadIndex(long ballot, long requestId) implements ToLeader {}
 
   /** The reply to {@link ReadIndex}. */

@@ -102,11 +102,13 @@ final class AcceptorRecovery {
 
   /** Handles a reply to a recovery request. */
   void onRecoveryResponse(NodeId from, RecoveryResponse response, Effects out) {
-    // The nonce encodes the request round, which is the number of peers that had replied when the
-    // request was sent.
+    // Derive the request round from the nonce. The round is the number of peers that had already
+    // replied when the request was sent.
     long round = response.nonce() - nonce;
     if (state.isIntact() || round < 0 || round > answered.size()) {
-      out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
+      out.trace(
+          new Trace.Ignored(
+              from, response.name(), "the response does not match any pending request"));
       return;
     }
     if (answered.add(from)) {
@@ -146,9 +148,10 @@ final class AcceptorRecovery {
   String reason() {
     String lost =
         withholdsAcks()
-            ? "promises may have been lost; cannot promise until all peers report their ballots and"
-                + " a leader sends its log; waiting for: "
-            : "accepted entries were lost; cannot promise until a leader sends its log";
+            ? "promises may have been lost, so this replica cannot vote until all peers report"
+                + " their ballots and it has caught up with a leader; waiting for: "
+            : "accepted entries were lost, so this replica cannot vote until it has caught up with"
+                + " a leader";
     return withholdsAcks()
         ? lost + String.join(", ", pendingPeers().stream().map(NodeId::value).toList())
         : lost;

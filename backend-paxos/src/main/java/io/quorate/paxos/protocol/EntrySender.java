@@ -110,7 +110,7 @@ final class EntrySender {
 
   private void load(PendingLoad pending, long from, long through, Effects out) {
     if (from > through) {
-      return; // the local copy is damaged
+      return; // The entry cannot be sent, because the local copy is damaged.
     }
     loads
         .values()
@@ -140,7 +140,8 @@ final class EntrySender {
           && log.hasIntact(entryId.slot(), entryId.epoch())
           && (firstOnDisk == 0 || entryId.slot() == lastOnDisk + 1)) {
         firstOnDisk = firstOnDisk == 0 ? entryId.slot() : firstOnDisk;
-        lastOnDisk = entryId.slot(); // One range per disk read; the peer asks again for the rest.
+        // Read only one contiguous range from disk. The peer requests the remaining entries later.
+        lastOnDisk = entryId.slot();
       }
     }
     if (held.isEmpty() && firstOnDisk > 0) {
@@ -162,7 +163,10 @@ final class EntrySender {
           new Outgoing(
               pending.by, new RepairResponse(pending.ballot, log.base().slot(), loaded.entries())));
     } else if (pending == null || pending.ballot != log.promised()) {
-      out.trace(new Trace.Noted("paxos fetch", "ignoring obsolete log read " + loaded.loadId()));
+      out.trace(
+          new Trace.Noted(
+              "paxos fetch",
+              "ignoring the result of an obsolete log read with ID " + loaded.loadId()));
     } else if (leads) {
       propose(pending.by, loaded.entries(), out);
     } else {
@@ -186,7 +190,7 @@ final class EntrySender {
   private void sendSnapshot(AcceptorProgress peer, Now now, Effects out) {
     SnapshotRef newest = log.snapshot();
     if (newest != null) {
-      out.trace(new Trace.Noted("paxos snapshot", peer.node() + " will receive " + newest));
+      out.trace(new Trace.Noted("paxos snapshot", "sending " + newest + " to " + peer.node()));
       peer.startSnapshot(newest, config.snapshots().chunkBytes(), now, out);
     }
   }

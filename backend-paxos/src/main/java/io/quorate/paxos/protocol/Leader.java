@@ -33,7 +33,7 @@ import java.util.function.ToLongFunction;
  * The leader of one ballot, which runs phase 2. It proposes entries, and tracks which acceptors
  * have accepted each slot. {@link LeaderCoordinator} does everything that is not specific to Paxos.
  *
- * <p>Invariant: the log only grows.
+ * <p>Invariant: a leader never truncates its own log.
  */
 final class Leader implements LeaderProtocol {
   private final PaxosConfig config;
@@ -86,8 +86,8 @@ final class Leader implements LeaderProtocol {
   }
 
   /**
-   * Updates the set of tracked acceptors to include the members of every configuration that may
-   * still decide a slot.
+   * Updates the set of tracked acceptors. During a membership change, it includes the members of
+   * every active configuration.
    */
   private void updatePeers(Now now) {
     peers.update(log.activeConfigurations().largest(), node -> new AcceptorProgress(node, now));

@@ -55,8 +55,8 @@ final class Learner {
   }
 
   /**
-   * Advances the commit slot towards {@code commit}, but not past the last slot that this replica
-   * accepted in the given ballot.
+   * Advances the commit slot to {@code commit}, or to the last slot that this replica has accepted
+   * in the given ballot if that is lower.
    */
   void learn(long inBallot, long commit, Effects out) {
     long known = Math.min(commit, log.acceptedThrough(inBallot));
@@ -70,8 +70,8 @@ final class Learner {
   void onHeartbeat(NodeId leader, Heartbeat message, Now now, Effects out) {
     learn(message.ballot(), message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // Bounded-staleness reads need a lower bound on when this message was sent. Use the time at
-      // which this replica acknowledged the heartbeat round that the message echoes.
+      // Bounded-staleness reads need to know how old this heartbeat can be. It echoes an earlier
+      // heartbeat round, so it must have been sent after this replica acknowledged that round.
       long left = echoes.notBeforeNanos(message.ballot(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }

@@ -8,8 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Compacts the log up to the previous snapshot, so that an acceptor that lags a little can catch up
- * from the log. If the disk is full, it compacts up to the newest snapshot.
+ * Compacts the Paxos log. It normally compacts only up to the second newest snapshot, so that a
+ * slightly lagging acceptor can still catch up from the log. If the disk is full, it compacts up to
+ * the newest snapshot.
  */
 final class PaxosLogCompactor {
   private final PaxosLog log;

@@ -56,7 +56,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: a {@link Leader} exists if and only if the replica leads the promised ballot.
  */
 public final class PaxosReplica implements ReplicaCore {
-  /** Maximum number of decided slots by which a proposer may lag and still get a promise. */
+  /**
+   * The maximum number of decided slots that a proposer may be missing. An acceptor rejects the
+   * Prepare of a proposer that is further behind.
+   */
   private static final long LAG_MAX = 1024;
 
   private final PaxosConfig config;
@@ -153,7 +156,8 @@ public final class PaxosReplica implements ReplicaCore {
           loaded.entries().forEach(log::recordLoadedEntry);
       case Event.Loaded loaded -> sender.onLoaded(loaded, leader != null, out);
       case Event.Applied done -> {
-        Check.that(done.slot() <= log.commit(), "applied slot %s is not decided", done.slot());
+        Check.that(
+            done.slot() <= log.commit(), "slot %s was applied before it was decided", done.slot());
         applied = done.slot();
       }
       case Event.SnapshotSaved saved -> onSnapshotSaved(saved.snapshot());
@@ -298,7 +302,7 @@ public final class PaxosReplica implements ReplicaCore {
   private void onPrepare(NodeId from, Prepare request, Now now, Effects out) {
     String refusal = rejectionReason(from, request, now);
     if (refusal != null) {
-      out.trace(new Trace.Noted("paxos no promise", from + " is rejected: " + refusal));
+      out.trace(new Trace.Noted("paxos no promise", from + " is denied a promise: " + refusal));
       if (state.leader() == null && isTooFarBehind(request)) {
         // Other acceptors may promise this ballot, but its proposer is too far behind to lead.
         // Record the ballot so that this replica's next attempt uses a higher one.
@@ -318,7 +322,7 @@ public final class PaxosReplica implements ReplicaCore {
     return request.last() + LAG_MAX < log.commit() || request.commit() < log.base().slot();
   }
 
-  /** Returns the reason to reject a Prepare, or null to promise. */
+  /** Returns the reason for rejecting a Prepare request, or null if the request can be granted. */
   private @Nullable String rejectionReason(NodeId from, Prepare request, Now now) {
     if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())
         && !request.insists()
@@ -332,7 +336,7 @@ public final class PaxosReplica implements ReplicaCore {
       return "the proposer's log is too far behind";
     }
     if (proposer.hasPriorityOver(from, request, now)) {
-      return "the acceptor is also proposing and has priority";
+      return "the acceptor is running its own election, which has priority";
     }
     return acceptor.canPromise(from, request.ballot())
         ? null
@@ -356,7 +360,14 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
     if (request.ballot() != log.promised()) {
-      out.trace(new Trace.Ignored(from, request.name(), "unexpected ballot " + request.ballot()));
+      out.trace(
+          new Trace.Ignored(
+              from,
+              request.name(),
+              "unexpected ballot "
+                  + request.ballot()
+                  + "; the promised ballot is "
+                  + log.promised()));
     } else if (leading != null && peer != null) {
       peer.recordContact(now);
       if (!leading.peers().isPaused(peer)) {
@@ -378,7 +389,7 @@ public final class PaxosReplica implements ReplicaCore {
       endLeadership(out);
       log.promise(message.ballot(), from);
     }
-    Check.that(leader == null, "%s and %s both lead the same ballot", from, self);
+    Check.that(leader == null, "found two leaders for the same ballot: %s and %s", from, self);
     proposer.onLeaderContact(from, now, out);
     switch (message) {
       case Accept accept -> {
@@ -404,7 +415,9 @@ public final class PaxosReplica implements ReplicaCore {
     Leader leading = leader;
     AcceptorProgress peer = leading == null ? null : leading.peers().find(from);
     if (leading == null || peer == null || message.ballot() != log.promised()) {
-      out.trace(new Trace.Ignored(from, message.name(), "not the leader of this ballot"));
+      out.trace(
+          new Trace.Ignored(
+              from, message.name(), "this replica is not the leader of the message's ballot"));
       return;
     }
     peer.recordContact(now);

@@ -42,8 +42,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class Proposer {
   /**
-   * The ID of the disk reads that {@code loadPredecessor} starts. It cannot collide with the IDs of
-   * {@link EntrySender}, which are positive.
+   * The ID of the disk reads that {@code loadPredecessor} starts. It is negative so that it cannot
+   * collide with the read IDs that {@link EntrySender} uses.
    */
   static final long PREDECESSOR_LOAD = -1;
 
@@ -91,7 +91,9 @@ final class Proposer {
   private long lastAttempt;
   private int unanswered;
 
-  /** Number of phase 1 attempts since a leader was last known, regardless of their outcome. */
+  /**
+   * The number of phase 1 attempts that this replica has started since it last knew of a leader.
+   */
   private int attempts;
 
   private boolean deferred;
@@ -116,7 +118,8 @@ final class Proposer {
     this.quorums = quorums;
     this.timeout = timeout;
     this.random = random;
-    this.lastAttempt = nonce >>> 2; // Non-negative, so incrementing it never yields NO_ATTEMPT.
+    // Start from a non-negative value, so that incrementing it never yields NO_ATTEMPT.
+    this.lastAttempt = nonce >>> 2;
     this.heartbeatNanos = config.timing().heartbeatInterval().toNanos();
   }
 
@@ -176,12 +179,12 @@ final class Proposer {
     }
   }
 
-  /** Records a ballot seen in a message, so that the next attempt exceeds it. */
+  /** Records a ballot seen in a message, so that the next phase 1 attempt uses a higher ballot. */
   void observeBallot(long ballot) {
     highest = Math.max(highest, ballot);
   }
 
-  /** Becomes or remains a follower, abandoning any attempt in progress. */
+  /** Switches to the follower role and abandons any phase 1 attempt that is in progress. */
   void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
     boolean busy = state.leads() || campaign != null;
     campaign = null;
@@ -258,7 +261,9 @@ final class Proposer {
         && state.leader() != null
         && timeout.isTimerLate(deadlineNanos, now)
         && state.heardLeaderWithin(timeout.limitNanos(), now.monotonicNanos())) {
-      deadlineNanos = now.monotonicNanos() + heartbeatNanos; // Wait for any queued heartbeat.
+      // This process may have been paused, so allow time to handle any queued heartbeat before
+      // starting an election.
+      deadlineNanos = now.monotonicNanos() + heartbeatNanos;
       return;
     }
     Campaign current = campaign;
@@ -266,8 +271,8 @@ final class Proposer {
     deferred = false;
     restartTimer(now);
     if (current != null && current.valuesWritten) {
-      // Do not start a new attempt. The current one is only waiting for a local disk write, which
-      // would also delay a new attempt.
+      // Do not start another phase 1 attempt. The current attempt is only waiting for a local disk
+      // write, and a new one would have to wait for the same disk.
       return;
     }
     if (canCampaign(diskStalled, out)) {
@@ -303,7 +308,9 @@ final class Proposer {
     if (config.leases().reads() && highest > log.promised()) {
       out.trace(
           new Trace.Noted(
-              "paxos transfer", "ignored: another acceptor has promised ballot " + highest));
+              "paxos transfer",
+              "ignoring the leadership transfer because another acceptor has promised ballot "
+                  + highest));
     } else if (canCampaign(diskStalled, out)) {
       out.trace(
           new Trace.Noted("paxos transfer", from + " is transferring leadership to this replica"));
@@ -312,7 +319,10 @@ final class Proposer {
     }
   }
 
-  /** Phase 1a: sends Prepare with a ballot higher than any promised or seen. */
+  /**
+   * Starts phase 1 by sending Prepare with a ballot that is higher than any ballot this replica has
+   * promised or seen.
+   */
   void startPhase1(boolean transfer, Now now, Effects out) {
     long decided = log.activeConfigurations().finalizedJointSlot();
     if (decided > log.commit()) { // Rule: Require only the new voters for the final configuration.
@@ -383,7 +393,9 @@ final class Proposer {
       return;
     }
     if (promise.attempt() != current.attempt && promise.attempt() != PaxosMessage.NO_ATTEMPT) {
-      out.trace(new Trace.Ignored(from, promise.name(), "reply to an earlier attempt"));
+      out.trace(
+          new Trace.Ignored(
+              from, promise.name(), "the promise belongs to an earlier phase 1 attempt"));
       return;
     }
     // Keep only the acceptor's first promise. A repeated promise may report a higher commit slot,
@@ -428,7 +440,8 @@ final class Proposer {
    */
   private void selectValues(Campaign current, Now now, Effects out) {
     if (current.configurationsSlot != log.commit()) {
-      updateConfigurations(current); // fetched entries or a snapshot may have changed the members
+      // The fetched entries or a snapshot may have changed the membership.
+      updateConfigurations(current);
     }
     if (!collectPromises(current, out) || !catchUpWithDecided(current, out)) {
       return;
@@ -439,8 +452,8 @@ final class Proposer {
     TreeMap<Long, Entry> values = new TreeMap<>();
     boolean own = true; // True while the local log matches all values selected so far.
     long kept = log.commit();
-    // No existing value can follow a new no-op in the hash chain, so all slots after the first
-    // no-op are also filled with no-ops.
+    // Once a slot is filled with a no-op, all later slots must be filled with no-ops too. Each
+    // entry contains the hash of its predecessor, so no existing entry can follow the new no-op.
     for (long slot = log.commit() + 1; latest.containsKey(slot); slot++) {
       Vote vote = Objects.requireNonNull(latest.get(slot));
       own &= log.matches(slot, vote.epoch());
@@ -466,7 +479,7 @@ final class Proposer {
       }
     }
     if (!membersAfter(kept, values).isVoter(state.self())) {
-      follow(null, "no longer a voter", now, out);
+      follow(null, "this replica is no longer a voter", now, out);
     } else if (knowsAllVoters(current, values)) {
       writeSelectedValues(current, latest, values, now, out);
     } else {
@@ -490,9 +503,9 @@ final class Proposer {
   }
 
   /**
-   * Returns true if a value is known not to continue the hash chain from the value selected for the
-   * previous slot. Such a value was never committed. Rule: Discard values that break the hash
-   * chain.
+   * Returns true if the entry's parent hash is known to differ from the hash of the value selected
+   * for the previous slot. Such a value was never committed. Rule: Discard values that break the
+   * hash chain.
    */
   private boolean breaksChain(Entry value, TreeMap<Long, Entry> chosen) {
     Entry before = chosen.get(value.slot() - 1);
@@ -659,11 +672,15 @@ final class Proposer {
       }
       Entry value = values.get(slot);
       if (value == null) {
-        out.trace(new Trace.Noted("paxos gap", "slot " + slot + " is filled with a no-op"));
+        out.trace(new Trace.Noted("paxos gap", "filling slot " + slot + " with a no-op"));
       }
       if (!log.propose(slot, value, now, out)) {
         loadPredecessor(slot, out);
-        follow(null, "must first load the entry before slot " + slot, now, out);
+        follow(
+            null,
+            "phase 1 was aborted to read the entry before slot " + slot + " from disk",
+            now,
+            out);
         return;
       }
     }

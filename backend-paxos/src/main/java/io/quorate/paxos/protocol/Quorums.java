@@ -40,8 +40,8 @@ record Quorums(int accept) {
   }
 
   /**
-   * Returns the highest value, such as a slot or a heartbeat round, that a phase 2 quorum of
-   * acceptors has reached according to {@code valueOf}.
+   * Returns the highest value that a phase 2 quorum of acceptors has reached. {@code valueOf}
+   * returns each acceptor's value, such as its last accepted slot or heartbeat round.
    */
   long reached(Configuration members, ToLongFunction<NodeId> valueOf) {
     long reached = Long.MAX_VALUE;

@@ -42,7 +42,8 @@ final class SoftState extends VolatileState {
   }
 
   /**
-   * Returns true if no promises or votes were lost. Otherwise the replica rejects every Prepare.
+   * Returns true if this replica has not lost any promises or accepted entries. A replica that has
+   * lost either rejects every Prepare until it has recovered.
    */
   boolean isIntact() {
     return intact;

@@ -57,9 +57,9 @@ public final class BallotInvariant implements ProtocolInvariant {
   }
 
   /**
-   * Records acknowledgements when they are received. They cannot be recorded only when they are
-   * sent, because the simulator does not report messages sent by a replica that runs on an old copy
-   * of its disk.
+   * Records acknowledgements when they are received. Recording them on the sender is not enough,
+   * because the simulator does not report the messages of a replica that was restarted from an
+   * outdated copy of its disk.
    */
   @Override
   public void onEvent(NodeId node, Event event) {
@@ -78,7 +78,8 @@ public final class BallotInvariant implements ProtocolInvariant {
               proposed.putIfAbsent(new BallotSlot(accept.ballot(), entry.slot()), entry.hash());
           Check.that(
               before == null || before.equals(entry.hash()),
-              "ballot %s proposed two values for one slot; the second is %s",
+              "the leader of ballot %s proposed two different values for the same slot; the second"
+                  + " value is %s",
               accept.ballot(),
               entry);
         }
@@ -123,7 +124,7 @@ public final class BallotInvariant implements ProtocolInvariant {
     }
     Check.that(
         whole || !helped,
-        "%s was committed, but only voter %s has all earlier entries",
+        "membership change %s was committed, but only voter %s has all the preceding entries",
         change,
         leader);
   }
@@ -134,7 +135,9 @@ public final class BallotInvariant implements ProtocolInvariant {
     return "ballot "
         + state.promised()
         + (state.to() == null ? "" : ", promised to " + state.to())
-        + (state.ahead().isEmpty() ? "" : ", " + state.ahead().size() + " accepted beyond a gap")
+        + (state.ahead().isEmpty()
+            ? ""
+            : ", " + state.ahead().size() + " entries accepted out of order")
         + (state.memory().isWhole() ? "" : ", recovering");
   }
 

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * that the sender has only accepted may never be decided. Such an entry usually equals the decided
  * value, so comparing the replicas' logs would rarely reveal that it was committed too early.
  *
- * <p>Decided entries may close a gap in the proposer's log. The proposer may then advance to the
- * commit slot reported in another promise.
+ * <p>There is one exception. If the fetched entries fill a gap in the proposer's log, the proposer
+ * may commit up to the slot that another acceptor reported as committed.
  */
 final class FetchInvariant implements ProtocolInvariant {
   private record Fetch(NodeId proposer, NodeId acceptor) {}

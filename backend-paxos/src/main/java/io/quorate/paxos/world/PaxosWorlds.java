@@ -20,9 +20,9 @@ import java.util.function.ToLongFunction;
  */
 public final class PaxosWorlds {
   /**
-   * The properties that the simulator may assume. A decided entry need not be in a quorum of logs,
-   * because an acceptor keeps out-of-order entries in its hard state instead of its log. {@link
-   * BallotInvariant} checks the votes instead.
+   * The backend properties that the simulator's checks rely on. A decided entry need not be in a
+   * quorum of logs, because an acceptor keeps out-of-order entries in its hard state instead of its
+   * log. {@link BallotInvariant} checks the votes instead.
    */
   private static final Traits TRAITS = new Traits(false, true, false, true, true);
 

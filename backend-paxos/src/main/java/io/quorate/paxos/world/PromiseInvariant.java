@@ -106,7 +106,7 @@ final class PromiseInvariant implements ProtocolInvariant {
     promises.forEach(given -> (forgotten.contains(given) ? broken : kept).add(given.acceptor()));
     if (!broken.isEmpty() && kept.size() < promisesMin) {
       throw new InvariantViolation(
-          "a lost promise was counted: "
+          "the phase 1 quorum includes a promise that the acceptor has lost: "
               + proposal.proposer()
               + " leads ballot "
               + proposal.ballot()

@@ -31,7 +31,10 @@ final class PaxosSpecification {
    */
   record AcceptedValue(long in, ImmutableLog entry) {}
 
-  /** The state of one replica. Slots up to {@code commit} are decided and need no votes. */
+  /**
+   * The state of one replica in the model. Votes are not needed for the slots up to {@code commit},
+   * because those slots are already decided.
+   */
   static final class Replica {
     long promised;
     @Nullable NodeId to;
@@ -84,7 +87,10 @@ final class PaxosSpecification {
 
   // ---- phase 1
 
-  /** Records a sent Prepare. A new attempt discards the promises for earlier attempts. */
+  /**
+   * Records that a proposer has sent Prepare. If this starts a new phase 1 attempt, the promises
+   * for earlier attempts are discarded.
+   */
   void prepare(NodeId proposer, Prepare request) {
     if (replica(proposer).attempt != request.attempt()) {
       replica(proposer).attempt = request.attempt();
@@ -232,7 +238,7 @@ final class PaxosSpecification {
     allow(votes.equals(promise.votes()), node, "promise", promise + ", but its votes are " + votes);
   }
 
-  /** Checks an outgoing Accepted against {@code durable}, the log on disk when it is sent. */
+  /** Checks that an outgoing Accepted message is consistent with the sender's durable log. */
   void acknowledge(NodeId node, Accepted message, ImmutableLog durable) {
     Replica self = replica(node);
     ImmutableLog proposed = proposals.getOrDefault(message.ballot(), empty);

@@ -213,8 +213,9 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which the only replica that can become leader never raises its ballot above
-   * one that is already promised, so no leader is elected.
+   * Returns a mutant in which a replica ignores the ballots of the Prepare requests that it
+   * rejects. Its own ballots then stay too low, so no leader is elected if it is the only replica
+   * that can lead.
    */
   static SourceMutant rejectedBallotIgnored() {
     return mutant(
@@ -224,7 +225,10 @@ final class PaxosMutants {
         "");
   }
 
-  /** Returns a mutant in which a leader ignores a corrupt entry that only its followers need. */
+  /**
+   * Returns a mutant in which a leader ignores a corrupt entry that it has already applied, even
+   * though its followers still need the entry.
+   */
   static SourceMutant followerRepairIgnored() {
     return mutant(
         "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot be"
@@ -247,8 +251,9 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which a proposer applies the higher commit slot of a repeated promise to
-   * entries that the acceptor sent earlier, when they were still undecided.
+   * Returns a mutant in which a repeated promise replaces the acceptor's first one. The proposer
+   * then uses the newer commit slot to commit entries that were undecided when the acceptor sent
+   * them.
    */
   static SourceMutant repeatedPromiseCounted() {
     return mutant(
@@ -285,8 +290,8 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which the commands of a value that breaks the hash chain are proposed again
-   * in the new ballot.
+   * Returns a mutant in which a new leader proposes the commands of an entry again, although the
+   * entry's parent hash does not match the preceding entry.
    */
   static SourceMutant oldAttemptRevived() {
     return mutant(
@@ -309,8 +314,8 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which after lost writes bring back overwritten entries, a replica still
-   * trusts its stored accepted prefixes and commit marker.
+   * Returns a mutant in which a replica trusts its stored log metadata after the disk has lost
+   * writes, even though overwritten entries may have reappeared in the log.
    */
   static SourceMutant lostTruncationTrusted() {
     return mutant(
@@ -325,7 +330,8 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which after lost writes, a replica treats overwritten entries as committed.
+   * Returns a mutant in which overwritten entries that reappear because the disk lost writes are
+   * wrongly treated as committed.
    */
   static SourceMutant commitMarkerTrusted() {
     return mutant(
@@ -337,8 +343,8 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which after lost writes bring back overwritten entries, an acceptor sends
-   * those entries to a proposer.
+   * Returns a mutant in which an acceptor sends a proposer overwritten entries that reappeared
+   * because its disk lost writes.
    */
   static SourceMutant replacedEntrySupplied() {
     return mutant(
@@ -362,8 +368,8 @@ final class PaxosMutants {
   }
 
   /**
-   * Returns a mutant in which an acceptor discards the ballot in which it accepted an entry before
-   * the commit marker that covers the entry is durable.
+   * Returns a mutant in which an acceptor forgets an entry's accepted ballot as soon as the entry
+   * is committed, before the new commit slot is durable.
    */
   static SourceMutant renewalDroppedAtCommit() {
     return mutant(

@@ -71,7 +71,7 @@ public final class AcceptTest {
         .containsExactly(vote(1, 1, 1), vote(2, 1, 1), vote(3, 4, 4));
   }
 
-  @Test // Entries that follow the overwritten value in the hash chain are dropped too.
+  @Test // Overwriting an entry also removes the later entries that depend on its hash.
   public void laterBallotOverwritesValue() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1, 1)).persist();
     f.receive(N3, accept(4, 2, 1, 4)).persist();

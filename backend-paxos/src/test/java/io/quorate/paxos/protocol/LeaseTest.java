@@ -56,7 +56,8 @@ public final class LeaseTest {
   public void aLeaseServesAtOnceUntilItEnds() {
     PaxosFixture f = leader().tick().pass(20);
     answerLastRound(f);
-    f.pass(114); // 134 ms after the heartbeat; the lease lasts 150 ms - 10% = 135 ms
+    // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
+    f.pass(114);
     long within = f.read(ReadConsistency.LEASE);
     assertThat(f.out().answers).containsKey(within);
     f.pass(1);

@@ -18,15 +18,18 @@ import io.quorate.paxos.message.PaxosMessage.RecoveryRequest;
 import io.quorate.paxos.message.PaxosMessage.RecoveryResponse;
 import org.junit.jupiter.api.Test;
 
-/** Tests recovery when lost writes undo a log truncation but the hard state is current. */
+/**
+ * Tests recovery when the disk loses recent log writes but keeps the latest hard state, so that
+ * truncated entries reappear in the log.
+ */
 public final class LostTruncationTest {
   private static Heartbeat heartbeat(long commit) {
     return new Heartbeat(3, 3, commit, 1, Long.MAX_VALUE, 0);
   }
 
   /**
-   * Returns an acceptor whose entry from ballot 1 at slot 2 was overwritten by a value from ballot
-   * 2, which ballot 3 proposed again.
+   * Returns an acceptor whose entry at slot 2 has been overwritten. The old entry was from ballot
+   * 1. The new entry was created in ballot 2 and proposed again in ballot 3.
    */
   private static PaxosFixture afterTruncation() {
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, accept(1, 1, 1, 1)).persist();

@@ -52,7 +52,10 @@ final class PaxosFixture extends CoreFixture<PaxosFixture> {
     return this;
   }
 
-  /** Simulates a lost tail: restores an earlier log but keeps the hard state and commit marker. */
+  /**
+   * Simulates lost log writes by restoring an earlier log while keeping the current hard state and
+   * commit marker.
+   */
   PaxosFixture revertLogTo(List<Entry> earlier) {
     return write(new DurableWrite(0, null, 1, null, earlier)).uncertainHead();
   }
@@ -63,7 +66,9 @@ final class PaxosFixture extends CoreFixture<PaxosFixture> {
     return lastTo(N2, Prepare.class).ballot();
   }
 
-  /** Becomes leader with a promise from n2, which has no votes to report. */
+  /**
+   * Makes this replica the leader by delivering a promise from n2 that lists no accepted entries.
+   */
   PaxosFixture lead() {
     receive(N2, new Promise(startPhase1(), 0, 0, List.of())).persist();
     assertThat(status().role()).isEqualTo(Role.LEADER);

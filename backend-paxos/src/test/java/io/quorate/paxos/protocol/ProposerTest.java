@@ -320,7 +320,8 @@ public final class ProposerTest {
 
   @Test // Rule: Reject earlier leaders after learning committed entries
   public void aDeposedLeaderIsRefusedAfterALaterCommitWasLearned() {
-    // Ballot 3 has committed the values of ballot 1, which the leader of ballot 2 never saw.
+    // The leader of ballot 3 has committed entries from ballot 1 that the leader of ballot 2 never
+    // received.
     PaxosFixture f = PaxosFixture.ofThree().receive(N2, new Prepare(2, 0, 0, false)).persist();
     long ballot = f.receive(N3, new Nack(0, 3)).pass(5_000).startPhase1();
     f.receive(N3, new Promise(ballot, 3, 3, List.of()));

@@ -40,7 +40,7 @@ public final class DamagedLogScenariosTest {
     checkRepaired(s);
   }
 
-  @Test // Each replica has different corrupt entries, and all restart at once.
+  @Test // All replicas restart at the same time, each with different corrupt entries.
   public void repairsDifferentSlotsOnAllReplicas() {
     Scenario s = group();
     s.puts(1, 30, 100);

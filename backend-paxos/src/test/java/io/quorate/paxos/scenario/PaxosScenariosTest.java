@@ -9,7 +9,7 @@ import io.quorate.sim.cluster.SimBackend;
 import io.quorate.sim.contract.QuorumContract;
 import org.junit.jupiter.api.Test;
 
-/** Runs the shared scenarios on Paxos. */
+/** Runs the backend-independent failure scenarios against the Paxos backend. */
 public final class PaxosScenariosTest implements QuorumContract {
   @Override
   public SimBackend backend() {

@@ -80,7 +80,7 @@ public final class StalePromiseTest {
   private void loseDiskAfterPromising(long ballot) {
     link(acceptor, proposer).single(1, PROMISE_DELAY.toNanos());
     s.until(() -> status(acceptor).epoch() == ballot, PROMISE_DELAY, "the acceptor promises");
-    link(acceptor, leader).cut(); // the leader does not learn of the promise
+    link(acceptor, leader).cut(); // Prevent the leader from learning of the promise.
     s.run(Duration.ofMillis(10));
     acceptor.loseDisk();
     link(acceptor, leader).mend();
@@ -95,7 +95,10 @@ public final class StalePromiseTest {
     s.until(() -> status(node).role() == Role.FOLLOWER, TIMEOUT, node.id() + " recovers");
   }
 
-  /** Commits a write while the proposer is cut off and retrying, then checks that it survives. */
+  /**
+   * Commits a write while the proposer is partitioned and retrying phase 1, and then checks that
+   * the write is not lost.
+   */
   private void checkThatAWriteSurvivesThePromise() {
     link(leader, proposer).cut();
     link(proposer, leader).cut();

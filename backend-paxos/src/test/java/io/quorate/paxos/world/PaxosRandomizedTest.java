@@ -16,7 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ * Runs simulated Paxos groups with random fault injection. If a seed fails, reproduce the failure
+ * as a scripted scenario before fixing the bug.
  */
 final class PaxosRandomizedTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =

@@ -282,7 +282,9 @@ public final class RaftCodec implements MessageCodec {
           case TERM_QUERY -> new TermQuery(term, head.getTermQuery().getNonce());
           case TERM_REPLY -> new TermReply(term, head.getTermReply().getNonce());
           case KIND_NOT_SET ->
-              throw new MalformedMessage("the message type is unknown to this release");
+              throw new MalformedMessage(
+                  "the message type is unknown to this release; the sender may be running a newer"
+                      + " one");
         };
     boolean hasPayload =
         message instanceof AppendEntries
@@ -369,7 +371,8 @@ public final class RaftCodec implements MessageCodec {
     for (byte[] frame : attachments) {
       Entry entry = entry(frame);
       if (entry.epoch() > term) {
-        throw new MalformedMessage(entry + " is from a later term than its sender");
+        throw new MalformedMessage(
+            entry + " has a higher term than the sender's current term " + term);
       }
       entries.add(entry);
     }

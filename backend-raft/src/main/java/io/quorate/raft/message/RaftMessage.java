@@ -155,7 +155,7 @@ public sealed interface RaftMessage extends ProtocolMessage {
           entries);
     }
 
-    /** Creates a message with no extra heartbeat delay and no echoed round. */
+    /** Creates a message with {@code echoedRound} and {@code pauseNanos} set to 0. */
     public AppendEntries(
         long term,
         long prevSlot,
@@ -419,7 +419,8 @@ public sealed interface RaftMessage extends ProtocolMessage {
   }
 
   /**
-   * Asks the leader for a snapshot that covers a damaged entry which another replica has compacted.
+   * Asks the leader for a snapshot to replace a damaged entry. Sent when a peer cannot supply a
+   * copy of the entry because it has compacted its log.
    */
   record SnapshotWanted(long term, long slot) implements ToLeader {
     @Override

@@ -121,7 +121,7 @@ final class DataLossRecovery {
     }
   }
 
-  /** Returns the voters that have yet to confirm their term. */
+  /** Returns the voters that have not yet replied to the current round of term queries. */
   private List<NodeId> pendingPeers() {
     if (log.memory() != Memory.PROMISES_LOST) {
       return List.of();
@@ -135,9 +135,11 @@ final class DataLossRecovery {
   /**
    * Returns true if recovery must wait until the other voters have committed the latest
    * configuration and an entry of the current term. Until then, a member that is not queried for
-   * its term could still be elected with a vote that this replica has forgotten. If nothing can be
-   * committed without this replica, as when a group shrinks to two voters, recovery does not wait.
-   * This is safe because every election then needs the other voter, which has the leader's log.
+   * its term could still be elected with a vote that this replica has forgotten.
+   *
+   * <p>If nothing can be committed without this replica, as when a group shrinks to two voters,
+   * recovery does not wait. This is safe because every election then needs the other voter, which
+   * has the leader's log.
    *
    * <p>A joint configuration need not be committed, because it includes all voters of the committed
    * one before it. Waiting for it could deadlock, because the commit may need another recovering
@@ -158,7 +160,9 @@ final class DataLossRecovery {
    */
   void onGoal(NodeId from, RepairGoal response, Effects out) {
     if (state.logIntact() || response.nonce() != nonce || goalTerm == log.term()) {
-      out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
+      out.trace(
+          new Trace.Ignored(
+              from, response.name(), "the response does not match any pending request"));
       return;
     }
     goalTerm = log.term();
@@ -171,11 +175,13 @@ final class DataLossRecovery {
    * adopted it.
    */
   void onTerm(NodeId from, TermReply response, Effects out) {
-    // The nonce encodes the request round, which is the number of peers that had replied when the
-    // request was sent.
+    // Derive the request round from the nonce. The round is the number of peers that had already
+    // replied when the request was sent.
     long round = response.nonce() - nonce;
     if (state.logIntact() || round < 0 || round > answered.size()) {
-      out.trace(new Trace.Ignored(from, response.name(), "no matching request"));
+      out.trace(
+          new Trace.Ignored(
+              from, response.name(), "the response does not match any pending request"));
       return;
     }
     if (answered.add(from)) {
@@ -203,7 +209,8 @@ final class DataLossRecovery {
       return false;
     }
     if (log.memory() == Memory.PROMISES_LOST && log.votedFor() == null) {
-      log.vote(leader); // prevents a second vote in this term
+      // Record a vote for the leader, so that this replica cannot vote again in this term.
+      log.vote(leader);
     }
     log.setDataLossState(Memory.WHOLE);
     state.logIntact(true);
@@ -219,13 +226,16 @@ final class DataLossRecovery {
             : "acknowledged entries were lost";
     List<NodeId> pendingPeers = pendingPeers();
     if (goalTerm != log.term() || state.leader() == null) {
-      return lost + "; cannot vote until a leader sends its log";
+      return lost + "; this replica cannot vote until it has caught up with a leader";
     }
     if (Math.min(agreed, log.durable()) < goal) {
-      return lost + "; cannot vote before catching up with the leader to slot " + goal;
+      return lost
+          + "; this replica cannot vote until it has replicated the leader's log up to slot "
+          + goal;
     }
     if (pendingPeers.isEmpty() && awaitsCommit()) {
-      return lost + "; cannot vote until the other voters have committed the leader's log";
+      return lost
+          + "; this replica cannot vote until the other voters have committed the leader's log";
     }
     if (!answered.containsAll(pendingPeers)) {
       // Report only the voters that have never replied, because they are the ones that block
@@ -233,7 +243,7 @@ final class DataLossRecovery {
       pendingPeers = pendingPeers.stream().filter(voter -> !answered.contains(voter)).toList();
     }
     return lost
-        + "; cannot vote until all other voters report their terms; waiting for: "
+        + "; this replica cannot vote until all other voters report their terms; waiting for: "
         + String.join(", ", pendingPeers.stream().map(NodeId::value).toList());
   }
 }

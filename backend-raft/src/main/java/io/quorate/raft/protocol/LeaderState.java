@@ -40,8 +40,8 @@ import java.util.function.ToLongFunction;
  * {@link Replicator} sends the entries, and {@link LeaderCoordinator} does everything that is not
  * specific to Raft.
  *
- * <p>Invariants: the log only grows, and nothing is committed before an entry of this term is
- * (§5.4.2).
+ * <p>Invariants: the leader never truncates its log, and it commits entries of earlier terms only
+ * by committing an entry of its own term (§5.4.2).
  */
 final class LeaderState implements LeaderProtocol {
   private final RaftConfig config;
@@ -53,8 +53,8 @@ final class LeaderState implements LeaderProtocol {
   private final long firstSlotOfTerm;
 
   /**
-   * The last slot that was traced as replicated on a majority but not yet committable. Used to
-   * avoid duplicate trace events.
+   * The last slot for which a "replicated but not yet committed" trace event was emitted. Used to
+   * avoid duplicate events.
    */
   private long lastTracedSlot;
 
@@ -178,11 +178,11 @@ final class LeaderState implements LeaderProtocol {
             "raft §5.4.2 commit",
             "slot "
                 + reached
-                + " is on a majority but is from term "
+                + " is replicated on a majority but is from the earlier term "
                 + log.termAt(reached)
-                + ": not counted until an entry of term "
+                + ", so it is not counted until an entry of term "
                 + log.term()
-                + " is on a majority"));
+                + " is also replicated on a majority"));
   }
 
   @Override
@@ -240,8 +240,8 @@ final class LeaderState implements LeaderProtocol {
   }
 
   /**
-   * Discards the acknowledgements of a follower that has lost entries, and replies with the slot up
-   * to which it must catch up before it votes again.
+   * Handles a follower's report that it has lost entries. Resets the follower's match index, and
+   * replies with the slot that the follower must reach before it may vote again.
    */
   private void onRepairQuery(Progress follower, RepairQuery query, Effects out) {
     follower.resetMatch();

@@ -178,9 +178,9 @@ public final class RaftReplica implements ReplicaCore {
     announceMembers(out);
     Check.that(
         (leadership != null) == (state.phase() == RaftRole.LEADER),
-        "phase %s is inconsistent with the leader state (%s)",
+        "inconsistent replica state: the role is %s, but the leader state is %s",
         state.phase(),
-        leadership == null ? "none" : "some");
+        leadership == null ? "missing" : "still present");
     Check.that(
         applied <= log.commit(), "applied slot %s exceeds commit slot %s", applied, log.commit());
   }
@@ -208,7 +208,8 @@ public final class RaftReplica implements ReplicaCore {
         endLeadership(out);
         elections.follow(null, "discarding a corrupt entry that was never committed", now, out);
       }
-      log.flush(now, out); // Flush first, because a truncation needs a write of its own.
+      // Flush pending changes first, because a truncation requires a separate write.
+      log.flush(now, out);
       entryRepair.discard(out);
     } else if (leading != null && successor != null) {
       leading.coordinator().yieldTo(successor, now, out);
@@ -312,9 +313,11 @@ public final class RaftReplica implements ReplicaCore {
       case InstallSnapshot chunk -> out.send(new Outgoing(from, new StaleTerm(log.term())));
       case RequestVote request -> out.send(new Outgoing(from, new VoteReply(log.term(), false)));
       case PreVote request ->
-          throw new AssertionError("this message type must be handled before the term check");
+          throw new AssertionError(
+              message.name() + " should have been handled before the term check");
       case PreVoteReply reply ->
-          throw new AssertionError("this message type must bypass the stale term check");
+          throw new AssertionError(
+              message.name() + " should not have been rejected for a stale term");
       case VoteReply ignored -> {}
       case AppendOk ignored -> {}
       case AppendReject ignored -> {}
@@ -329,9 +332,11 @@ public final class RaftReplica implements ReplicaCore {
       case FetchReply ignored -> {}
       case SnapshotWanted ignored -> {}
       case TermQuery request ->
-          throw new AssertionError("this message type must be handled before the term check");
+          throw new AssertionError(
+              message.name() + " should have been handled before the term check");
       case TermReply reply ->
-          throw new AssertionError("this message type must bypass the stale term check");
+          throw new AssertionError(
+              message.name() + " should not have been rejected for a stale term");
     }
     out.trace(
         new Trace.Ignored(
@@ -343,7 +348,8 @@ public final class RaftReplica implements ReplicaCore {
   private void dispatch(NodeId from, RaftMessage message, Now now, Effects out) {
     switch (message) {
       case PreVote request ->
-          throw new AssertionError("this message type must be handled before the term check");
+          throw new AssertionError(
+              message.name() + " should have been handled before the term check");
       case PreVoteReply reply -> elections.onPreVoteReply(from, reply, now, out);
       case RequestVote request -> elections.onRequestVote(from, request, now, out);
       case VoteReply reply -> {
@@ -358,12 +364,15 @@ public final class RaftReplica implements ReplicaCore {
           router.onReadReply(from, reply.name(), reply.requestId(), reply.slot(), now, out);
       case RepairGoal goal -> recovery.onGoal(from, goal, out);
       case StaleTerm notice ->
-          out.trace(new Trace.Ignored(from, notice.name(), "the term is already up to date"));
+          out.trace(
+              new Trace.Ignored(
+                  from, notice.name(), "this replica is already in the reported term"));
       case ToLeader routed -> toLeader(from, routed, now, out);
       case FetchEntries ask -> sender.onFetch(from, ask, loads.next(), out);
       case FetchReply reply -> entryRepair.onReply(from, reply, lastUnneededSlot(now), now, out);
       case TermQuery request ->
-          throw new AssertionError("this message type must be handled before the term check");
+          throw new AssertionError(
+              message.name() + " should have been handled before the term check");
       case TermReply reply -> {
         recovery.onTerm(from, reply, out);
         completeRecovery(now, out);
@@ -375,7 +384,9 @@ public final class RaftReplica implements ReplicaCore {
     LeaderState leading = leadership;
     Progress follower = leading == null ? null : leading.followers().find(from);
     if (leading == null || follower == null) {
-      out.trace(new Trace.Ignored(from, message.name(), "not the leader of this term"));
+      out.trace(
+          new Trace.Ignored(
+              from, message.name(), "this replica is not the leader of the current term"));
       return;
     }
     leading.onMessage(follower, message, now, out);
@@ -385,8 +396,8 @@ public final class RaftReplica implements ReplicaCore {
     elections.onLeaderContact(from, append.pauseNanos(), now, out);
     long through = appends.onAppend(from, append, now, out);
     if (append.quorumAgeNanos() != Long.MAX_VALUE && append.commit() <= log.commit()) {
-      // Bounded-staleness reads need a lower bound on when this message was sent. Use the time at
-      // which this replica acknowledged the heartbeat round that the message echoes.
+      // Bounded-staleness reads need to know how old this message can be. It echoes an earlier
+      // heartbeat round, so it must have been sent after this replica acknowledged that round.
       long left = echoes.notBeforeNanos(log.term(), append.echoedRound());
       state.freshAt(left - append.quorumAgeNanos());
     }
@@ -435,7 +446,10 @@ public final class RaftReplica implements ReplicaCore {
     }
     if (leading == null
         || !leading.replicator().onLoaded(loaded.loadId(), loaded.entries(), now, out)) {
-      out.trace(new Trace.Noted("raft load", "ignoring obsolete log read " + loaded.loadId()));
+      out.trace(
+          new Trace.Noted(
+              "raft load",
+              "ignoring the result of an obsolete log read with ID " + loaded.loadId()));
     }
   }
 
@@ -488,7 +502,7 @@ public final class RaftReplica implements ReplicaCore {
     LeaderState leading = leadership;
     String why = leading == null ? null : leading.coordinator().resignation();
     if (why != null) {
-      out.trace(new Trace.Noted("raft §6.2 check quorum", "steps down: " + why));
+      out.trace(new Trace.Noted("raft §6.2 check quorum", "the leader steps down: " + why));
       endLeadership(out);
       elections.follow(null, why, now, out);
     }

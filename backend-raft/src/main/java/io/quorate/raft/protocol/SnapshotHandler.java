@@ -19,7 +19,7 @@ import io.quorate.raft.protocol.election.SoftState;
 import io.quorate.raft.protocol.log.RaftLog;
 import java.util.List;
 
-/** Log compaction and the follower's side of InstallSnapshot (§7). */
+/** Compacts the log, and handles InstallSnapshot requests on a follower (Raft paper §7). */
 final class SnapshotHandler {
   private final RaftConfig.Snapshots config;
   private final RaftLog log;

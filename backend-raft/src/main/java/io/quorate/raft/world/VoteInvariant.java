@@ -46,8 +46,8 @@ public final class VoteInvariant implements ProtocolInvariant {
     HardState durable = hardState == null ? HardState.NONE : HardState.decode(hardState);
     if (durable.memory() == Memory.PROMISES_LOST) {
       // Forget the votes that this replica cast for itself, because it may vote again in those
-      // terms after losing its disk. If a peer took part in such an election, the replica learns
-      // that term during recovery and does not vote in it.
+      // terms after losing its disk. This is safe: if a peer took part in one of those elections,
+      // the replica learns the term during recovery and does not vote in it again.
       votes.entrySet().removeIf(vote -> isOwn(from, vote.getKey(), vote.getValue()));
     }
     switch (message) {
@@ -92,8 +92,8 @@ public final class VoteInvariant implements ProtocolInvariant {
     NodeId other = votes.putIfAbsent(new Vote(voter, term), candidate);
     Check.that(
         other == null || other.equals(candidate),
-        "%s voted twice; its first vote was for %s",
-        voter + " in term " + term,
+        "%s voted twice in term " + term + "; its first vote was for %s",
+        voter,
         "" + other);
   }
 }

@@ -148,7 +148,8 @@ final class RaftSpecification {
   private void configure(NodeId node, ImmutableLog before, ImmutableLog added) {
     Replica self = replica(node);
     ImmutableLog committed = self.log.upTo(self.commit);
-    boolean first = before.slot() == 0; // the first leader records the initial configuration
+    // The first leader writes the initial configuration to the log.
+    boolean first = before.slot() == 0;
     allow(
         first || committed.epoch() == self.term,
         node,

@@ -121,7 +121,9 @@ final class MutantSimulations {
     }
   }
 
-  /** Crashes the only live follower during an fsync or the sends that follow it. */
+  /**
+   * Crashes the only running follower during an fsync, or while it sends messages after the fsync.
+   */
   static final class CrashDuringSync implements LongFunction<@Nullable String> {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -172,7 +174,8 @@ final class MutantSimulations {
       String failure =
           new SimulationSetup(longLease, cluster, 20_000 * MILLI, workload(0.8, 200 * MILLI))
               .failure(seed, List.of());
-      // Check only lease reads: the link delays exceed the limit of bounded reads.
+      // Report only failures of lease reads, because the network delays in this simulation exceed
+      // the staleness limit of bounded reads.
       return failure != null && failure.contains("Lease[") ? failure : null;
     }
   }

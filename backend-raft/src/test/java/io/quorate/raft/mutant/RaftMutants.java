@@ -63,8 +63,8 @@ final class RaftMutants {
   }
 
   /**
-   * Returns a mutant in which the clock is read before the queues are drained, so new inputs get a
-   * stale timestamp.
+   * Returns a mutant in which the event loop reads the clock before it drains its input queues, so
+   * new inputs get a stale timestamp.
    */
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before draining the queues")
@@ -214,8 +214,8 @@ final class RaftMutants {
   }
 
   /**
-   * Returns a mutant in which messages are sent before the fsync. Only a crash between the two
-   * reveals this.
+   * Returns a mutant in which messages are sent before the fsync completes. The bug is visible only
+   * if the replica crashes between the send and the fsync.
    */
   static SourceMutant releaseBeforeSync() {
     return SourceMutant.named("send messages before fsync (rule: Persist before responding)")
@@ -248,8 +248,9 @@ final class RaftMutants {
   }
 
   /**
-   * Returns a mutant in which the commit marker of a log that lost its tail is trusted again after
-   * a second restart, because the store reports the loss only until the next hard state is written.
+   * Returns a mutant in which a replica that has lost its log tail wrongly trusts the stored commit
+   * slot after a second restart. By then, a new hard state has been written and the log store no
+   * longer reports the loss.
    */
   static SourceMutant commitMarkerBelievedAfterRestart() {
     return SourceMutant.named(
@@ -365,7 +366,7 @@ final class RaftMutants {
 
   /**
    * Returns a mutant in which a restarted follower underestimates a heartbeat's age, because it
-   * echoes the same round twice.
+   * acknowledges the same heartbeat round both before and after the restart.
    */
   static SourceMutant echoFromBeforeRestart() {
     return SourceMutant.named("measure staleness from the first round after a restart")
@@ -535,7 +536,10 @@ final class RaftMutants {
         .replace(ELECTIONS, "return !request.transfer()", "return false");
   }
 
-  /** Returns a mutant in which a leader ignores a corrupt entry that only its followers need. */
+  /**
+   * Returns a mutant in which a leader ignores a corrupt entry that it has already applied, even
+   * though its followers still need the entry.
+   */
   static SourceMutant followerRepairIgnored() {
     return SourceMutant.named(
             "stall followers until the next snapshot (rule: Transfer leadership if an entry cannot"

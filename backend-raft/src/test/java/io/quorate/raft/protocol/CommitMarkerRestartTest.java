@@ -12,9 +12,12 @@ import io.quorate.core.log.DurableWrite;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests that the persisted commit marker protects committed entries across restarts. */
+/**
+ * Tests that committed entries cannot be truncated after a restart, because the commit slot is
+ * persisted.
+ */
 public final class CommitMarkerRestartTest {
-  /** Committed entries stay protected after a restart, even before they are applied again. */
+  /** Committed entries cannot be truncated after a restart, even before they are applied again. */
   @Test
   public void committedEntriesAreNotTruncatedAfterARestartEither() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1).start();

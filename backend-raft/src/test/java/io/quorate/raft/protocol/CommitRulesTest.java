@@ -19,7 +19,7 @@ class CommitRulesTest {
   private static final NodeId N4 = NodeId.of("n4");
   private static final NodeId N5 = NodeId.of("n5");
 
-  /** Paper §5.3: an entry is committed once it is durable on a majority. */
+  /** Raft paper §5.3: an entry is committed once it is durable on a majority. */
   @Test
   void commitsWhenDurableOnMajority() {
     RaftFixture leader = RaftFixture.ofGroup(5).start().lead().persist();
@@ -44,7 +44,7 @@ class CommitRulesTest {
   }
 
   /**
-   * Dissertation §10.2.1: a majority of followers can commit an entry before the leader has
+   * Raft dissertation §10.2.1: a majority of followers can commit an entry before the leader has
    * persisted it.
    */
   @Test
@@ -66,7 +66,7 @@ class CommitRulesTest {
     assertThat(leader.status().peers().get(0).matchSlot()).isEqualTo(2);
   }
 
-  /** Paper §5.4.2: entries of earlier terms are not committed by counting replicas. */
+  /** Raft paper §5.4.2: entries of earlier terms are not committed by counting replicas. */
   @Test
   void earlierTermsAreNotCounted() {
     RaftFixture leader =
@@ -81,24 +81,27 @@ class CommitRulesTest {
   }
 
   /**
-   * Paper Figure 8, on S1. (a) As leader of term 2, it replicates slot 2 to a minority. (c) As
-   * leader of term 4, it replicates slot 2 to a majority but does not commit it. (d) S5, elected by
-   * S2, S3 and S4, may therefore overwrite it with an entry of term 3.
+   * Replays Figure 8 of the Raft paper from the perspective of server S1. In step (a), S1 leads
+   * term 2 and replicates slot 2 to a minority. In step (c), it leads term 4 and replicates slot 2
+   * to a majority. It must not commit the entry, because in step (d) S5 can still be elected and
+   * overwrite it with an entry of term 3.
    */
   @Test
   void figure8EntryOnAMajorityMayStillBeOverwritten() {
     RaftFixture s1 = RaftFixture.ofGroup(5).log(1, 2).hardState(3, null).start().lead().persist();
     assertThat(s1.status().epoch()).isEqualTo(4);
-    s1.acknowledge(N2, 2).acknowledge(N3, 2); // (c): S1, S2, S3 have slot 2 of term 2
+    // Step (c): the entry of term 2 at slot 2 is now stored on S1, S2 and S3.
+    s1.acknowledge(N2, 2).acknowledge(N3, 2);
     assertThat(s1.out().commits).isEmpty();
-    s1.receive(N5, append(5, 1, 1, 1, 3)).persist(); // (d): S5 leads with slot 2 of term 3
+    // Step (d): S5 becomes leader and overwrites slot 2 with its entry of term 3.
+    s1.receive(N5, append(5, 1, 1, 1, 3)).persist();
     assertThat(s1.epochs()).containsExactly(1L, 3L);
     assertThat(s1.lastTo(N5, AppendOk.class).match()).isEqualTo(2);
   }
 
   /**
-   * Paper Figure 8 (e): once S1 commits an entry of term 4, every replica with that entry rejects
-   * S5, so S5 cannot win.
+   * Raft paper Figure 8 (e): once S1 commits an entry of term 4, every replica with that entry
+   * rejects S5, so S5 cannot win.
    */
   @Test
   void figure8CurrentTermEntryProtectsEarlierEntries() {
@@ -110,7 +113,7 @@ class CommitRulesTest {
     assertThat(s2.lastTo(N5, VoteReply.class).granted()).isFalse();
   }
 
-  /** Paper §5.4.3: a new leader keeps its predecessor's entries and appends after them. */
+  /** Raft paper §5.4.3: a new leader keeps its predecessor's entries and appends after them. */
   @Test
   void leaderNeverRewritesItsOwnLog() {
     RaftFixture leader = RaftFixture.ofThree().log(1, 2).start().lead().persist();

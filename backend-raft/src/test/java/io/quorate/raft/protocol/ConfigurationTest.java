@@ -49,7 +49,9 @@ class ConfigurationTest {
     assertThat(next.status().lastSlot()).isEqualTo(3);
   }
 
-  /** Dissertation §4.1: the latest configuration in the log applies, even if it is uncommitted. */
+  /**
+   * Raft dissertation §4.1: the latest configuration in the log applies, even if it is uncommitted.
+   */
   @Test
   void latestConfigurationInTheLogCounts() {
     RaftFixture replica = RaftFixture.ofThree().start();
@@ -61,7 +63,9 @@ class ConfigurationTest {
     assertThat(replica.sentTo(N5, PreVote.class)).hasSize(1);
   }
 
-  /** Dissertation §4.1: truncating a configuration entry restores the previous configuration. */
+  /**
+   * Raft dissertation §4.1: truncating a configuration entry restores the previous configuration.
+   */
   @Test
   void truncationRollsTheConfigurationBack() {
     RaftFixture replica = RaftFixture.ofThree().start();

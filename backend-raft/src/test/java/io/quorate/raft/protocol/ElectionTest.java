@@ -34,7 +34,7 @@ public class ElectionTest {
   private static final RaftConfig WITHOUT_PRE_VOTE =
       RaftConfig.defaults().with(new Safeguards(false, true, false, 0));
 
-  /** Paper §5.2: when servers start up, they begin as followers. */
+  /** Raft paper §5.2: when servers start up, they begin as followers. */
   @Test
   void startsAsFollowerWithoutLeader() {
     RaftFixture replica = RaftFixture.ofThree().start();
@@ -44,8 +44,8 @@ public class ElectionTest {
   }
 
   /**
-   * Paper §5.2: election timeouts are chosen randomly from an interval. The interval doubles, up to
-   * three times, after unanswered elections, so that slow replies eventually arrive in time.
+   * Raft paper §5.2: election timeouts are chosen randomly from an interval. The interval doubles,
+   * up to three times, after unanswered elections, so that slow replies eventually arrive in time.
    */
   @Test
   void timeoutsAreRandomWithinTheInterval() {
@@ -61,7 +61,7 @@ public class ElectionTest {
     assertThat(waits.stream().distinct().count()).isGreaterThan(90);
   }
 
-  /** Dissertation §9.6: a pre-vote neither increments the term nor writes to disk. */
+  /** Raft dissertation §9.6: a pre-vote neither increments the term nor writes to disk. */
   @Test
   void preVoteChangesNothingDurable() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).start().tick();
@@ -72,7 +72,10 @@ public class ElectionTest {
     assertThat(replica.sentTo(N3, PreVote.class)).containsExactly(new PreVote(2, 3, 2));
   }
 
-  /** Paper §5.2, Figure 2: a candidate increments its term, votes for itself and requests votes. */
+  /**
+   * Raft paper §5.2, Figure 2: a candidate increments its term, votes for itself and requests
+   * votes.
+   */
   @Test
   void candidateAsksOnlyOnceItsTermAndVoteAreDurable() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).start().tick();
@@ -90,7 +93,7 @@ public class ElectionTest {
         .containsExactly(vote(3, 3, 2));
   }
 
-  /** Paper §5.2: a candidate wins with votes from a majority for the same term. */
+  /** Raft paper §5.2: a candidate wins with votes from a majority for the same term. */
   @Test
   void majorityOfVotesWins() {
     RaftFixture replica = RaftFixture.ofGroup(5).start().campaign();
@@ -103,7 +106,10 @@ public class ElectionTest {
     assertThat(replica.out().roles.get(replica.out().roles.size() - 1).leader()).isEqualTo(N1);
   }
 
-  /** Vote requests wait for the candidate's fsync, so the election timer restarts after it. */
+  /**
+   * A candidate sends its vote requests only after its own vote is durable, so the election timer
+   * restarts at that point.
+   */
   @Test
   public void electionTimerRestartsAfterVoteIsDurable() {
     RaftFixture replica = RaftFixture.ofThree().start().tick();
@@ -118,7 +124,7 @@ public class ElectionTest {
         .isEqualTo(left);
   }
 
-  /** Paper §5.2: a candidate steps down as soon as it can no longer win. */
+  /** Raft paper §5.2: a candidate steps down as soon as it can no longer win. */
   @Test
   void majorityOfRefusalsEndsTheElection() {
     RaftFixture replica = RaftFixture.ofThree().start().campaign();
@@ -126,7 +132,7 @@ public class ElectionTest {
     assertThat(replica.status().phase()).isEqualTo("follower");
   }
 
-  /** Paper §5.2: a split vote times out and starts a new election in a new term. */
+  /** Raft paper §5.2: a split vote times out and starts a new election in a new term. */
   @Test
   void splitVoteLeadsToTheNextTerm() {
     RaftFixture replica = RaftFixture.ofThree().config(WITHOUT_PRE_VOTE).start().tick().persist();
@@ -148,7 +154,7 @@ public class ElectionTest {
     assertThat(replica.status().epoch()).isEqualTo(2);
   }
 
-  /** Dissertation §9.6: the term is not incremented without a majority of pre-votes. */
+  /** Raft dissertation §9.6: the term is not incremented without a majority of pre-votes. */
   @Test
   void rejectedPreVoteDoesNotIncrementTerm() {
     RaftFixture replica = RaftFixture.ofThree().start().tick();
@@ -182,8 +188,8 @@ public class ElectionTest {
   }
 
   /**
-   * A pre-candidate loses its priority after a while, so that one that cannot reach a majority does
-   * not block other candidates.
+   * A pre-candidate has priority over its competitors only for a limited time. Otherwise a
+   * pre-candidate that cannot reach a majority would block all other candidates.
    */
   @Test
   void preCandidatePriorityExpires() {
@@ -194,7 +200,7 @@ public class ElectionTest {
     assertThat(replica.status().phase()).isEqualTo("pre-candidate");
   }
 
-  /** Paper §5.2: a candidate becomes a follower when it discovers the leader of its term. */
+  /** Raft paper §5.2: a candidate becomes a follower when it discovers the leader of its term. */
   @Test
   void candidateYieldsToTheLeaderOfItsTerm() {
     RaftFixture replica = RaftFixture.ofThree().start().campaign();
@@ -205,7 +211,7 @@ public class ElectionTest {
     assertThat(replica.status().phase()).as("late votes are ignored").isEqualTo("follower");
   }
 
-  /** Paper §5.2: a heartbeat resets the election timer. */
+  /** Raft paper §5.2: a heartbeat resets the election timer. */
   @Test
   void heartbeatRestartsTheTimer() {
     RaftFixture replica = RaftFixture.ofThree().start().pass(140);
@@ -213,7 +219,7 @@ public class ElectionTest {
     assertThat(replica.deadlineInNanos()).isGreaterThanOrEqualTo(Duration.ofMillis(150).toNanos());
   }
 
-  /** Paper §5.2, Figure 2: a vote is sent only after it is durable. */
+  /** Raft paper §5.2, Figure 2: a vote is sent only after it is durable. */
   @Test
   void persistsVoteBeforeSendingIt() {
     RaftFixture replica = RaftFixture.ofThree().start();
@@ -224,7 +230,7 @@ public class ElectionTest {
     assertThat(replica.sentTo(N2, VoteReply.class)).containsExactly(new VoteReply(1, true));
   }
 
-  /** Figure 2: a vote is persisted even if the term does not change. */
+  /** Raft paper Figure 2: a vote is persisted even if the term does not change. */
   @Test
   void voteInAKnownTermIsWritten() {
     RaftFixture replica = RaftFixture.ofThree().hardState(5, null).start();
@@ -233,7 +239,10 @@ public class ElectionTest {
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(5, false));
   }
 
-  /** Paper §5.2: only the first candidate of a term gets the vote, and may request it again. */
+  /**
+   * A replica votes only for the first candidate that asks in a term, and grants repeated requests
+   * from that candidate (Raft paper §5.2).
+   */
   @Test
   void oneVotePerTerm() {
     RaftFixture replica = RaftFixture.ofThree().start();
@@ -243,7 +252,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, VoteReply.class)).isEqualTo(new VoteReply(1, true));
   }
 
-  /** Figure 2: votedFor is persistent, so a restart does not allow a second vote. */
+  /** Raft paper Figure 2: votedFor is persistent, so a restart does not allow a second vote. */
   @Test
   void voteSurvivesARestart() {
     RaftFixture replica = RaftFixture.ofThree().start();
@@ -252,7 +261,7 @@ public class ElectionTest {
     assertThat(replica.sentTo(N3, VoteReply.class)).containsExactly(new VoteReply(1, false));
   }
 
-  /** Paper §5.4.1: the voter denies its vote if its own log is more up to date. */
+  /** Raft paper §5.4.1: the voter denies its vote if its own log is more up to date. */
   @ParameterizedTest(name = "candidate with slot {0} of term {1}: {2}")
   @CsvSource({
     "3, 2, true", // The candidate's log is identical.
@@ -270,7 +279,7 @@ public class ElectionTest {
     assertThat(asked.lastTo(N2, PreVoteReply.class).granted()).isEqualTo(granted);
   }
 
-  /** Paper §5.1: a leader that sees a later term adopts it and steps down. */
+  /** Raft paper §5.1: a leader that sees a later term adopts it and steps down. */
   @Test
   void leaderStepsDownForALaterTerm() {
     RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
@@ -281,7 +290,8 @@ public class ElectionTest {
   }
 
   /**
-   * Paper §5.1: a request with a stale term is rejected, and the reply carries the current term.
+   * Raft paper §5.1: a request with a stale term is rejected, and the reply carries the current
+   * term.
    */
   @Test
   void rejectsStaleTerms() {
@@ -297,8 +307,8 @@ public class ElectionTest {
   }
 
   /**
-   * Dissertation §4.2.3: a follower with an active leader neither votes nor adopts the candidate's
-   * term.
+   * Raft dissertation §4.2.3: a follower with an active leader neither votes nor adopts the
+   * candidate's term.
    */
   @Test
   void disruptiveCandidateIsRefusedWhileTheLeaderIsHeard() {
@@ -315,7 +325,7 @@ public class ElectionTest {
     assertThat(replica.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(9, true));
   }
 
-  /** Dissertation §4.2.3: the leader also rejects disruptive candidates. */
+  /** Raft dissertation §4.2.3: the leader also rejects disruptive candidates. */
   @Test
   void leaderRefusesADisruptiveCandidate() {
     RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
@@ -324,8 +334,8 @@ public class ElectionTest {
   }
 
   /**
-   * A replica with a later term that cannot win an election rejoins by sending its term to the
-   * leader.
+   * A replica whose term is higher than the leader's replies with its own term. This forces the
+   * group into a newer term, so that the replica can rejoin even if it cannot win an election.
    */
   @Test
   void replicaStuckWithALaterTermIsFreed() {
@@ -334,7 +344,9 @@ public class ElectionTest {
     assertThat(replica.lastTo(N2, StaleTerm.class).term()).isEqualTo(9);
   }
 
-  /** Dissertation §6.2: a leader steps down if no majority responds within an election timeout. */
+  /**
+   * Raft dissertation §6.2: a leader steps down if no majority responds within an election timeout.
+   */
   @Test
   void leaderWithoutAMajorityStepsDown() {
     RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
@@ -345,7 +357,10 @@ public class ElectionTest {
     assertThat(replica.status().leader()).isNull();
   }
 
-  /** Dissertation §6.2: in a group of three, one responsive follower keeps the leader in place. */
+  /**
+   * In a group of three, the leader does not step down as long as one follower responds (Raft
+   * dissertation §6.2).
+   */
   @Test
   void leaderWithAMajorityStays() {
     RaftFixture replica = RaftFixture.ofThree().start().leadAndCommit();
@@ -355,7 +370,10 @@ public class ElectionTest {
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
 
-  /** Dissertation §6.4.1: with leases on, a restarted voter waits before it votes. */
+  /**
+   * If lease reads are enabled, a restarted replica waits for any lease to expire before it votes
+   * (Raft dissertation §6.4.1).
+   */
   @Test
   void restartedVoterWaitsIfLeasesAreOn() {
     RaftConfig leases = RaftConfig.defaults().with(new Safeguards(true, true, true, 0.01));
@@ -382,7 +400,7 @@ public class ElectionTest {
     assertThat(replica.out().commits).containsExactly(2L, 3L);
   }
 
-  /** Paper §8: a leader starts its term with a no-op entry. */
+  /** Raft paper §8: a leader starts its term with a no-op entry. */
   @Test
   void leaderBeginsWithAnEntryOfItsTerm() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 2).start().lead();
@@ -403,8 +421,8 @@ public class ElectionTest {
   }
 
   /**
-   * Dissertation §4.1: a replica votes for an unknown candidate, which may have been added by a
-   * configuration that the replica has not received yet.
+   * Raft dissertation §4.1: a replica votes for an unknown candidate, which may have been added by
+   * a configuration that the replica has not received yet.
    */
   @Test
   void aCandidateOfALaterConfigurationGetsVotes() {

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 /** Tests leadership transfer (dissertation §3.10), on request and after a disk stall. */
 class LeadershipTransferTest {
   /**
-   * Dissertation §3.10: the leader stops proposing, catches the target up, and sends TimeoutNow.
+   * Raft dissertation §3.10: the leader stops proposing, catches the target up, and sends
+   * TimeoutNow.
    */
   @Test
   void sendsTimeoutNowWhenTargetHasCaughtUp() {
@@ -35,7 +36,7 @@ class LeadershipTransferTest {
     assertThat(leader.sentTo(N2, TimeoutNow.class)).as("sent only once").hasSize(1);
   }
 
-  /** Dissertation §3.10: the target starts an election immediately, without a pre-vote. */
+  /** Raft dissertation §3.10: the target starts an election immediately, without a pre-vote. */
   @Test
   void targetCampaignsAtOnce() {
     RaftFixture target = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
@@ -48,7 +49,7 @@ class LeadershipTransferTest {
   }
 
   /**
-   * Dissertation §4.2.3: during a transfer, voters grant their votes even though the leader is
+   * Raft dissertation §4.2.3: during a transfer, voters grant their votes even though the leader is
    * active.
    */
   @Test
@@ -58,7 +59,10 @@ class LeadershipTransferTest {
     assertThat(voter.lastTo(N3, VoteReply.class)).isEqualTo(new VoteReply(2, true));
   }
 
-  /** The old leader becomes a follower and completes the admin request. */
+  /**
+   * After a successful transfer, the old leader becomes a follower and completes the transfer
+   * request.
+   */
   @Test
   void completesAdminRequestAfterTransfer() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
@@ -69,7 +73,9 @@ class LeadershipTransferTest {
     assertThat(leader.lastTo(N2, VoteReply.class).granted()).isTrue();
   }
 
-  /** Dissertation §3.10: the leader aborts the transfer after an election timeout and resumes. */
+  /**
+   * Raft dissertation §3.10: the leader aborts the transfer after an election timeout and resumes.
+   */
   @Test
   void transferIsAbortedInTime() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
@@ -83,7 +89,10 @@ class LeadershipTransferTest {
     assertThat(leader.status().lastSlot()).isEqualTo(3);
   }
 
-  /** The default target is the most up-to-date follower. Invalid requests are rejected. */
+  /**
+   * If no transfer target is given, the leader chooses the most up-to-date follower. Invalid
+   * transfer requests are rejected.
+   */
   @Test
   void defaultsToMostUpToDateFollower() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().propose("x").persist();
@@ -120,7 +129,8 @@ class LeadershipTransferTest {
   }
 
   /**
-   * If the transfer times out, the leader steps down and does not campaign until its disk recovers.
+   * A leader with a stalled disk steps down even if the leadership transfer times out. It does not
+   * campaign again until the disk recovers.
    */
   @Test
   void stalledDiskStepsDownAndStaysDown() {

@@ -87,7 +87,10 @@ public final class MemberChangeTest {
     assertThat(learner.status().role()).isEqualTo(Role.FOLLOWER);
   }
 
-  /** A leader that is being removed lets its successor complete the change (§4.2.2). */
+  /**
+   * A leader that is being removed transfers leadership, and the new leader completes the
+   * membership change (Raft dissertation §4.2.2).
+   */
   @Test
   void leavingLeaderTransfersLeadership() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
@@ -98,7 +101,10 @@ public final class MemberChangeTest {
     assertThat(leader.sentTo(N3, TimeoutNow.class)).isEmpty();
   }
 
-  /** Only one change runs at a time, because an uncommitted change may still be rolled back. */
+  /**
+   * Only one membership change runs at a time, because an uncommitted change may still be rolled
+   * back.
+   */
   @Test
   public void theNextChangeWaitsForTheLast() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
@@ -121,8 +127,9 @@ public final class MemberChangeTest {
   }
 
   /**
-   * A lagging voter may not know the current voters, and so may never learn the current term. Its
-   * pre-vote must still count, or no leader could be elected (§9.6).
+   * A pre-vote must be counted even if the voter's term is stale. A voter with an outdated
+   * configuration may never learn the current term, so ignoring its pre-vote could prevent any
+   * election (Raft dissertation §9.6).
    */
   @Test
   void countsPreVoteFromEarlierTerm() {

@@ -37,8 +37,8 @@ public class ReadTest {
   }
 
   /**
-   * Dissertation §6.4, steps 2 to 4: the leader records the commit slot, then waits for a heartbeat
-   * round.
+   * Raft dissertation §6.4, steps 2 to 4: the leader records the commit slot, then waits for a
+   * heartbeat round.
    */
   @Test
   void waitsForARoundOfHeartbeats() {
@@ -53,7 +53,8 @@ public class ReadTest {
   }
 
   /**
-   * Dissertation §6.4, step 1: reads wait until the leader has committed an entry of its own term.
+   * Raft dissertation §6.4, step 1: reads wait until the leader has committed an entry of its own
+   * term.
    */
   @Test
   void newLeaderServesNothingBeforeItsFirstEntryIsCommitted() {
@@ -68,7 +69,8 @@ public class ReadTest {
   }
 
   /**
-   * Dissertation §6.4: one heartbeat round confirms all waiting reads; later reads share the next.
+   * One heartbeat round confirms leadership for all pending reads. Reads that arrive during that
+   * round wait for the next one (Raft dissertation §6.4).
    */
   @Test
   void roundsAreShared() {
@@ -85,7 +87,7 @@ public class ReadTest {
     assertThat(leader.out().answers).containsOnlyKeys(1L, 2L, 3L);
   }
 
-  /** A heartbeat round that started before a read cannot confirm it. */
+  /** A linearizable read must wait for a heartbeat round that starts after the read has arrived. */
   @Test
   void earlierRoundDoesNotConfirmRead() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit().tick();
@@ -115,7 +117,7 @@ public class ReadTest {
   }
 
   /**
-   * Dissertation §6.4: a follower requests the read index from the leader, and batches waiting
+   * Raft dissertation §6.4: a follower requests the read index from the leader, and batches waiting
    * reads.
    */
   @Test
@@ -134,7 +136,10 @@ public class ReadTest {
     follower.assertIgnored("ReadIndexReply");
   }
 
-  /** An unanswered ReadIndex request is retried, and its reads eventually fail. */
+  /**
+   * A follower retries an unanswered ReadIndex request, and eventually fails the reads that are
+   * waiting for it.
+   */
   @Test
   void retriesReadIndexUntilTimeout() {
     RaftFixture follower = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0)).persist();
@@ -188,7 +193,7 @@ public class ReadTest {
   }
 
   /**
-   * Dissertation §6.4.1: the leader serves reads locally until its lease expires. The lease is
+   * Raft dissertation §6.4.1: the leader serves reads locally until its lease expires. The lease is
    * measured from when the heartbeat was sent.
    */
   @Test
@@ -197,7 +202,8 @@ public class ReadTest {
         RaftFixture.ofThree().config(LEASES).start().pass(200).leadAndCommit().tick();
     leader.pass(20);
     echo(leader, lastRound(leader));
-    leader.pass(114); // 134 ms after the heartbeat; the lease lasts 150 ms - 10% = 135 ms
+    // It is now 134 ms after the heartbeat, just within the 135 ms lease (150 ms minus 10% drift).
+    leader.pass(114);
     long within = leader.read(ReadConsistency.LEASE);
     assertThat(leader.out().answers).containsKey(within);
     leader.pass(1);
@@ -207,7 +213,10 @@ public class ReadTest {
     assertThat(leader.out().answers).as("falls back to a heartbeat round").containsKey(after);
   }
 
-  /** Dissertation §6.4.1: a transfer ends the lease, for the rest of the term. */
+  /**
+   * Starting a leadership transfer disables the leader's lease for the rest of the term (Raft
+   * dissertation §6.4.1).
+   */
   @Test
   void transferForfeitsTheLease() {
     RaftFixture leader =
@@ -234,8 +243,8 @@ public class ReadTest {
     AppendEntries heartbeat = append(1, 2, 2, 1, 1);
     follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 1, age, 0, List.of()));
     follower.receive(N2, new AppendEntries(1, 2, 1, heartbeat.prevHash(), 2, 2, age, 1, List.of()));
-    // The follower cannot yet bound the age of either heartbeat: both may have been delayed, and
-    // round 1 may have been acknowledged before a restart.
+    // The follower cannot tell yet how old the two heartbeats are. Both may have been delayed in
+    // the network, and the follower may have acknowledged round 1 before a restart.
     long early = follower.read(ReadConsistency.bounded(Duration.ofSeconds(9)));
     assertThat(follower.out().rejectedReads).as("stale reads").containsKey(early);
     follower.pass(15);

@@ -123,7 +123,10 @@ public class RepairTest {
     assertThat(replica.out().writes).isEmpty();
   }
 
-  /** A replica with corrupt entries still votes, and compares logs by their headers (§5.4.1). */
+  /**
+   * A replica with corrupt entries can still vote, because comparing logs requires only the entry
+   * headers (Raft paper §5.4.1).
+   */
   @Test
   void votesDespiteCorruptEntries() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 2).damaged(2, 3).start();
@@ -214,7 +217,7 @@ public class RepairTest {
     assertThat(replica.sentTo(N2, FetchReply.class)).isEmpty();
     replica.persist();
     assertThat(replica.lastTo(N2, FetchReply.class)).isEqualTo(absent(2, faulty(THREE, 3)));
-    // An entry is also absent if its slot holds a different entry.
+    // An entry is also reported as absent if the log has a different entry at the same slot.
     replica.receive(N2, new FetchEntries(2, faulty(new long[] {1, 2}, 2)));
     assertThat(replica.lastTo(N2, FetchReply.class).absent()).hasSize(1);
     replica.receive(N2, new FetchEntries(1, faulty(THREE, 3)));
@@ -276,7 +279,10 @@ public class RepairTest {
     assertThat(leader.status().details()).doesNotContainKey("faulty_slots");
   }
 
-  /** Nacks count only for the leader of the term in which they were sent. */
+  /**
+   * A report that an entry is absent (a nack) is counted only by the leader, and only in the term
+   * in which it was sent.
+   */
   @Test
   void ignoresNacksFromOtherTerms() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).damaged(3).start();
@@ -288,7 +294,10 @@ public class RepairTest {
     assertThat(replica.status().role()).isEqualTo(Role.LEADER);
   }
 
-  /** Nacks received before a repair do not count if the entry is corrupted again. */
+  /**
+   * If a repaired entry becomes corrupt again, earlier reports from peers that lacked the entry are
+   * no longer counted.
+   */
   @Test
   void repairClearsNacks() {
     RaftFixture leader =
@@ -312,7 +321,7 @@ public class RepairTest {
     assertThat(detail(replica, "repaired_slots")).isEqualTo("1");
   }
 
-  /** Corruption reports may be stale, so those for entries that are not in the log are ignored. */
+  /** A corruption report for an entry that is not in the log is stale and must be ignored. */
   @Test
   void lateReportsOfDamageAreIgnored() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 1, 1).tail(1).start();
@@ -333,7 +342,7 @@ public class RepairTest {
     assertThat(replica.status().details()).doesNotContainKey("faulty_slots");
   }
 
-  /** An entry that is repaired and compacted in the same step is not written. */
+  /** A repaired entry is not written to disk if it is compacted before the write is issued. */
   @Test
   void doesNotRepairCompactedEntry() {
     SnapshotRef snapshot = snapshotOf(4, 1, 1);

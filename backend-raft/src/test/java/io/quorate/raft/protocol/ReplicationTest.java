@@ -38,7 +38,7 @@ class ReplicationTest {
         .with(new Pipeline(appendBytes, messages, 1 << 20, batches, 1 << 20, 1 << 20));
   }
 
-  /** Paper §5.3: a follower acknowledges entries only after they are durable. */
+  /** Raft paper §5.3: a follower acknowledges entries only after they are durable. */
   @Test
   void acknowledgementWaitsForTheDisk() {
     RaftFixture follower = RaftFixture.ofThree().start();
@@ -50,16 +50,19 @@ class ReplicationTest {
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
 
-  /** Dissertation §10.2.1: a heartbeat is answered immediately with the last durable slot. */
+  /** Raft dissertation §10.2.1: a heartbeat is answered immediately with the last durable slot. */
   @Test
   void heartbeatDoesNotWaitForTheDisk() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
-    follower.receive(N2, append(1, 2, 0, 1, 1, 1)); // slot 3 is being written
+    follower.receive(N2, append(1, 2, 0, 1, 1, 1)); // The write of slot 3 stays pending.
     follower.receive(N2, append(1, 3, 0, 1, 1, 1));
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
 
-  /** Figure 2, AppendEntries rule 2: reject the request if the previous entry does not match. */
+  /**
+   * Raft paper Figure 2, AppendEntries rule 2: reject the request if the previous entry does not
+   * match.
+   */
   @Test
   void rejectsAppendWithoutPreviousEntry() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
@@ -69,7 +72,10 @@ class ReplicationTest {
     assertThat(follower.epochs()).containsExactly(1L, 1L);
   }
 
-  /** Figure 2, rules 3 and 4: delete a conflicting entry and all that follow it, then append. */
+  /**
+   * Raft paper Figure 2, rules 3 and 4: delete a conflicting entry and all that follow it, then
+   * append.
+   */
   @Test
   void overwritesConflictingEntries() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 2, 2, 2).start();
@@ -83,7 +89,7 @@ class ReplicationTest {
   }
 
   /**
-   * Paper §5.3: an AppendEntries request that ends before the follower's last entry does not
+   * Raft paper §5.3: an AppendEntries request that ends before the follower's last entry does not
    * truncate the later entries.
    */
   @Test
@@ -95,7 +101,7 @@ class ReplicationTest {
     assertThat(follower.sentTo(N2, AppendOk.class)).containsExactly(new AppendOk(1, 2, 1));
   }
 
-  /** Paper §5.3: duplicate and reordered appends do not change the result. */
+  /** Raft paper §5.3: duplicate and reordered appends do not change the result. */
   @Test
   void appendsAreIdempotent() {
     RaftFixture follower = RaftFixture.ofThree().start();
@@ -126,7 +132,10 @@ class ReplicationTest {
     assertThat(follower.out().writes).allMatch(write -> write.truncateFrom() == 0);
   }
 
-  /** Log matching (§5.3): the hash detects different histories with the same slot and term. */
+  /**
+   * The chain hash detects logs that differ even though they have the same term at the same slot,
+   * which violates the Log Matching property (Raft paper §5.3).
+   */
   @Test
   void sameTermWithAnotherHashHalts() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1).start();
@@ -139,7 +148,7 @@ class ReplicationTest {
         .hasMessageContaining("same term as the leader's but a different hash");
   }
 
-  /** Figure 2, rule 5: commitIndex = min(leaderCommit, index of last new entry). */
+  /** Raft paper Figure 2, rule 5: commitIndex = min(leaderCommit, index of last new entry). */
   @Test
   void commitsOnlyVerifiedEntries() {
     RaftFixture follower = RaftFixture.ofThree().log(1, 1, 1, 1).start();
@@ -160,7 +169,7 @@ class ReplicationTest {
   }
 
   /**
-   * Paper Figure 7: every follower's log converges to that of the leader of term 8. The leader
+   * Raft paper Figure 7: every follower's log converges to that of the leader of term 8. The leader
    * backs up a term at a time, so each conflicting term costs at most one round trip.
    */
   @ParameterizedTest(name = "follower ({0})")
@@ -198,7 +207,7 @@ class ReplicationTest {
     assertThat(leader.status().durableSlot()).isEqualTo(2);
   }
 
-  /** Dissertation §10.2.2: the leader sends appends without waiting for replies. */
+  /** Raft dissertation §10.2.2: the leader sends appends without waiting for replies. */
   @Test
   void pipelinesToAFollowerThatKeepsUp() {
     RaftFixture leader = RaftFixture.ofThree().start().leadAndCommit();
@@ -228,7 +237,10 @@ class ReplicationTest {
         .isZero();
   }
 
-  /** A voter that lacks the last entry catches up after a single rejection. */
+  /**
+   * A follower that voted for the leader but lacks its last entry catches up after rejecting one
+   * AppendEntries request.
+   */
   @Test
   void aVoterThatLagsCostsOneRoundTrip() {
     RaftFixture leader = RaftFixture.ofThree().log(1, 1).start().lead();
@@ -252,7 +264,10 @@ class ReplicationTest {
         .isSameAs(leader.lastTo(N3, AppendEntries.class));
   }
 
-  /** Flow control: sending pauses when the window is full and resumes on an acknowledgement. */
+  /**
+   * The leader stops sending when a follower reaches the in-flight limit, and resumes after an
+   * acknowledgement.
+   */
   @Test
   void windowBoundsWhatIsInFlight() {
     RaftFixture leader =
@@ -265,7 +280,10 @@ class ReplicationTest {
     assertThat(sent.get(2).entries()).as("queued entries are batched").hasSize(2);
   }
 
-  /** Batching: a message takes as many entries as fit, and at least one. */
+  /**
+   * An AppendEntries request contains as many entries as the size limit allows, but always at least
+   * one.
+   */
   @Test
   void messagesAreBoundedInBytes() {
     long[] terms = {1, 1, 1, 1, 1};
@@ -338,7 +356,7 @@ class ReplicationTest {
     assertThat(leader.sentTo(N3, AppendEntries.class)).isEmpty();
   }
 
-  /** Paper §5.3: an idle follower learns the commit slot with the next heartbeat. */
+  /** Raft paper §5.3: an idle follower learns the commit slot with the next heartbeat. */
   @Test
   void heartbeatCarriesTheCommitSlot() {
     RaftFixture leader =
@@ -367,7 +385,7 @@ class ReplicationTest {
     assertThat(leader.out().traces).as("an obsolete read is traced").isNotEmpty();
   }
 
-  /** The leader applies back-pressure at the batch limit, until batches are committed. */
+  /** The leader applies back-pressure while the number of uncommitted batches is at the limit. */
   @Test
   void saturatesAtItsBound() {
     RaftFixture leader =
@@ -411,7 +429,7 @@ class ReplicationTest {
     assertThat(times).contains(RaftFixture.WALL + 1_000_000);
   }
 
-  /** Entries without commands leave no gaps in the command indexes. */
+  /** Command indexes stay consecutive even if the log contains entries without commands. */
   @Test
   void indexesAreContiguous() {
     RaftFixture leader =

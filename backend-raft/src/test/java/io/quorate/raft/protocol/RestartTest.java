@@ -30,7 +30,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests restarts after a crash or data loss (paper §5.5, Figure 2). */
 public final class RestartTest {
-  /** Paper §5.5: term, vote and log are restored; the commit slot is learned from the leader. */
+  /**
+   * Raft paper §5.5: term, vote and log are restored; the commit slot is learned from the leader.
+   */
   @Test
   void restoresStateFromDisk() {
     RaftFixture replica = RaftFixture.ofThree().log(1, 2, 2).hardState(4, N3).start();
@@ -40,7 +42,10 @@ public final class RestartTest {
     assertThat(replica.status().durableSlot()).isEqualTo(3);
   }
 
-  /** A crash loses entries that were not durable, and therefore never acknowledged. */
+  /**
+   * A crash loses the entries that were not yet durable. This is safe because they were never
+   * acknowledged.
+   */
   @Test
   void losesUnsyncedEntries() {
     RaftFixture replica = RaftFixture.ofThree().start().receive(N2, append(1, 0, 0, 1, 1));

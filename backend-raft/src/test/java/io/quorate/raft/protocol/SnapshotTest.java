@@ -31,14 +31,17 @@ public class SnapshotTest {
     return new InstallSnapshot(term, ref, offset, new byte[length]);
   }
 
-  /** Returns a leader that has compacted up to slot 3, and whose append n3 has just rejected. */
+  /**
+   * Returns a leader that must send a snapshot to n3. The leader has compacted its log up to slot
+   * 3, and n3 has just rejected an append.
+   */
   private static RaftFixture leaderThatMustSendASnapshot(SnapshotRef ref) {
     RaftFixture leader =
         RaftFixture.ofThree().config(SMALL_CHUNKS).logAfterSnapshot(ref).start().lead().persist();
     return leader.clearOutputs().receive(N3, reject(2, 3, 0, 0, 0));
   }
 
-  /** Paper §7: a follower that needs discarded entries is sent the snapshot, in chunks. */
+  /** Raft paper §7: a follower that needs discarded entries is sent the snapshot, in chunks. */
   @Test
   void sendsASnapshotInChunks() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -69,7 +72,10 @@ public class SnapshotTest {
     assertThat(leader.out().chunkReads).isEmpty();
   }
 
-  /** During a snapshot transfer, the follower receives empty heartbeats at slot 0. */
+  /**
+   * During a snapshot transfer, heartbeats use a {@code prevSlot} of 0 so that they pass the
+   * follower's log consistency check.
+   */
   @Test
   void heartbeatsGoOnDuringATransfer() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
@@ -117,7 +123,7 @@ public class SnapshotTest {
     assertThat(leader.out().chunkReads.get(1).snapshot()).isEqualTo(newer);
   }
 
-  /** Paper Figure 13: chunks are written in order, and each reply carries the next offset. */
+  /** Raft paper Figure 13: chunks are written in order, and each reply carries the next offset. */
   @Test
   void receivesChunksInOrder() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
@@ -138,7 +144,8 @@ public class SnapshotTest {
   }
 
   /**
-   * Paper Figure 13, rule 7: the log is discarded in one write before the state machine is reset.
+   * Raft paper Figure 13, rule 7: the log is discarded in one write before the state machine is
+   * reset.
    */
   @Test
   void completeSnapshotReplacesTheLog() {
@@ -160,7 +167,7 @@ public class SnapshotTest {
     assertThat(follower.epochs()).containsExactly(3L);
   }
 
-  /** Paper Figure 13, rule 6: a log that has the snapshot's last entry is kept. */
+  /** Raft paper Figure 13, rule 6: a log that has the snapshot's last entry is kept. */
   @Test
   void logThatHasTheSnapshotIsKept() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
@@ -196,7 +203,9 @@ public class SnapshotTest {
     assertThat(follower.out().traces).as("a duplicate completion is traced").isNotEmpty();
   }
 
-  /** Paper §7: compaction drops entries covered by a snapshot, unless live followers need them. */
+  /**
+   * Raft paper §7: compaction drops entries covered by a snapshot, unless live followers need them.
+   */
   @Test
   void compactionKeepsWhatLiveFollowersNeed() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 1));
@@ -223,7 +232,10 @@ public class SnapshotTest {
     assertThat(leader.status().firstSlot()).isEqualTo(6);
   }
 
-  /** The hash at the compaction point is read from disk if it is no longer in memory. */
+  /**
+   * The hash of the last entry to be compacted is read from disk if that entry is no longer in
+   * memory.
+   */
   @Test
   void compactionLoadsHashFromDisk() {
     RaftConfig config = RaftConfig.defaults().with(new Snapshots(4, 1 << 20, 3));
@@ -270,8 +282,8 @@ public class SnapshotTest {
   }
 
   /**
-   * If the log is compacted while the follower is unresponsive, it also receives the newer
-   * snapshot.
+   * If the leader compacts its log again while a follower is unresponsive, the follower receives
+   * the newer snapshot after the first one.
    */
   @Test
   void compactionDuringTransferTriggersSecondSnapshot() {

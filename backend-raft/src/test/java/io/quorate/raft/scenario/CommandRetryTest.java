@@ -125,7 +125,8 @@ final class CommandRetryTest {
     s.check();
   }
 
-  @Test // A new leader logs the retry again, and deduplicates it when it is applied.
+  // A new leader appends the retried command to the log again, but the duplicate is not executed.
+  @Test
   void aNewLeaderLogsItAgainAndExecutesItOnce() {
     long session = openSession();
     SimNode old = s.leader();
@@ -145,8 +146,8 @@ final class CommandRetryTest {
     s.check();
   }
 
-  // On an isolated leader, the outcome of the first attempt is unknown, and the retry is never
-  // appended to the log.
+  // When an isolated leader steps down, the first attempt fails as INDETERMINATE. The retry fails
+  // with NOT_LEADER, because it was never appended to the log.
   @Test
   void deposedLeaderRedirectsWaitingRetry() {
     long session = openSession();
@@ -175,7 +176,8 @@ final class CommandRetryTest {
     s.check();
   }
 
-  // The retry must be logged as session activity, or an active client's session would expire.
+  // A retried command must count as session activity. Otherwise the session of a client that keeps
+  // retrying would expire.
   @Test
   void retryKeepsIdleSessionAlive() {
     var options = new SessionOptions(SessionOptions.Order.SUBMISSION, Duration.ofSeconds(3));
@@ -187,7 +189,7 @@ final class CommandRetryTest {
       s.run(Duration.ofMillis(1100));
       assertThat(answer(send(leader, session, 1))).as("after %s idle periods", i).isEqualTo(first);
     }
-    // The leader's session expiry commands may add further entries.
+    // This is a lower bound, because the leader may also append session expiry commands.
     assertThat(applied(leader)).isGreaterThanOrEqualTo(logged + 8);
     assertThat(answeredAgain(leader)).isZero();
     s.check();

@@ -63,7 +63,7 @@ public final class DamagedLogScenariosTest {
     checkRepaired(s);
   }
 
-  @Test // Each replica has different corrupt entries, and all restart at once.
+  @Test // All replicas restart at the same time, each with different corrupt entries.
   void repairsDifferentSlotsOnAllReplicas() {
     Scenario s = withTinyLogWindow().start();
     s.puts(1, 30, 100);
@@ -93,7 +93,9 @@ public final class DamagedLogScenariosTest {
     assertThat(s.count("log.damage met")).isPositive();
   }
 
-  @Test // A scrub detects corruption and misdirected writes in entries that are never read.
+  // The background disk scrub detects corruption and misdirected writes in entries that would
+  // otherwise never be read.
+  @Test
   void scrubDetectsLatentCorruption() {
     Scenario s = withTinyLogWindow().limits(limits(1 << 30, Duration.ofSeconds(2))).start();
     s.puts(1, 30, 100);
@@ -102,7 +104,7 @@ public final class DamagedLogScenariosTest {
     assertThat(disk.misdirect(9, 10)).isTrue();
     SimNode follower = s.follower(1);
     checkRepaired(s);
-    s.run(TIMEOUT); // let the scrub finish
+    s.run(TIMEOUT); // Wait for the disk scrub to finish.
     Map<String, Long> counters = Objects.requireNonNull(follower.report()).counters();
     assertThat(counters.get("log_scrubs")).isPositive();
     assertThat(counters.get("entries_repaired")).isEqualTo(2);

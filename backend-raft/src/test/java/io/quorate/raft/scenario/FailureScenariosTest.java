@@ -36,7 +36,7 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // §5.1: the majority elects a new leader, and the old one steps down.
+  @Test // Raft paper §5.1: the majority elects a new leader, and the old one steps down.
   void anIsolatedLeaderCommitsNothingAndIsReplaced() {
     Scenario s = scenario().start();
     s.await(s.client(1).put(1, 10));
@@ -54,7 +54,9 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // §5.4.2, figure 8: an entry of an earlier term on a majority is not yet committed
+  // An entry from an earlier term is not committed just because a majority stores it (Raft paper
+  // §5.4.2, Figure 8).
+  @Test
   void figureEight() {
     RaftConfig oneByOne =
         RaftConfig.defaults().with(new RaftConfig.Pipeline(1, 1, 1 << 20, 8, 1 << 20, 1 << 20));
@@ -77,7 +79,8 @@ final class FailureScenariosTest {
     s.isolate(s5);
     s.run(Duration.ofMillis(50));
     s.crash(s5);
-    // (c) s1 restarts and replicates its old entry to a majority, but none of its new term.
+    // (c) s1 restarts and replicates its old entry to a majority, but does not replicate any entry
+    // of its new term.
     for (SimNode node : rest) {
       s.crash(node);
     }
@@ -96,7 +99,7 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // §9.6: pre-vote prevents a flapping node from deposing the leader.
+  @Test // Pre-vote prevents a flapping node from deposing the leader (Raft dissertation §9.6).
   void flappingNodeDoesNotDeposeLeader() {
     Scenario s = scenario().nodes(5).start();
     s.await(s.client(1).put(1, 10));
@@ -112,7 +115,7 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // §6.2: a leader that receives no replies steps down.
+  @Test // A leader that receives no replies steps down (Raft dissertation §6.2).
   void leaderWithoutRepliesStepsDown() {
     Scenario s = scenario().start();
     s.await(s.client(1).put(1, 10));
@@ -124,7 +127,7 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // A follower that is cut off only from the leader neither blocks nor deposes it.
+  @Test // The leader keeps working if one follower can reach the other replicas but not the leader.
   void toleratesOneBrokenLink() {
     Scenario s = scenario().start();
     SimNode leader = s.leader();
@@ -177,7 +180,9 @@ final class FailureScenariosTest {
     return Scenario.of(RaftWorlds.with(config)).seed(5).limits(tiny).start();
   }
 
-  @Test // §7: a follower that needs compacted entries gets a snapshot, then the rest of the log.
+  // Raft paper §7: a follower that needs compacted entries gets a snapshot, then the rest of the
+  // log.
+  @Test
   void aLaggingFollowerGetsASnapshotWhileTheLogIsCut() {
     Scenario s = withTinySnapshots(1 << 16);
     s.puts(1, 5, 100);
@@ -193,8 +198,8 @@ final class FailureScenariosTest {
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  // §7: the follower needs a second snapshot if the entries after the first one are compacted
-  // during the transfer.
+  // Raft paper §7: the follower needs a second snapshot if the entries after the first one are
+  // compacted during the transfer.
   @Test
   void aSnapshotThatIsOldWhenItArrivesIsFollowedByANewerOne() {
     Scenario s = withTinySnapshots(64);
@@ -211,7 +216,9 @@ final class FailureScenariosTest {
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // §7: only one snapshot is retained, and several new ones are taken during its transfer.
+  // A snapshot transfer must complete even if the leader retains only one snapshot and takes
+  // several new ones during the transfer.
+  @Test
   void aSnapshotIsNotPrunedUnderItsTransfer() {
     Scenario s = withTinySnapshots(16, 1);
     s.puts(1, 5, 100);
@@ -224,7 +231,7 @@ final class FailureScenariosTest {
     final long saved = s.count("snapshot.saved");
     int writes = 0;
     for (; writes < 600 && s.count("snapshot.installed") == 0; writes++) {
-      s.puts(2, 1, 100); // continuous load keeps triggering snapshots
+      s.puts(2, 1, 100); // Keep writing so that new snapshots are taken.
     }
     assertThat(s.count("snapshot.saved"))
         .as("snapshots taken during the transfer")
@@ -233,7 +240,9 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // A crash within an event loop iteration keeps only the completed writes and sends.
+  // If a replica crashes in the middle of an event loop iteration, only the writes and sends that
+  // have already completed take effect.
+  @Test
   void crashesInsideTurnsLoseNothing() {
     Scenario s = scenario().start();
     for (int effects = 1; effects <= 12; effects++) {
@@ -251,7 +260,7 @@ final class FailureScenariosTest {
     s.check();
   }
 
-  @Test // Session expiry does not prove that an earlier command was not applied.
+  @Test // A pending command may have been applied even if its session has since expired.
   void lostReplyIsIndeterminateAfterSessionExpiry() {
     Scenario s = scenario().start();
     var shortLived = new SessionOptions(SessionOptions.Order.NONE, Duration.ofSeconds(1));
@@ -282,7 +291,8 @@ final class FailureScenariosTest {
     for (int i = 0; i < 50; i++) {
       s.await(s.client(1).put(1, 100 + i));
       for (int client = 2; client <= 4; client++) {
-        // The history checker verifies the bound, whichever replica serves the read.
+        // No assertion is needed here, because the history checker verifies the staleness bound of
+        // every read.
         s.client(client).get(1, ReadConsistency.bounded(Duration.ofMillis(120)));
       }
       s.run(Duration.ofMillis(37));

@@ -125,7 +125,8 @@ public final class LostVoteTest {
     SimNode slow = s.follower(3);
     long term = status(leader).epoch() + 1;
 
-    // A delayed TimeoutNow starts the election when only the leader has the final configuration.
+    // Delay the TimeoutNow message, so that the election starts at a time when only the leader has
+    // the final configuration.
     link(leader, leaving).single(1, TIMEOUT.toNanos());
     leader.order(new AdminCommand.TransferLeadership(leaving.id()));
     s.run(TIMEOUT.minusMillis(80));

@@ -9,7 +9,10 @@ import io.quorate.sim.mutant.MutantSuite;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 
-/** Checks that the divergence scenarios detect each injected runtime bug. */
+/**
+ * Injects bugs into the runtime's replica divergence detection, and checks that the test scenarios
+ * catch each of them.
+ */
 @Tag("full")
 final class DivergenceMutantsTest implements MutantSuite {
   @Override

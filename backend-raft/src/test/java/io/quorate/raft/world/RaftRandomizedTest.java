@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ * Runs simulated Raft groups with random fault injection. If a seed fails, reproduce the failure as
+ * a scripted scenario before fixing the bug.
  */
 final class RaftRandomizedTest implements SwarmContract {
   private static final Simulation SWARM =
@@ -71,8 +72,9 @@ final class RaftRandomizedTest implements SwarmContract {
             "members.removed stops");
   }
 
-  // Regression seeds. 1251: a snapshot arrived during a disk read of committed entries. 1344: the
-  // entries after a snapshot were compacted during its transfer.
+  // Replays seeds that exposed bugs. With seed 1251, a snapshot arrived while committed entries
+  // were being read from disk. With seed 1344, the entries after a snapshot were compacted while
+  // the snapshot was being transferred.
   @ParameterizedTest
   @ValueSource(longs = {4, 12, 32, 60, 1251, 1344})
   void seedsThatOnceFailed(long seed) {

@@ -22,25 +22,25 @@ final class VoteInvariantTest {
 
   private final VoteInvariant rules = new VoteInvariant();
 
-  @Test // Paper §5.2: at most one vote per term.
+  @Test // A replica may vote at most once per term (Raft paper §5.2).
   void twoVotesInATermAreFound() {
     rules.onLeave(N1, N2, new VoteReply(4, true));
 
     assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessage("n1 in term 4 voted twice; its first vote was for n2");
+        .hasMessage("n1 voted twice in term 4; its first vote was for n2");
   }
 
-  @Test // §5.2: a candidate votes for itself
+  @Test // Requesting votes counts as the candidate's vote for itself (Raft paper §5.2).
   void detectsCandidateVotingForAnother() {
     rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));
 
     assertThatThrownBy(() -> rules.onLeave(N1, N3, new VoteReply(4, true)))
         .isInstanceOf(InvariantViolation.class)
-        .hasMessageContaining("n1 in term 4 voted twice; its first vote was for n1");
+        .hasMessageContaining("n1 voted twice in term 4; its first vote was for n1");
   }
 
-  @Test // §5.2: a vote that is not durable is a violation even if no crash follows.
+  @Test // Raft paper §5.2: a vote that is not durable is a violation even if no crash follows.
   void detectsVoteThatIsNotDurable() {
     byte[] termOnly = new HardState(4, null).encode();
 
@@ -60,8 +60,8 @@ final class VoteInvariantTest {
         .doesNotThrowAnyException();
   }
 
-  // If no other replica voted for a candidate, its vote for itself no longer counts once it loses
-  // its disk.
+  // A candidate that loses its disk may vote again in the same term, provided that no other replica
+  // voted for it.
   @Test
   void diskLossCancelsOnlySelfVote() {
     rules.onLeave(N1, N2, new RequestVote(4, 7, 3, false));

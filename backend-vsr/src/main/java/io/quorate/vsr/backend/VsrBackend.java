@@ -98,8 +98,8 @@ public final class VsrBackend implements Backend {
     }
     long lastView = Math.max(before.lastNormalView(), found.head().epoch());
     Configuration only = Configuration.ofVoters(List.of(self));
-    // The only member is the primary of every view, so it can skip directly to a view above the
-    // given epoch.
+    // In a single-member group, this replica is the primary of every view, so it can skip directly
+    // to a view above the given epoch.
     long next = ReplicaGroup.firstViewOf(only, self, Math.max(before.view(), lastView));
     long first = Math.max(next, epoch + 1);
     return new Alone(

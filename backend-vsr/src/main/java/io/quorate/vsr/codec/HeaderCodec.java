@@ -128,7 +128,7 @@ final class HeaderCodec {
 
   static long positive(long value, String what) throws MalformedMessage {
     if (value <= 0) {
-      throw new MalformedMessage("expected a positive " + what + ": " + value);
+      throw new MalformedMessage(what + " must be positive, was " + value);
     }
     return value;
   }

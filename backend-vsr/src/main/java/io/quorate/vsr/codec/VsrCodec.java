@@ -210,7 +210,7 @@ public final class VsrCodec implements MessageCodec {
       throw new MalformedMessage(
           "unsupported configuration epoch "
               + Long.toUnsignedString(head.getConfiguration())
-              + "; the sender may run a newer release");
+              + "; the sender may be running a newer release");
     }
     long view = notNegative(head.getView(), "view");
     boolean hasPayload = head.hasPrepare() || head.hasPrepares() || head.hasStateChunk();
@@ -257,7 +257,8 @@ public final class VsrCodec implements MessageCodec {
               head.getReadIndexReply().getRequestId(),
               notNegative(head.getReadIndexReply().getOp(), "op"));
       case KIND_NOT_SET ->
-          throw new MalformedMessage("the message type is unknown to this release");
+          throw new MalformedMessage(
+              "the message type is unknown to this release; the sender may be running a newer one");
     };
   }
 
@@ -311,7 +312,12 @@ public final class VsrCodec implements MessageCodec {
     for (long op : head.getFaultyList()) {
       if (op <= before || op > bodies) {
         throw new MalformedMessage(
-            "faulty op " + op + " is out of order or outside " + (log.base() + 1) + ".." + bodies);
+            "faulty op "
+                + op
+                + " is out of order or outside the range "
+                + (log.base() + 1)
+                + ".."
+                + bodies);
       }
       faulty.add(op);
       before = op;

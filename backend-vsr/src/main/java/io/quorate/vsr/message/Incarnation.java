@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * Identifies one recovery of a member from disk loss (VRR §4.3). A new incarnation invalidates
- * everything that earlier ones reported about their logs.
+ * Identifies one recovery of a member from disk loss (VRR §4.3). Each recovery starts a new
+ * incarnation of the member, and any log that the member reported in an earlier incarnation is then
+ * ignored.
  *
  * @param number at least 1, and higher for each recovery; a member that never lost its disk has no
  *     incarnation
@@ -29,8 +30,8 @@ public record Incarnation(NodeId node, long number, long nonce) {
   }
 
   /**
-   * Returns the senders whose messages are stale, because another sender knows a later incarnation
-   * of them.
+   * Returns the replicas that have lost their disks since they sent their messages. This is the
+   * case if another replica has reported a higher incarnation number for them.
    *
    * @param reported the incarnations that each sender reported, including its own
    */

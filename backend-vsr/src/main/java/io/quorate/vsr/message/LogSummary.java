@@ -33,16 +33,26 @@ public record LogSummary(
   /** Validates that the arguments describe a possible log. */
   public LogSummary {
     String wrong = validate(base, baseView, runs, op);
-    Check.that(wrong == null, "invalid log summary: %s in %s", "" + wrong, "" + runs);
+    Check.that(wrong == null, "invalid log summary: %s (runs: %s)", "" + wrong, "" + runs);
   }
 
   /** Returns why the arguments do not form a valid summary, or null if they do. */
   public static @Nullable String validate(long base, long baseView, List<Run> runs, long op) {
     if (base < 0 || baseView < 0 || op < base) {
-      return "base " + base + " of view " + baseView + ", op " + op;
+      return "expected 0 <= base <= op and baseView >= 0, but got base="
+          + base
+          + ", op="
+          + op
+          + ", baseView="
+          + baseView;
     }
     if (runs.isEmpty() != (op == base)) {
-      return runs.size() + " runs for ops " + (base + 1) + ".." + op;
+      return "the number of runs ("
+          + runs.size()
+          + ") is inconsistent with the op range "
+          + (base + 1)
+          + ".."
+          + op;
     }
     long firstOp = base;
     long view = baseView;
@@ -51,7 +61,11 @@ public record LogSummary(
       boolean follows = i == 0 ? run.firstOp == base + 1 : run.firstOp > firstOp;
       boolean later = i == 0 ? run.view >= view : run.view > view;
       if (!follows || !later || run.firstOp > op) {
-        return "run of view " + run.view + " at op " + run.firstOp;
+        return "the run for view "
+            + run.view
+            + " starting at op "
+            + run.firstOp
+            + " is out of order or out of range";
       }
       firstOp = run.firstOp;
       view = run.view;
@@ -59,14 +73,14 @@ public record LogSummary(
     return null;
   }
 
-  /** Returns true if this summary includes the view of origin of op {@code at}. */
+  /** Returns true if op {@code at} is within the range that this summary covers. */
   public boolean has(long at) {
     return at >= base && at <= op;
   }
 
   /** Returns the view in which an op was first prepared. {@link #has} must be true for the op. */
   public long viewAt(long at) {
-    Check.that(has(at), "op %s is outside of %s..%s", at, base, op);
+    Check.that(has(at), "op %s is outside the log summary's range %s..%s", at, base, op);
     int run = runOf(at);
     return run < 0 ? baseView : runs.get(run).view;
   }
@@ -90,8 +104,8 @@ public record LogSummary(
   }
 
   /**
-   * Returns the last op at which both logs have the same view of origin, or −1 if there is none.
-   * The logs are identical up to that op.
+   * Returns the last op that was first prepared in the same view in both logs, or −1 if there is
+   * none. The logs are identical up to that op.
    */
   public long lastCommonOp(LogSummary other) {
     long floor = Math.max(base, other.base);
@@ -102,7 +116,8 @@ public record LogSummary(
       if (mine == theirs) {
         return at;
       }
-      // Views never decrease along a log, so no op in the run with the higher view can match.
+      // Skip the entire run that has the higher view. None of its ops can match the other log,
+      // because view-numbers never decrease within a log.
       at = (mine > theirs ? firstOpOfRun(at) : other.firstOpOfRun(at)) - 1;
     }
     return -1;
@@ -110,7 +125,7 @@ public record LogSummary(
 
   /** Returns a copy of this summary without the ops after {@code last}. */
   public LogSummary truncateAfter(long last) {
-    Check.that(has(last), "op %s is outside of %s..%s", last, base, op);
+    Check.that(has(last), "op %s is outside the log summary's range %s..%s", last, base, op);
     if (last == op) {
       return this;
     }
@@ -125,7 +140,7 @@ public record LogSummary(
 
   /** Returns the suffix of this summary after {@code newBase}. */
   public LogSummary from(long newBase) {
-    Check.that(has(newBase), "op %s is outside of %s..%s", newBase, base, op);
+    Check.that(has(newBase), "op %s is outside the log summary's range %s..%s", newBase, base, op);
     List<Run> kept = new ArrayList<>();
     for (int i = 0; i < runs.size(); i++) {
       Run run = runs.get(i);

@@ -55,7 +55,7 @@ public sealed interface VsrMessage extends ProtocolMessage {
 
   /**
    * A vote to change to view {@code proposed} (VRR §4.2 step 1). The sender stays in its current
-   * view. The vote is not persisted, and it expires.
+   * view. Votes are kept only in memory and expire after a timeout.
    *
    * @param proposed a later view, usually the next one
    * @param yields true if the sender is the primary of {@code view} and is stepping down or
@@ -123,8 +123,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * Announces the log of a new view (VRR §4.2 step 3). The primary had that entire log on disk when
-   * the view started.
+   * Announces the log of a new view (VRR §4.2 step 3). The primary starts the view only after that
+   * log is durable on its own disk.
    *
    * @param commit the primary's commit-number
    * @param nonce the nonce of the {@link RequestStartView} that this answers, or 0
@@ -140,7 +140,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
   record RequestStartView(long view, long nonce) implements ToPrimary {}
 
   /**
-   * Starts recovery for a replica that has lost its disk, including its promises (VRR §4.3).
+   * Sent by a replica that has lost its disk and no longer knows which views it took part in (VRR
+   * §4.3).
    *
    * @param view the latest view that the sender has seen since the loss
    * @param incarnation the number of this recovery, at least 1
@@ -286,7 +287,8 @@ public sealed interface VsrMessage extends ProtocolMessage {
   }
 
   /**
-   * One chunk of a snapshot, for a backup whose next op the primary has compacted (VRR §5.2).
+   * One chunk of a snapshot. The primary sends a snapshot to a backup that needs ops that have been
+   * compacted (VRR §5.2).
    *
    * @param snapshot the snapshot being transferred
    * @param offset the position of the chunk's first byte in the snapshot

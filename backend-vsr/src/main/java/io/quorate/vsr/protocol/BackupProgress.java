@@ -63,7 +63,10 @@ final class BackupProgress extends Follower {
     inFlight.clear();
   }
 
-  /** Returns true if enough bytes may be in flight to delay a heartbeat queued behind them. */
+  /**
+   * Returns true if so much data may be in flight to this backup that a heartbeat would be delayed
+   * behind it.
+   */
   boolean isCongested() {
     return pullMode || inFlight.isCongested();
   }
@@ -87,8 +90,8 @@ final class BackupProgress extends Follower {
   }
 
   /**
-   * Returns the heartbeat round that was current at the backup's first recovery request with this
-   * nonce.
+   * Returns the heartbeat round in which the backup's recovery request first arrived. Retries with
+   * the same nonce return the same round.
    *
    * @param nonce the non-zero nonce of the recovery request
    */

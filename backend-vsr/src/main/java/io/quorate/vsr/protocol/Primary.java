@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  * The primary of one view (VRR §4.1). It prepares ops and commits those that are durable on a
  * quorum. {@link LeaderCoordinator} does everything that is not specific to VSR.
  *
- * <p>Invariants: the log only grows, and the log that the view began with was durable locally
- * before the first message of the view was sent.
+ * <p>Invariants: the primary never truncates its log, and it starts the view only after the view's
+ * initial log is durable on its own disk.
  */
 final class Primary implements LeaderProtocol {
   private final VsrConfig config;
@@ -105,8 +105,8 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Sends StartView, and commits the ops that the view change showed to be committed (VRR §4.2 step
-   * 4).
+   * Starts the view by sending StartView to the backups. Also commits the ops that were reported as
+   * committed during the view change (VRR §4.2 step 4).
    */
   void start(long commit, Now now, Effects out) {
     updateMembers(now, out);
@@ -121,10 +121,10 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Starts accepting proposals once a majority of the clocks agree, or the wait for clock samples
-   * has timed out. The primary first prepares an empty op that renews all client sessions, so that
-   * they do not expire because of an outage. VSR does not need this op to commit ops from earlier
-   * views.
+   * Starts accepting proposals once the wall clocks of a majority of replicas agree, or the wait
+   * for clock samples has timed out. The primary first prepares an empty op that renews all client
+   * sessions, so that they do not expire because of an outage. VSR does not need this op to commit
+   * ops from earlier views.
    */
   private void openIfReady(Now now, Effects out) {
     if (log.nextVoters() != null) {
@@ -159,7 +159,7 @@ final class Primary implements LeaderProtocol {
     }
   }
 
-  /** Returns when {@link #tick} is due. */
+  /** Returns the time at which {@link #tick} must next be called. */
   long deadlineNanos() {
     long heartbeatNanos = heartbeats.deadlineNanos();
     return open || log.nextVoters() != null
@@ -417,8 +417,8 @@ final class Primary implements LeaderProtocol {
   }
 
   /**
-   * Does nothing. The transfer starts after the current protocol input has been handled, when the
-   * replica proposes {@link #transferView}.
+   * Does nothing, because VSR transfers leadership with a view change. The replica proposes {@link
+   * #transferView} after it has handled the current input.
    */
   @Override
   public void transferTo(NodeId successor, Effects out) {}
@@ -454,7 +454,7 @@ final class Primary implements LeaderProtocol {
     long pinned = peers.pinnedSlot(log.checkpoint(), diskFull, peer -> true);
     checkpoints.compact(commits.quorumCheckpoint(), pinned, out);
     // Send no heartbeats during a leadership transfer, because they would make the backups withdraw
-    // their votes for the next view.
+    // their votes for the view change.
     if (transferView() == 0) {
       heartbeats.startRound(pauseNanos, now, out);
       peers.retrySnapshots(now, out);

@@ -121,7 +121,9 @@ final class PrimaryMessageHandler {
     boolean knows =
         log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
     if (!knows) {
-      out.trace(new Trace.Ignored(from, message.name(), "the view's log is not installed yet"));
+      out.trace(
+          new Trace.Ignored(
+              from, message.name(), "this replica has not installed the current view's log yet"));
     }
     return knows;
   }
@@ -141,7 +143,8 @@ final class PrimaryMessageHandler {
       return;
     }
     if (log.commit() < start.log().base()) {
-      // The primary has compacted the next op, so a snapshot is needed first (VRR §5.2).
+      // Request a snapshot, because the primary has already compacted the next op that this replica
+      // needs (VRR §5.2).
       awaited = start.log();
       log.send(new Outgoing(from, new GetState(log.view(), log.commit() + 1, Long.MAX_VALUE)), out);
     }
@@ -181,7 +184,9 @@ final class PrimaryMessageHandler {
       backup.onNewState(from, prepares, now, out);
       completeRecovery(now, out);
     } else if (!repaired) {
-      out.trace(new Trace.Ignored(from, prepares.name(), "no matching request"));
+      out.trace(
+          new Trace.Ignored(
+              from, prepares.name(), "the response does not match any pending request"));
     }
   }
 
@@ -198,7 +203,7 @@ final class PrimaryMessageHandler {
    */
   void onSnapshotReceived(Event.SnapshotReceived received, long applied, Now now, Effects out) {
     NodeId primary = state.status() == ViewStatus.PRIMARY ? null : state.primary();
-    // A recovering replica may trust only the log that the primary sent in reply to its request.
+    // A recovering replica cannot trust its local log until it has installed the primary's log.
     // Rule: Do not count toward a quorum until log recovery completes.
     boolean follows =
         log.lastNormalView() == log.view() && (!log.isRecovering() || recovery.hasInstalledLog());
@@ -223,14 +228,15 @@ final class PrimaryMessageHandler {
       return;
     }
     if (complete.slot() > log.commit() && log.continues(complete)) {
-      log.commitTo(complete.slot()); // Keep later ops until the new view's log is installed.
+      // Keep the ops after the snapshot until the new view's log is installed.
+      log.commitTo(complete.slot());
     }
     if (complete.slot() > log.commit()) {
       log.resetToSnapshot(complete, known);
       followWithLog(primary, log.op(), now, out);
     } else {
       log.offer(complete);
-      log.compactThrough(complete); // the snapshot replaces the damaged ops
+      log.compactThrough(complete); // The snapshot replaces the damaged ops.
     }
     log.flush(now, out);
     out.install(complete);

@@ -196,9 +196,9 @@ public final class VsrReplica implements ReplicaCore {
     log.evict();
     Check.that(
         (primary != null) == (state.status() == ViewStatus.PRIMARY),
-        "status %s is inconsistent with the primary state (%s)",
+        "inconsistent replica state: the status is %s, but the primary state is %s",
         state.status(),
-        primary == null ? "none" : "some");
+        primary == null ? "missing" : "still present");
     Check.that(
         applied <= log.commit(), "applied slot %s exceeds commit slot %s", applied, log.commit());
   }
@@ -213,7 +213,7 @@ public final class VsrReplica implements ReplicaCore {
           !log.faulty().isEmpty()
                   && repair.stuck(
                       Math.min(applied, leading.coordinator().followers().commonSlot(now)))
-              ? "an op is corrupt locally and the peers have compacted it"
+              ? "a corrupt op cannot be repaired because the peers have compacted it"
               : leading.coordinator().resignation();
       if (why != null) {
         out.trace(new Trace.Noted("vsr §4.1 resigns", why));
@@ -310,7 +310,8 @@ public final class VsrReplica implements ReplicaCore {
     }
     if (message.view() > log.view()) {
       if (viewChange.postpones(from, message, now)) {
-        out.trace(new Trace.Ignored(from, message.name(), "this view's primary may have a lease"));
+        out.trace(
+            new Trace.Ignored(from, message.name(), "the current primary may still hold a lease"));
         return;
       }
       enterView(message.view(), from + " is in view " + message.view(), now, out);
@@ -318,7 +319,11 @@ public final class VsrReplica implements ReplicaCore {
     if (viewChange.hasPostponedView()
         && from.equals(state.primary())
         && !(message instanceof StartViewChange)) {
-      out.trace(new Trace.Ignored(from, message.name(), "about to enter a later view"));
+      out.trace(
+          new Trace.Ignored(
+              from,
+              message.name(),
+              "this replica is waiting for the lease to expire before it enters a later view"));
       return;
     }
     dispatch(from, message, now, out);
@@ -376,9 +381,11 @@ public final class VsrReplica implements ReplicaCore {
       case RecoveryResponse response -> onRecoveryResponse(from, response, now, out);
       case ToPrimary routed -> toPrimary(from, routed, now, out);
       case Members routed ->
-          throw new AssertionError("this message type must be handled before the view check");
+          throw new AssertionError(
+              message.name() + " should have been handled before the view check");
       case GetMembers request ->
-          throw new AssertionError("this message type must be handled before the view check");
+          throw new AssertionError(
+              message.name() + " should have been handled before the view check");
     }
   }
 
@@ -413,7 +420,9 @@ public final class VsrReplica implements ReplicaCore {
   private void toPrimary(NodeId from, ToPrimary message, Now now, Effects out) {
     Primary leading = primary;
     if (leading == null) {
-      out.trace(new Trace.Ignored(from, message.name(), "not the primary of this view"));
+      out.trace(
+          new Trace.Ignored(
+              from, message.name(), "this replica is not the primary of the current view"));
       return;
     }
     leading.onMessage(from, message, now, out);
@@ -424,8 +433,9 @@ public final class VsrReplica implements ReplicaCore {
     if (leading != null) {
       leading.onGetState(from, request, now, out);
     } else if (log.isRecovering() && group.leads(log.view())) {
-      // Do not serve ops while recovering as this view's former primary. Lost writes may have
-      // restored ops that were truncated, and backups do not verify ops from their primary.
+      // Do not send ops if this replica was the primary of this view and is now recovering.
+      // Truncated ops may have reappeared when its disk lost writes, and the backups would accept
+      // them without verification.
       // Rule: Ignore stored log metadata after lost writes.
       out.trace(
           new Trace.Ignored(from, request.name(), "the local log may differ from the view's log"));
@@ -451,7 +461,10 @@ public final class VsrReplica implements ReplicaCore {
             || viewChange.onLoaded(loaded.loadId(), loaded.entries(), now, out)
             || sender.onLoaded(loaded.loadId(), loaded.entries(), out);
     if (!awaitedHere) {
-      out.trace(new Trace.Noted("vsr load", "ignoring obsolete log read " + loaded.loadId()));
+      out.trace(
+          new Trace.Noted(
+              "vsr load",
+              "ignoring the result of an obsolete log read with ID " + loaded.loadId()));
     }
   }
 
@@ -525,7 +538,8 @@ public final class VsrReplica implements ReplicaCore {
     }
     if (primary != null) {
       boolean agree = primary.clocksAgree(lastNow);
-      details.put("clocks", agree ? "agree" : "disagree: consensus time follows the middle one");
+      details.put(
+          "clocks", agree ? "agree" : "disagree: using the median clock for consensus time");
     }
     boolean transfers =
         state.status() == ViewStatus.VIEW_CHANGE && primaryMessages.awaitsSnapshot();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A view has one primary, which prepares one entry per op-number.
- *   <li>A replica that has taken part in a view makes no promise in an earlier one.
+ *   <li>A replica that has taken part in a view never takes part in an earlier one again.
  *   <li>A DoViewChange reports a log at least as recent as any that its sender has acknowledged.
  * </ul>
  */
@@ -77,7 +77,7 @@ public final class ViewInvariant implements ProtocolInvariant {
       case StartViewChange vote ->
           Check.that(
               vote.proposed() > vote.view(),
-              "%s voted for a view that is not later than its own: %s",
+              "%s voted for a view that is not later than its current view: %s",
               from,
               vote);
       default -> {}

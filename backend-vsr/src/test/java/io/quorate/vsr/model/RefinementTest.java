@@ -96,6 +96,6 @@ final class RefinementTest extends RefinementSuite {
                     "io.quorate.vsr.protocol.viewchange.DoViewChangeCollector",
                     "private boolean chosen;",
                     "boolean chosen;"),
-            "to OnPrepare")); // the model has no primary in view 0
+            "to OnPrepare")); // The model has no primary in view 0.
   }
 }

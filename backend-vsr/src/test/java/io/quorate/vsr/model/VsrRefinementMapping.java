@@ -127,7 +127,7 @@ final class VsrRefinementMapping extends LogRefinementChecker<VsrSpecification> 
     }
   }
 
-  /** Returns the DoViewChange that the replica would send to another primary. */
+  /** Returns the DoViewChange message that describes the replica's own log. */
   private static DoViewChange offer(Replica replica) {
     ImmutableLog log = replica.log;
     List<LogSummary.Run> runs = new ArrayList<>();

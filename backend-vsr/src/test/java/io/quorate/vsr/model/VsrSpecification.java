@@ -129,7 +129,8 @@ final class VsrSpecification {
         "Choose",
         "only " + self.offers.keySet() + " sent DoViewChange");
     DoViewChange best = Collections.max(given, BY_VIEW_THEN_LENGTH);
-    // These runs have no disk corruption, so a replica that lacks an op nacks it.
+    // These simulations inject no disk corruption, so a replica that lacks an op always reports it
+    // as absent.
     long end = best.log().op();
     while (end > best.log().base() && !isHeld(end, best.log().viewAt(end), given)) {
       end--;
@@ -177,7 +178,8 @@ final class VsrSpecification {
   }
 
   /**
-   * Installs the view's log, or an earlier prefix of it, on a backup that may still lack its ops.
+   * Installs the view's log, or a prefix of it, on a backup. The backup may still have to fetch
+   * some of the ops.
    */
   void onStartView(NodeId node, ImmutableLog named) {
     Replica self = replica(node);
@@ -235,8 +237,8 @@ final class VsrSpecification {
   }
 
   /**
-   * Commits an op of any view that a quorum has acknowledged or a DoViewChange reported as
-   * committed.
+   * Commits an op that a quorum has acknowledged or that a DoViewChange reported as committed. The
+   * op may be from an earlier view.
    */
   void advanceCommit(NodeId node, long op) {
     Replica self = replica(node);

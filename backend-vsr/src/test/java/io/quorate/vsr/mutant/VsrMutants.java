@@ -38,8 +38,8 @@ final class VsrMutants {
   }
 
   /**
-   * Returns a mutant in which the clock is read before the queues are drained, so new inputs get a
-   * stale timestamp.
+   * Returns a mutant in which the event loop reads the clock before it drains its input queues, so
+   * new inputs get a stale timestamp.
    */
   static SourceMutant clockBeforeQueues() {
     return SourceMutant.named("read the clock before draining the queues")
@@ -301,8 +301,8 @@ final class VsrMutants {
   }
 
   /**
-   * Returns a mutant in which a DoViewChange sent before a disk loss still counts. VRR §4.3 alone
-   * does not prevent this.
+   * Returns a mutant in which the new primary counts a DoViewChange whose sender has since lost its
+   * disk. The original recovery protocol (VRR §4.3) does not prevent this.
    */
   static SourceMutant incarnationsForgotten() {
     return SourceMutant.named(
@@ -493,8 +493,8 @@ final class VsrMutants {
   }
 
   /**
-   * Returns a mutant in which a recovering replica reuses an incarnation number that earlier voters
-   * may have granted.
+   * Returns a mutant in which a recovering replica reuses an incarnation number that the voters of
+   * a previous configuration may already have granted.
    */
   static SourceMutant incarnationReusedByNewVoters() {
     return SourceMutant.named(
@@ -503,8 +503,8 @@ final class VsrMutants {
   }
 
   /**
-   * Returns a mutant in which a restart during recovery resets the incarnation number below one
-   * that a peer may know.
+   * Returns a mutant in which a replica that restarts during recovery resets its incarnation
+   * number, although a peer may already have recorded a higher one.
    */
   static SourceMutant incarnationRestartsAtOne() {
     return SourceMutant.named(

@@ -51,14 +51,19 @@ public final class DiskLossRecoveryTest {
         view, request.incarnation(), request.nonce(), true, primary, List.of(known));
   }
 
-  /** Returns a replica that has responses from both peers in view 1, whose primary is n2. */
+  /**
+   * Returns a recovering replica that has received a RecoveryResponse from both peers. They are in
+   * view 1, whose primary is n2.
+   */
   private static VsrFixture answered() {
     VsrFixture n1 = lost();
     n1.receive(N3, answer(n1, 1, false)).persist();
     return n1.receive(N2, answer(n1, 1, true)).persist();
   }
 
-  @Test // VRR §4.3 step 1: the replica keeps sending Recovery to all peers, and nothing else.
+  // A replica that has lost its disk sends only Recovery messages, and keeps resending them to all
+  // peers (VRR §4.3 step 1).
+  @Test
   public void sendsOnlyRecoveryRequests() {
     VsrFixture n1 = lost();
     assertThat(lastRequest(n1)).isEqualTo(n1.lastTo(N3, Recovery.class));
@@ -80,7 +85,9 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.status().lastSlot()).isZero();
   }
 
-  @Test // VRR §4.3 step 3: only a view-change quorum is sure to know the latest view.
+  // Recovery needs responses from a view-change quorum, because fewer replicas may not know the
+  // latest view (VRR §4.3 step 3).
+  @Test
   public void oneAnswerIsNotEnough() {
     VsrFixture n1 = lost();
     n1.receive(N2, answer(n1, 1, true)).persist();
@@ -209,7 +216,7 @@ public final class DiskLossRecoveryTest {
     assertThat(other.ignored(N2, Recovery.class)).isTrue();
   }
 
-  @Test // Acknowledgements sent before the disk loss no longer count.
+  @Test // The primary discards the acknowledgements that a backup sent before it lost its disk.
   public void primaryDiscardsAcksOfRecoveringBackup() {
     VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new Recovery(3, 1, 77)).persist();
@@ -217,7 +224,7 @@ public final class DiskLossRecoveryTest {
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 
-  @Test // §4.2 step 3: a DoViewChange sent before a disk loss no longer counts.
+  @Test // The new primary ignores a DoViewChange whose sender has since lost its disk.
   public void ignoresDoViewChangeFromBeforeDiskLoss() {
     VsrFixture n1 = new VsrFixture().stored(2, 2, 2, 2).start().persist();
     n1.receive(N2, new Recovery(0, 1, 77)).persist();

@@ -18,9 +18,12 @@ import io.quorate.vsr.message.VsrMessage.StartViewChange;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests leadership transfer, which is a view change (VRR §4.2) to the target's next view. */
+/**
+ * Tests leadership transfer, which VSR implements as a change to the next view in which the target
+ * replica is the primary (VRR §4.2).
+ */
 final class LeadershipTransferTest {
-  @Test // The primary stops preparing ops, and steps down once the target has caught up.
+  @Test // The primary stops preparing ops, and steps down once the transfer target has caught up.
   void theTargetHasTheWholeLogFirst() {
     VsrFixture n1 = VsrFixture.serving().propose("x").persist();
     n1.transfer(N2);
@@ -62,7 +65,7 @@ final class LeadershipTransferTest {
     assertThat(n1.status().role()).isEqualTo(Role.LEADER);
   }
 
-  @Test // The admin request completes when a quorum has voted for the new view.
+  @Test // The leadership transfer request completes when a quorum has voted for the new view.
   void completesAdminRequestAfterTransfer() {
     VsrFixture n1 = VsrFixture.serving();
     long request = n1.transfer(N2);
@@ -83,7 +86,7 @@ final class LeadershipTransferTest {
     assertThat(n1.lastTo(N3, StartView.class).view()).isEqualTo(3);
   }
 
-  @Test // The primary resumes if the target does not take over in time.
+  @Test // The primary resumes normal operation if the transfer target does not take over in time.
   void abortsTransferAfterTimeout() {
     VsrFixture n1 = VsrFixture.serving();
     long request = n1.transfer(N2);

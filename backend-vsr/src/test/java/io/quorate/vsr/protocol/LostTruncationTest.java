@@ -22,7 +22,10 @@ import io.quorate.vsr.protocol.log.Superblock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests recovery when lost writes undo a log truncation but the superblock is current. */
+/**
+ * Tests recovery when the disk loses recent log writes but keeps the latest superblock, so that
+ * truncated ops reappear in the log.
+ */
 public final class LostTruncationTest {
   private static final long[] LOG_OF_VIEW_4 = {1, 2, 2, 2};
 
@@ -49,8 +52,8 @@ public final class LostTruncationTest {
   }
 
   /**
-   * The commit marker must still be ignored after a second restart, even though the store no longer
-   * reports lost writes and the marker is within the log.
+   * The stored commit marker must still be ignored after a second restart. By then, the log store
+   * no longer reports lost writes, and the marker points to an op that exists in the log.
    */
   @Test
   public void theCommitMarkerIsIgnoredAfterASecondRestartToo() {
@@ -80,8 +83,8 @@ public final class LostTruncationTest {
   }
 
   /**
-   * A former primary may send ops in a later view, because the receiver then verifies each op, and
-   * the former primary may have the last intact copy.
+   * A primary that has lost writes may send ops once it is in a later view, because receivers then
+   * verify each op. This is necessary because it may have the only intact copy.
    */
   @Test
   void aFormerPrimarySuppliesOpsInALaterView() {

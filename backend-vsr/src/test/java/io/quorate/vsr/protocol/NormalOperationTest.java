@@ -49,7 +49,7 @@ final class NormalOperationTest {
     return new Prepare(1, commit, entries(views).get((int) op - 1));
   }
 
-  @Test // §4.1 step 3: the primary sends ops in order, in parallel with its own write.
+  @Test // The primary sends ops in order, in parallel with its own write (VRR §4.1 step 3).
   void opsAreSentInOrderBeforeTheyAreDurable() {
     VsrFixture n1 = VsrFixture.serving(1).propose("a").propose("b");
     assertThat(n1.sentTo(N3, Prepare.class))
@@ -63,7 +63,7 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isEqualTo(2);
   }
 
-  @Test // §4.1 step 6: large ops must not delay heartbeats.
+  @Test // Large ops must not delay heartbeats (VRR §4.1 step 6).
   void heartbeatsOvertakeLargeEntries() {
     VsrFixture n1 = VsrFixture.serving().propose("x".repeat(100_000)).clearOutputs().tick();
     assertThat(n1.sentTo(N2, Commit.class))
@@ -81,7 +81,7 @@ final class NormalOperationTest {
     assertThat(n1.run(40).sentTo(N2, GetState.class)).isEmpty();
   }
 
-  @Test // §4.1 step 5: an op must be durable on a quorum, which need not include the primary.
+  @Test // An op must be durable on a quorum, which need not include the primary (VRR §4.1 step 5).
   void anOpIsCommittedByAQuorumOfDisks() {
     VsrFixture n1 = VsrFixture.serving().propose("a");
     n1.acknowledge(N2, 2);
@@ -96,7 +96,7 @@ final class NormalOperationTest {
     assertThat(n1.out().commits).containsExactly(2L, 3L);
   }
 
-  @Test // §4.1 step 5: an acknowledgement also covers all earlier ops.
+  @Test // An acknowledgement also covers all earlier ops (VRR §4.1 step 5).
   void acknowledgementsAreCumulative() {
     VsrFixture n1 = VsrFixture.serving().propose("a").propose("b").propose("c").persist();
     n1.acknowledge(N3, 4);
@@ -116,7 +116,7 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isEqualTo(1);
   }
 
-  @Test // §4.1 step 5: acknowledgements count only in their own view.
+  @Test // The primary ignores acknowledgements from other views (VRR §4.1 step 5).
   void anAcknowledgementOfAnEarlierViewDoesNotCount() {
     VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 0, 1, 2);
     n1.receive(N3, new PrepareOk(2, 2, n1.hashOf(2), 0));
@@ -136,7 +136,7 @@ final class NormalOperationTest {
         .hasMessageContaining("n2 acknowledged op 2 with a hash that differs from the primary's");
   }
 
-  @Test // §4.1 step 5: a backup cannot have an op that the primary has not prepared.
+  @Test // A backup cannot have an op that the primary has not prepared (VRR §4.1 step 5).
   void anAcknowledgementBeyondTheLogStopsThePrimary() {
     VsrFixture n1 = VsrFixture.serving();
     assertThatThrownBy(() -> n1.receive(N2, new PrepareOk(3, 2, null, 0)))
@@ -144,7 +144,7 @@ final class NormalOperationTest {
         .hasMessageContaining("acknowledged op 2 exceeds last op");
   }
 
-  @Test // §4.1 step 5: only the primary counts acknowledgements.
+  @Test // Only the primary counts acknowledgements (VRR §4.1 step 5).
   void aBackupCountsNoAcknowledgement() {
     VsrFixture n1 = backup(1);
     n1.receive(N3, new PrepareOk(1, 1, n1.hashOf(1), 0));
@@ -152,7 +152,7 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).isZero();
   }
 
-  @Test // §4.1 step 6: backups learn of a commit from the next Prepare or heartbeat.
+  @Test // Backups learn of a commit from the next Prepare or heartbeat (VRR §4.1 step 6).
   void commitIsPiggybackedOnNextMessage() {
     VsrFixture n1 = VsrFixture.serving().propose("a").persist().clearOutputs().acknowledge(N2, 2);
     assertThat(n1.out().sent).as("no separate commit message").isEmpty();
@@ -164,7 +164,7 @@ final class NormalOperationTest {
     assertThat(heartbeat.commit()).isEqualTo(3);
   }
 
-  @Test // §4.1 step 4: PrepareOk is sent only after the op is durable.
+  @Test // PrepareOk is sent only after the op is durable (VRR §4.1 step 4).
   void aBackupAcknowledgesWhatIsDurable() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2));
     assertThat(n1.sentTo(N2, PrepareOk.class)).isEmpty();
@@ -173,7 +173,7 @@ final class NormalOperationTest {
         .containsExactly(new PrepareOk(1, 2, prepare(0, 2).entry().hash(), 0));
   }
 
-  @Test // §4.1 step 4: ops are appended in order, and out-of-order ops are buffered.
+  @Test // Ops are appended in order, and out-of-order ops are buffered (VRR §4.1 step 4).
   void aBackupTakesOpsInOrder() {
     VsrFixture n1 = backup().receive(N2, prepare(0, 3)).receive(N2, prepare(0, 2));
     assertThat(n1.status().lastSlot()).isZero();
@@ -215,7 +215,7 @@ final class NormalOperationTest {
     assertThat(n1.sentTo(N2, GetState.class)).contains(new GetState(1, 3, Long.MAX_VALUE));
   }
 
-  @Test // §4.1: the network may duplicate messages, so a repeated Prepare must have no effect.
+  @Test // The network may duplicate messages, so a repeated Prepare must have no effect (VRR §4.1).
   void aRepeatedPrepareChangesNothing() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).persist().clearOutputs();
     n1.receive(N2, prepare(0, 2));
@@ -223,7 +223,7 @@ final class NormalOperationTest {
     assertThat(n1.out().sent).isEmpty();
   }
 
-  @Test // §4.1 step 7: a backup commits its stored ops up to the primary's commit-number.
+  @Test // A backup commits its stored ops up to the primary's commit-number (VRR §4.1 step 7).
   void aBackupCommitsWhatItHas() {
     VsrFixture n1 = backup(1).receive(N2, prepare(1, 2));
     assertThat(n1.out().commits).containsExactly(1L);
@@ -234,13 +234,14 @@ final class NormalOperationTest {
     assertThat(n1.status().commitSlot()).as("the highest commit-number is kept").isEqualTo(4);
   }
 
-  @Test // §4.1 step 6: the op-number in a heartbeat reveals lost Prepare messages.
+  // A backup detects lost Prepare messages from the op-number in a heartbeat (VRR §4.1 step 6).
+  @Test
   void heartbeatRevealsLostOps() {
     VsrFixture n1 = backup(1).receive(N2, commit(1, 3, 1)).run(5);
     assertThat(n1.sentTo(N2, GetState.class)).containsExactly(new GetState(1, 2, Long.MAX_VALUE));
   }
 
-  @Test // §4.1 step 6: a heartbeat is answered immediately with the last durable op.
+  @Test // A heartbeat is answered immediately with the last durable op (VRR §4.1 step 6).
   void heartbeatReplyDoesNotWaitForDisk() {
     VsrFixture n1 = backup(1).receive(N2, prepare(0, 2)).receive(N2, commit(1, 2, 0));
     CommitOk response = n1.lastTo(N2, CommitOk.class);
@@ -279,7 +280,7 @@ final class NormalOperationTest {
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(2);
   }
 
-  @Test // §4.2 step 4: the primary answers a late DoViewChange with StartView.
+  @Test // The primary answers a late DoViewChange with StartView (VRR §4.2 step 4).
   void answersLateDoViewChangeWithStartView() {
     VsrFixture n1 = VsrFixture.serving(1, 1);
     n1.receive(N3, new DoViewChange(3, 1, 0, summary(1), 1, List.of()));
@@ -308,7 +309,7 @@ final class NormalOperationTest {
         .hasMessageContaining("has a parent hash that differs");
   }
 
-  @Test // §4.1 step 2: only the primary accepts requests.
+  @Test // Only the primary accepts requests (VRR §4.1 step 2).
   void backupRedirectsToPrimary() {
     VsrFixture n1 = backup(1).propose("a");
     assertThat(n1.out().rejected.getFirst().code()).isEqualTo(RefusalCode.NOT_LEADER);
@@ -350,7 +351,7 @@ final class NormalOperationTest {
     assertThat(n1.lastTo(N2, Prepare.class).entry().kind()).isEqualTo(EntryKind.TAKEOVER);
     VsrFixture withoutSamples = VsrFixture.leading(VsrConfig.defaults(), 0, 1);
     for (int i = 0; i < 7; i++) {
-      withoutSamples.acknowledge(N2, 1).run(50); // PrepareOk carries no clock sample
+      withoutSamples.acknowledge(N2, 1).run(50); // PrepareOk does not carry a clock sample.
     }
     assertThat(withoutSamples.status().lastSlot()).isEqualTo(2);
     assertThat(withoutSamples.status().details().get("clocks")).startsWith("disagree");
@@ -368,7 +369,9 @@ final class NormalOperationTest {
     assertThat(n1.sentTo(N2, Commit.class)).as("heartbeats have stopped").isEmpty();
   }
 
-  @Test // The primary steps down even though the backups can commit without its disk.
+  // A primary with a stalled disk steps down, even though the backups alone form a replication
+  // quorum.
+  @Test
   void primaryWithStalledDiskStepsDown() {
     VsrFixture n1 = VsrFixture.serving(1).propose("stuck").acknowledge(N2, 3).acknowledge(N3, 3);
     assertThat(n1.out().commits).containsExactly(3L);

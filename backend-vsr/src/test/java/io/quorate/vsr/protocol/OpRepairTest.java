@@ -54,7 +54,7 @@ public final class OpRepairTest {
     return n1.status().details().getOrDefault("faulty_slots", "none");
   }
 
-  @Test // Any peer can supply a copy, regardless of its role.
+  @Test // Any peer can supply a copy of a corrupt op, regardless of its role.
   void theOthersAreAskedInTurn() {
     VsrFixture n1 = damaged().tick();
     assertThat(n1.sentTo(N2, GetState.class)).containsExactly(new GetState(1, 2, 2));
@@ -103,8 +103,8 @@ public final class OpRepairTest {
     assertThat(committed.lastTo(N2, CommitOk.class).op()).isEqualTo(3);
   }
 
-  // The new primary must not nack its own corrupt op. There are then too few nacks to discard the
-  // op, so the view change waits.
+  // The new primary must not report its own corrupt op as absent. Without that nack, there are too
+  // few nacks to discard the op, so the view change waits.
   @Test
   void newPrimaryDoesNotNackItsCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
@@ -121,7 +121,9 @@ public final class OpRepairTest {
     assertThat(n1.sentTo(N3, StartView.class)).isEmpty();
   }
 
-  @Test // n - q + 1 nacks, for a replication quorum of q, prove that the op was never committed.
+  // With n voters and a replication quorum of q, an op that n - q + 1 replicas report as absent was
+  // never committed.
+  @Test
   void discardsOpAfterNackQuorum() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2, 2);
     n1.disk().corrupt(2, 110);

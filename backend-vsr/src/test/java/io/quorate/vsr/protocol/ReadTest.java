@@ -34,7 +34,9 @@ public final class ReadTest {
     return n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist().clearOutputs();
   }
 
-  @Test // The primary records the commit-number, then waits for a new heartbeat round.
+  // To serve a linearizable read, the primary records the commit-number and waits for a new
+  // heartbeat round.
+  @Test
   void aReadWaitsForARound() {
     VsrFixture n1 = VsrFixture.serving(1);
     long read = n1.read();
@@ -46,7 +48,8 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsEntry(read, 2L);
   }
 
-  @Test // A heartbeat round that started before a read cannot confirm it.
+  // A linearizable read must wait for a heartbeat round that starts after the read has arrived.
+  @Test
   void earlierRoundDoesNotConfirmRead() {
     VsrFixture n1 = VsrFixture.serving(1).run(50);
     Commit before = n1.lastTo(N2, Commit.class);
@@ -57,7 +60,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).containsEntry(read, 2L);
   }
 
-  @Test // Only one heartbeat round is in flight, and later reads share the next one.
+  @Test // Reads that arrive while a heartbeat round is in flight all wait for the next round.
   void roundsAreShared() {
     VsrFixture n1 = VsrFixture.serving(1);
     long first = n1.read();
@@ -95,7 +98,7 @@ public final class ReadTest {
     assertThat(n1.out().answers).isEmpty();
   }
 
-  @Test // A backup has one ReadIndex request in flight, and ignores stale replies.
+  @Test // A backup sends one ReadIndex request at a time, and ignores replies to earlier requests.
   void aBackupAsksThePrimary() {
     VsrFixture n1 = backup();
     long first = n1.read();
@@ -141,7 +144,9 @@ public final class ReadTest {
   void aLeaseServesAtOnceUntilItEnds() {
     VsrFixture n1 = VsrFixture.serving(LEASES, 1).run(50);
     n1.pass(20).answerHeartbeat(N2, 2);
-    n1.pass(114); // 134 ms; the lease lasts half the timeout minus 10%, or 135 ms
+    // It is now 134 ms after the heartbeat, just within the 135 ms lease (half the view-change
+    // timeout minus 10% drift).
+    n1.pass(114);
     long within = n1.read(ReadConsistency.LEASE);
     assertThat(n1.out().answers).containsEntry(within, 2L);
     n1.pass(1);
@@ -176,7 +181,8 @@ public final class ReadTest {
     assertThat(without.status().epoch()).isEqualTo(2);
   }
 
-  @Test // A backup does not enter a peer's later view until the lease has expired.
+  // A backup that learns of a later view does not enter it until the primary's lease has expired.
+  @Test
   public void leaseDelaysEnteringLaterView() {
     VsrFixture n1 = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist().pass(200);
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
@@ -190,7 +196,9 @@ public final class ReadTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // If a later view has started, a quorum has already waited for the lease to expire.
+  // A backup can immediately enter a later view that has already started, because a quorum has then
+  // waited for the lease to expire.
+  @Test
   void leaseDoesNotDelayStartedView() {
     VsrFixture n1 = new VsrFixture().config(LEASES).stored(1, 1, 1).start().persist();
     n1.receive(N2, commit(1, Long.MAX_VALUE, 0)).persist();
@@ -211,7 +219,8 @@ public final class ReadTest {
     assertThat(n1.out().rejectedReads.get(stale).code()).isEqualTo(RefusalCode.NOT_READY);
   }
 
-  @Test // The primary measures staleness from the last round that a quorum confirmed.
+  // The primary measures its staleness from the last heartbeat round that a quorum acknowledged.
+  @Test
   void aBoundedReadAtThePrimaryNeedsARecentRound() {
     VsrFixture n1 = VsrFixture.serving(1).run(50).answerHeartbeat(N3, 2).pass(40);
     long fresh = n1.read(ReadConsistency.bounded(Duration.ofMillis(40)));

@@ -67,7 +67,9 @@ public final class RestartTest {
         .containsExactly(new DoViewChange(2, 1, 0, summary(1, 1), 2, List.of()));
   }
 
-  @Test // A restarted primary gives up its view, but reports it as the last normal view.
+  // A restarted primary does not resume its old view, but still reports that view as its last
+  // normal view.
+  @Test
   void aPrimaryOffersTheLogOfItsViewToTheNext() {
     VsrFixture n1 = new VsrFixture().stored(3, 3, 3, 3).start();
     n1.receive(N2, new PrepareOk(3, 2, n1.hashOf(2), 0));
@@ -87,7 +89,9 @@ public final class RestartTest {
     assertThat(n1.out().sent).isEmpty();
   }
 
-  @Test // Each start uses a new nonce, so responses from before a restart are ignored.
+  // A replica generates a new nonce at startup, so it ignores responses to requests that it sent
+  // before the restart.
+  @Test
   void anAnswerToAnEarlierStartDoesNotCount() {
     VsrFixture n1 = uncertain();
     n1.receive(N2, new StartView(1, 2, summary(1, 1, 1), 0)).persist();
@@ -128,7 +132,9 @@ public final class RestartTest {
     assertThat(n1.status().role()).isEqualTo(Role.RECOVERING);
   }
 
-  @Test // If only the recovering replica knows of a view, it must notify the previous primary.
+  // A recovering replica that is in a later view than the primary must notify the primary, because
+  // no other replica may know of that view.
+  @Test
   void recoveringReplicaNotifiesStalePrimary() {
     VsrFixture n1 = new VsrFixture().stored(2, 1, 1).uncertainHead().start().persist();
     n1.receive(N2, commit(1, 1, 0)).receive(N2, commit(1, 1, 0)).persist();
@@ -138,7 +144,7 @@ public final class RestartTest {
     assertThat(n1.sentTo(N2, RequestStartView.class)).hasSize(2);
   }
 
-  @Test // A recovering backup's earlier acknowledgements no longer count.
+  @Test // The primary discards a backup's earlier acknowledgements when the backup starts recovery.
   void primaryDiscardsAcksOfRecoveringBackup() {
     VsrFixture n1 = VsrFixture.serving().propose("x").acknowledge(N2, 2);
     n1.receive(N2, new RequestStartView(3, 77)).persist();
@@ -185,7 +191,9 @@ public final class RestartTest {
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(4);
   }
 
-  @Test // A snapshot sent before the restart is not a response to the recovery request.
+  // A snapshot that was sent before the restart must not be mistaken for a response to the recovery
+  // request.
+  @Test
   public void staleSnapshotDoesNotCompleteRecovery() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     VsrFixture n1 = uncertain().receive(N2, new StateChunk(1, ref, 0, new byte[4]));

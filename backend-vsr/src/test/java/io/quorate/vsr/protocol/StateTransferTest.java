@@ -61,14 +61,17 @@ public final class StateTransferTest {
     return n1.receive(N2, new DoViewChange(3, 2, 3, BEHIND, 4, List.of())).persist();
   }
 
-  /** Returns a backup that has received StartView for view 2, but lacks its compacted ops. */
+  /**
+   * Returns a backup that has received StartView for view 2, but is missing ops that the primary
+   * has already compacted.
+   */
   private static VsrFixture backupWithoutTheBeginning() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 2, 1, 0)).persist().clearOutputs();
     return n1.receive(N3, new StartView(2, 3, BEHIND, 0)).persist();
   }
 
-  @Test // A reply is limited by the message size and the requested range.
+  @Test // A NewState reply contains only the requested ops, up to the message size limit.
   void servesOpsFromMemory() {
     VsrFixture n1 = VsrFixture.serving(1, 1, 1);
     n1.receive(N3, new GetState(3, 2, Long.MAX_VALUE)).receive(N3, new GetState(3, 1, 2));
@@ -130,7 +133,8 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N3, Prepare.class).entry().slot()).as("n3 has caught up").isEqualTo(10);
   }
 
-  @Test // Without backoff, duplicate replies would saturate a slow link.
+  // A backup retries GetState with backoff, because duplicate replies would saturate a slow link.
+  @Test
   void fetchRetriesBackOff() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1).start();
     for (int beat = 0; beat < 10; beat++) {
@@ -158,7 +162,8 @@ public final class StateTransferTest {
     assertThat(n1.ignored(N3, StateAck.class)).isTrue();
   }
 
-  @Test // An unacknowledged chunk is resent until the backup reports the snapshot.
+  // The primary resends an unacknowledged chunk until the backup reports that it has the snapshot.
+  @Test
   void resendsChunkUntilSnapshotIsInstalled() {
     SnapshotRef ref = snapshotOf(10, 1, 1, 1);
     VsrFixture n1 = primaryBehind(ref).receive(N3, new GetState(3, 1, Long.MAX_VALUE));
@@ -215,7 +220,8 @@ public final class StateTransferTest {
     assertThat(n1.out().chunkWrites).as("a duplicate chunk is ignored").hasSize(1);
   }
 
-  @Test // One write updates both the log base and the last normal view.
+  // Installing a snapshot updates the start of the log and the last normal view in a single write.
+  @Test
   void snapshotReplacesLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     VsrFixture n1 = backupWithoutTheBeginning();
@@ -234,7 +240,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N3, PrepareOk.class).op()).isEqualTo(4);
   }
 
-  @Test // Ops after a matching snapshot are kept.
+  @Test // If the log contains the snapshot's last op, the ops after it are kept.
   void matchingSnapshotOnlyCompactsLog() {
     SnapshotRef ref = snapshotOf(4, 1, 1);
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1).start().receive(N2, commit(1, 3, 0, 0));
@@ -255,7 +261,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N2, PrepareOk.class).op()).isEqualTo(2);
   }
 
-  @Test // §5.1: a snapshot that completes after its view has ended is not installed.
+  @Test // A snapshot is not installed if the view changes before its transfer completes.
   void ignoresSnapshotFromEarlierView() {
     SnapshotRef ref = snapshotOf(4, 1, 1, 1);
     VsrFixture n1 = backupWithoutTheBeginning();
@@ -265,7 +271,7 @@ public final class StateTransferTest {
     assertThat(n1.status().firstSlot()).isEqualTo(1);
   }
 
-  @Test // §5.1: compaction requires both a local snapshot and snapshots on a quorum.
+  @Test // Compaction requires both a local snapshot and snapshots on a quorum (VRR §5.1).
   void primaryCompactsUpToQuorumCheckpoint() {
     VsrFixture n1 = VsrFixture.serving(SMALL, 1, 1);
     n1.step(new Event.Applied(3)).step(new Event.SnapshotSaved(snapshotOf(4, 1, 1)));
@@ -278,7 +284,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
-  @Test // §5.1: snapshots on peers alone do not allow compaction.
+  @Test // Snapshots on peers alone do not allow compaction (VRR §5.1).
   void doesNotCompactWithoutLocalSnapshot() {
     VsrFixture n1 = VsrFixture.serving(SMALL, 1, 1).acknowledge(N2, 3, 2).acknowledge(N3, 3, 2);
     n1.run(100);
@@ -286,7 +292,7 @@ public final class StateTransferTest {
     assertThat(n1.lastTo(N2, Commit.class).checkpoint()).isEqualTo(2);
   }
 
-  @Test // §5.1: a backup learns the quorum's checkpoint from the primary.
+  @Test // The primary tells the backups up to which op a quorum has snapshots (VRR §5.1).
   void backupCompactsUpToAnnouncedCheckpoint() {
     VsrFixture n1 = new VsrFixture().config(SMALL).stored(1, 1, 1, 1, 1).start();
     n1.receive(N2, commit(1, 3, 3, 0)).step(new Event.Applied(3));

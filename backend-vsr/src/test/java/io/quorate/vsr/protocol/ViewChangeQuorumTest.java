@@ -45,14 +45,14 @@ final class ViewChangeQuorumTest {
     return backup(viewsOfOrigin).receive(N2, new StartViewChange(1, 2, true)).persist();
   }
 
-  @Test // Step 1: votes expire, so stale votes cannot form a quorum.
+  @Test // Votes expire, so stale votes cannot form a quorum (VRR §4.2 step 1).
   void anOldVoteDoesNotCount() {
     VsrFixture n1 = backup(1).receive(N3, new StartViewChange(1, 2, false)).run(310);
     assertThat(n1.status().epoch()).isEqualTo(1);
     assertThat(n1.sentTo(N3, StartViewChange.class)).isNotEmpty();
   }
 
-  @Test // Step 1: only votes for the same view form a quorum.
+  @Test // Only votes for the same view form a quorum (VRR §4.2 step 1).
   void votesForDifferentViewsDoNotAddUp() {
     VsrFixture n1 = VsrFixture.serving().acknowledge(N3, 1);
     n1.transfer(N3);
@@ -63,7 +63,9 @@ final class ViewChangeQuorumTest {
     assertThat(n1.status().epoch()).isEqualTo(5);
   }
 
-  @Test // Step 1: a replica that is voting for a view switches to a later proposed view.
+  // A replica that is voting for a view changes its vote if a peer proposes a later view (VRR §4.2
+  // step 1).
+  @Test
   void joinsVoteForLaterView() {
     VsrFixture n1 = backup(1).run(310).clearOutputs().receive(N3, new StartViewChange(1, 5, false));
     assertThat(n1.sentTo(N2, StartViewChange.class))
@@ -71,7 +73,9 @@ final class ViewChangeQuorumTest {
     assertThat(n1.status().epoch()).isEqualTo(5);
   }
 
-  @Test // Steps 1 and 2: DoViewChange waits for the disk, and is resent until the view starts.
+  // DoViewChange is sent once the new view is durable, and is resent until the view starts (VRR
+  // §4.2 steps 1 and 2).
+  @Test
   void resendsDoViewChangeUntilViewStarts() {
     VsrFixture n1 = inViewChange(1, 1);
     assertThat(n1.sentTo(N3, DoViewChange.class)).hasSize(1);
@@ -83,7 +87,7 @@ final class ViewChangeQuorumTest {
     assertThat(n1.sentTo(N3, DoViewChange.class)).isEmpty();
   }
 
-  @Test // Step 2: ops from the old view are no longer appended or acknowledged.
+  @Test // Ops from the old view are no longer appended or acknowledged (VRR §4.2 step 2).
   void normalOperationStops() {
     VsrFixture n1 = inViewChange(1).clearOutputs();
     n1.receive(N2, new Prepare(1, 1, entries(1, 1).get(1))).receive(N2, commit(1, 2, 2)).persist();
@@ -93,7 +97,7 @@ final class ViewChangeQuorumTest {
     assertThat(n1.status().commitSlot()).isZero();
   }
 
-  @Test // Step 3: the quorum must include the new primary's own durable log.
+  @Test // The quorum must include the new primary's own durable log (VRR §4.2 step 3).
   void aPrimaryGathersAQuorumOfLogs() {
     VsrFixture n1 = backup(1).receive(N2, new StartViewChange(1, 3, true));
     n1.receive(N2, change(1, 0, summary(1), 1));
@@ -104,7 +108,9 @@ final class ViewChangeQuorumTest {
     assertThat(alone.status().role()).isEqualTo(Role.CANDIDATE);
   }
 
-  @Test // Step 3: an op that no replica stores and a quorum nacks was never committed.
+  // An op that no replica stores was never committed if a quorum reports it as absent (VRR §4.2
+  // step 3).
+  @Test
   void truncatesMissingOpAfterNackQuorum() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 2).start();
     n1.receive(N2, change(2, 0, summary(2, 2), 1)).persist();
@@ -112,7 +118,8 @@ final class ViewChangeQuorumTest {
     assertThat(n1.lastTo(N3, StartView.class).log().op()).isEqualTo(1);
   }
 
-  @Test // Step 3: a missing op can be fetched from a replica with an earlier last normal view.
+  // A missing op can be fetched from a replica with an earlier last normal view (VRR §4.2 step 3).
+  @Test
   void fetchesOpFromAnyReplica() {
     VsrFixture n1 = new VsrFixture().stored(3, 2, 1).start();
     n1.receive(N3, change(1, 0, summary(1, 1, 1), 3)).persist();
@@ -129,7 +136,7 @@ final class ViewChangeQuorumTest {
     assertThat(named.lastTo(N2, StartView.class).log().op()).isEqualTo(2);
   }
 
-  @Test // Step 3: fetched ops must match the selected log.
+  @Test // Fetched ops must match the selected log (VRR §4.2 step 3).
   void anOpOfAnotherLogIsNotTaken() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
     n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
@@ -140,7 +147,9 @@ final class ViewChangeQuorumTest {
     assertThat(n1.epochs()).containsExactly(1L, 2L);
   }
 
-  @Test // Step 3: a DoViewChange that arrives after the selection does not change it.
+  // A DoViewChange that arrives after the new primary has selected a log does not change the
+  // selection (VRR §4.2 step 3).
+  @Test
   void theChoiceIsMadeOnce() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
     n1.receive(N2, change(2, 0, summary(1, 2), 2)).persist();
@@ -149,7 +158,8 @@ final class ViewChangeQuorumTest {
     assertThat(n1.lastTo(N3, StartView.class).log()).isEqualTo(summary(1, 2));
   }
 
-  @Test // Step 3: ops up to the highest reported commit-number need no new acknowledgements.
+  // Ops up to the highest reported commit-number need no new acknowledgements (VRR §4.2 step 3).
+  @Test
   void theHighestCommitIsTaken() {
     VsrFixture n1 = VsrFixture.leading(VsrConfig.defaults(), 2, 1, 2, 2);
     assertThat(n1.status().commitSlot()).isEqualTo(2);
@@ -158,8 +168,8 @@ final class ViewChangeQuorumTest {
     assertThat(n1.out().commits).containsExactly(2L, 3L);
   }
 
-  // Step 3: the new primary persists a summary of the selected log before it fetches the missing
-  // ops.
+  // The new primary persists a summary of the selected log before it fetches the missing ops (VRR
+  // §4.2 step 3).
   @Test
   void theChoiceSurvivesACrash() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1).start();
@@ -183,7 +193,7 @@ final class ViewChangeQuorumTest {
     assertThat(n1.epochs()).containsExactly(1L);
   }
 
-  @Test // Step 5: the log of a view is installed only once.
+  @Test // The log of a view is installed only once (VRR §4.2 step 5).
   void aRepeatedStartViewChangesNothing() {
     VsrFixture n1 = inViewChange(1, 1).receive(N3, new StartView(2, 0, summary(1, 1), 0)).persist();
     n1.clearOutputs().receive(N3, new StartView(2, 0, summary(1, 1), 0));
@@ -191,7 +201,7 @@ final class ViewChangeQuorumTest {
     assertThat(n1.out().sent).isEmpty();
   }
 
-  @Test // Step 5: the log of every later view must contain all committed ops.
+  @Test // The log of every later view must contain all committed ops (VRR §4.2 step 5).
   void backupHaltsIfViewLacksCommittedOps() {
     VsrFixture n1 = backup(1, 1).receive(N2, commit(1, 2, 2));
     n1.clearOutputs().receive(N3, new StartView(2, 0, summary(1, 2), 0));
@@ -202,7 +212,7 @@ final class ViewChangeQuorumTest {
     assertThat(n1.out().writes).allMatch(write -> write.truncateFrom() == 0);
   }
 
-  @Test // Step 5: the last matching op is read from disk if it is no longer in memory.
+  @Test // The last matching op is read from disk if it is no longer in memory (VRR §4.2 step 5).
   void loadsLastCommonOpFromDisk() {
     VsrConfig.Pipeline p = VsrConfig.Pipeline.defaults();
     VsrConfig small =

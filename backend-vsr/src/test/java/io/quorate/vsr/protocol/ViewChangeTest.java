@@ -38,7 +38,7 @@ final class ViewChangeTest {
     return n1.receive(N2, commit(1, viewsOfOrigin.length, 0)).persist();
   }
 
-  @Test // Step 1: a vote is resent, but does not change the voter's view or disk.
+  @Test // A vote is resent, but does not change the voter's view or disk (VRR §4.2 step 1).
   void votingDoesNotAdvanceView() {
     VsrFixture n1 = backup(1, 1);
     n1.drainSent(StartViewChange.class);
@@ -50,7 +50,7 @@ final class ViewChangeTest {
     assertThat(n1.out().writes).isEmpty();
   }
 
-  @Test // Step 1: a backup withdraws its vote when heartbeats resume.
+  @Test // A backup withdraws its vote when heartbeats resume (VRR §4.2 step 1).
   void aVoteIsWithdrawnWhenThePrimaryIsHeard() {
     VsrFixture n1 = backup(1);
     n1.run(310).receive(N2, commit(1, 1, 0));
@@ -60,7 +60,8 @@ final class ViewChangeTest {
     assertThat(n1.drainSent(StartViewChange.class)).isEmpty();
   }
 
-  @Test // Step 1: a backup with an active primary votes only if that primary is stepping down.
+  // A backup with an active primary votes only if that primary is stepping down (VRR §4.2 step 1).
+  @Test
   void votesOnlyIfPrimaryIsSilentOrSteppingDown() {
     VsrFixture n1 = backup(1);
     n1.receive(N3, new StartViewChange(1, 2, false)).persist();
@@ -71,7 +72,7 @@ final class ViewChangeTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // Step 2: DoViewChange is sent only after the view is durable.
+  @Test // DoViewChange is sent only after the view is durable (VRR §4.2 step 2).
   void theViewIsDurableBeforeTheLogIsOffered() {
     VsrFixture n1 = backup(1, 1);
     n1.run(310).receive(N3, new StartViewChange(1, 2, false));
@@ -81,7 +82,7 @@ final class ViewChangeTest {
     assertThat(n1.drainSent(DoViewChange.class)).containsExactly(change(2, 1, 0, summary(1, 1)));
   }
 
-  @Test // If two backups time out at different times, the first one's resent vote forms a quorum.
+  @Test // Votes are resent, so two backups form a quorum even if they time out at different times.
   void staggeredTimeoutsFormQuorum() {
     VsrFixture n1 = backup(1);
     n1.pass(140).receive(N3, new StartViewChange(1, 2, false));
@@ -90,7 +91,9 @@ final class ViewChangeTest {
     assertThat(n1.status().epoch()).isEqualTo(2);
   }
 
-  @Test // Step 3: the primary selects the log by view, and fetches all its ops before StartView.
+  // The new primary selects the log with the highest last normal view, and fetches all of its ops
+  // before it sends StartView (VRR §4.2 step 3).
+  @Test
   void aNewPrimaryCompletesTheChosenLogFirst() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1, 1, 1).start();
     n1.persist();
@@ -107,7 +110,7 @@ final class ViewChangeTest {
         .hasSize(2);
   }
 
-  @Test // Step 3: the new primary requests the ops that it lacks.
+  @Test // The new primary requests the ops that it lacks (VRR §4.2 step 3).
   void newPrimaryFetchesMissingOps() {
     VsrFixture n1 = new VsrFixture().stored(3, 1, 1).start();
     n1.persist();
@@ -118,7 +121,8 @@ final class ViewChangeTest {
         .isNotEmpty();
   }
 
-  @Test // Step 5: a backup installs the log in one write and acknowledges the matching prefix.
+  // A backup installs the log in one write and acknowledges the matching prefix (VRR §4.2 step 5).
+  @Test
   void aBackupInstallsTheLogAndKeepsWhatMatches() {
     VsrFixture n1 = backup(1, 1, 1, 1);
     n1.receive(N3, new StartView(2, 1, summary(1, 1, 2, 2), 0));
@@ -205,7 +209,8 @@ final class ViewChangeTest {
     assertThat(n1.drainSent(PrepareOk.class)).extracting(PrepareOk::op).contains(3L);
   }
 
-  @Test // A corrupt op is reported as faulty instead of nacked, and is repaired from any peer.
+  // A replica reports a corrupt op as faulty rather than absent, and can repair it from any peer.
+  @Test
   void reportsAndRepairsCorruptOp() {
     VsrFixture n1 = new VsrFixture().stored(1, 1, 1, 1, 1);
     n1.disk().corrupt(2, 110);

@@ -117,7 +117,7 @@ public final class DamagedLogScenariosTest {
     assertThat(s.count("snapshot.installed")).isPositive();
   }
 
-  @Test // Each replica has different corrupt entries, and all restart at once.
+  @Test // All replicas restart at the same time, each with different corrupt entries.
   public void repairsDifferentSlotsOnAllReplicas() {
     VsrTestCluster t = VsrTestCluster.start(3, 11);
     Scenario s = t.scenario();
@@ -135,7 +135,9 @@ public final class DamagedLogScenariosTest {
     checkRepaired(s);
   }
 
-  @Test // With two corrupt copies there is no nack quorum, so the view change must wait.
+  // If two copies of an op are corrupt, too few replicas can report it as absent, so the view
+  // change must wait.
+  @Test
   public void twoCorruptCopiesBlockViewChange() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -160,7 +162,9 @@ public final class DamagedLogScenariosTest {
     assertThat(t.primary(2).disk().lastSlot()).isEqualTo(op);
   }
 
-  @Test // A nack quorum proves that the op was never committed.
+  // A corrupt op can be discarded if enough replicas report it as absent to prove that it was never
+  // committed.
+  @Test
   public void discardsUncommittedCorruptOp() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();

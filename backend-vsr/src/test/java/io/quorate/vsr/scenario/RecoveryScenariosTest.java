@@ -92,7 +92,7 @@ public final class RecoveryScenariosTest {
     s.check();
   }
 
-  @Test // The backup crashes during an fsync or the sends that follow it.
+  @Test // The backup crashes during an fsync, or while it sends messages after the fsync.
   public void aBackupThatDiesInItsSyncHasAcknowledgedNothing() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -116,7 +116,9 @@ public final class RecoveryScenariosTest {
     s.check();
   }
 
-  @Test // RECOVERING_HEAD excludes the replica from quorums, even if no view can start without it.
+  // A replica that may have lost ops is excluded from quorums, even if no view can start without
+  // it.
+  @Test
   public void excludesReplicaUntilLostOpsAreRecovered() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -186,7 +188,9 @@ public final class RecoveryScenariosTest {
     assertThat(s.count("note.vsr §4.3 recovery")).isEqualTo(1);
   }
 
-  @Test // VRR §4.3: if the primary crashes during recovery, one healthy replica is not enough.
+  // If the primary crashes while a replica is recovering, the one remaining healthy replica cannot
+  // form a quorum (VRR §4.3).
+  @Test
   public void whileThePrimaryIsDeadAReplicaThatRecoversWaits() {
     for (long seed = 1; seed <= 8; seed++) {
       VsrTestCluster t = VsrTestCluster.start(3, seed);
@@ -232,7 +236,9 @@ public final class RecoveryScenariosTest {
     }
   }
 
-  @Test // VRR §4.3: losing disks one at a time under load loses no acknowledged op.
+  // No acknowledged op is lost if the replicas lose their disks one at a time under load (VRR
+  // §4.3).
+  @Test
   public void survivesSuccessiveDiskLosses() {
     VsrTestCluster t = VsrTestCluster.start(5, 3);
     Scenario s = t.scenario();

@@ -38,7 +38,8 @@ public final class RemovedPrimaryTest {
         () -> s.count("members.other voters proposed") > 0, TIMEOUT, "n4 is proposed as a voter");
     List<SimNode> newVoters = List.of(first, stays, joins);
 
-    // Only one new voter acknowledges at first, so the next primary gets a lease before it commits.
+    // Drop the acknowledgements of all but one new voter, so that the next primary obtains a lease
+    // before it can commit the membership change.
     for (String kind : ACKNOWLEDGEMENTS) {
       List.of(leaves, stays, joins).forEach(node -> cluster.link(node, first).dropKind(kind));
       List.of(first, joins).forEach(node -> cluster.link(node, leaves).dropKind(kind));

@@ -27,7 +27,9 @@ public final class ViewChangeScenariosTest {
     return entry.hash();
   }
 
-  @Test // §4.1 step 5, §4.2: an op on a quorum survives even if no backup knows it is committed.
+  // An op that is stored on a quorum survives a view change, even if no backup knows that it is
+  // committed (VRR §4.2).
+  @Test
   public void aPrimaryDiesAfterItsQuorumOfAcknowledgementsAndBeforeItsCommit() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -49,7 +51,7 @@ public final class ViewChangeScenariosTest {
     s.check();
   }
 
-  @Test // §4.2 step 3: the new primary fetches missing ops before it sends StartView.
+  @Test // The new primary fetches missing ops before it sends StartView (VRR §4.2 step 3).
   public void aLaggingBackupIsNextInTurn() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -88,7 +90,7 @@ public final class ViewChangeScenariosTest {
     s.check();
   }
 
-  @Test // §4.2 step 5: the new view's log overwrites ops that only the old primary has.
+  @Test // The new view's log overwrites ops that only the old primary has (VRR §4.2 step 5).
   public void anOldPrimaryReturnsWithALongerUncommittedSuffix() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -110,7 +112,7 @@ public final class ViewChangeScenariosTest {
     s.check();
   }
 
-  @Test // §4.2 step 3: the log is selected by last normal view before length.
+  @Test // The log is selected by last normal view before length (VRR §4.2 step 3).
   public void aShorterLogOfALaterViewWinsOverALongerOne() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -137,7 +139,7 @@ public final class ViewChangeScenariosTest {
     s.check();
   }
 
-  @Test // §4.2 step 1: concurrent votes, 20 ms apart, lead to a single view change.
+  @Test // Concurrent votes, 20 ms apart, lead to a single view change (VRR §4.2 step 1).
   public void twoTimeoutsTwentyMillisecondsApartDoNotHang() {
     int found = 0;
     for (long seed = 1; seed <= 40; seed++) {
@@ -169,7 +171,9 @@ public final class ViewChangeScenariosTest {
     assertThat(found).as("seeds whose timeouts are 15 to 25 ms apart").isPositive();
   }
 
-  @Test // The view does not change while votes are lost, and they are resent until they arrive.
+  // Lost StartViewChange messages only delay the view change, because they are resent until they
+  // arrive.
+  @Test
   public void startViewChangeIsLost() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -185,7 +189,9 @@ public final class ViewChangeScenariosTest {
     s.check();
   }
 
-  @Test // Only one backup receives the other's vote, so it enters the view alone.
+  // StartViewChange messages are dropped in one direction, so only one of the two backups sees a
+  // quorum of votes.
+  @Test
   public void startViewChangeIsLostInOneDirection() {
     for (int direction = 1; direction <= 2; direction++) {
       VsrTestCluster t = VsrTestCluster.start(3, 7);
@@ -203,7 +209,9 @@ public final class ViewChangeScenariosTest {
     }
   }
 
-  @Test // §4.2: each view whose primary is down ends with a timeout.
+  // If the primary of a new view is also down, the replicas time out and try the next view (VRR
+  // §4.2).
+  @Test
   public void theNextTwoPrimariesAreDead() {
     VsrTestCluster t = VsrTestCluster.start(5, 7);
     Scenario s = t.scenario();
@@ -263,7 +271,9 @@ public final class ViewChangeScenariosTest {
     assertThat(s.count("leader.elected")).isEqualTo(1);
   }
 
-  @Test // An isolated backup keeps redirecting to the dead primary, so clients must try others.
+  // An isolated backup keeps redirecting clients to the crashed primary, so clients must try other
+  // replicas.
+  @Test
   public void clientsFindNewPrimaryDespiteIsolatedBackup() {
     for (int later = 1; later <= 4; later++) {
       VsrTestCluster t = VsrTestCluster.start(5, 7);
@@ -333,7 +343,9 @@ public final class ViewChangeScenariosTest {
     assertThat(found).as("seeds in which the old primary had not stepped down").isPositive();
   }
 
-  @Test // A new primary does not know which inherited ops were acknowledged until it commits them.
+  // A new primary must commit the ops from earlier views before it serves reads, because clients
+  // may already have received responses for them.
+  @Test
   public void aNewPrimaryServesReadsOnceItHasCommittedWhatItInherited() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -357,7 +369,8 @@ public final class ViewChangeScenariosTest {
   }
 
   /**
-   * Returns a timeout long enough for a new primary to serve clients before the old one steps down.
+   * Returns settings with a long view-change timeout, so that a new primary can serve clients
+   * before the old one steps down.
    */
   private static VsrConfig longTimeout() {
     return VsrConfig.defaults()
@@ -366,7 +379,9 @@ public final class ViewChangeScenariosTest {
                 Duration.ofSeconds(4), Duration.ofMillis(50), Duration.ofSeconds(2)));
   }
 
-  @Test // §4.1 step 5: a delayed acknowledgement counts only in its own view.
+  // A delayed acknowledgement from an earlier view must not count toward the commit quorum (VRR
+  // §4.1 step 5).
+  @Test
   public void anAcknowledgementOfAnEarlierViewCountsForNothing() {
     VsrTestCluster t = VsrTestCluster.start(3, 7);
     Scenario s = t.scenario();
@@ -389,7 +404,8 @@ public final class ViewChangeScenariosTest {
     final long acknowledged = third.disk().lastSlot();
     s.crash(old);
     old.disk().heal();
-    // The next view starts without these ops: one replica never had them, the other lost them.
+    // The next view starts without these ops, because the second replica never received them and
+    // the old primary loses them.
     s.isolate(third);
     t.link(old, second).mend();
     t.link(second, old).mend();

@@ -18,7 +18,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Runs the shared scenarios on VSR, and related ones that only apply to it. */
+/**
+ * Runs the backend-independent failure scenarios against the VSR backend, along with some
+ * VSR-specific ones.
+ */
 public final class VsrScenariosTest implements QuorumContract {
   @Override
   public SimBackend backend() {
@@ -56,7 +59,7 @@ public final class VsrScenariosTest implements QuorumContract {
     SimNode gone = s.follower(1);
     SimNode stays = s.follower(2);
     SimNode joins = proposeInPlaceOf(gone, s);
-    // The new voters get no further ops, and their replies are delayed until after the next write.
+    // Stop replicating to the new voters, and delay their replies until after the next write.
     for (SimNode node : List.of(stays, joins)) {
       s.cutOneWay(old, node);
       s.cluster().network().link(node.id().value(), old.id().value()).clog();

@@ -15,7 +15,7 @@ import java.util.List;
 
 /**
  * A simulated VSR group for scripted scenarios. Primaries rotate in a fixed order (VRR §4.2), so a
- * scenario can look up the primary of a future view and inject faults there.
+ * scenario can look up the primary of a future view and inject faults into that replica.
  */
 final class VsrTestCluster {
   static final Duration TIMEOUT = Duration.ofSeconds(5);

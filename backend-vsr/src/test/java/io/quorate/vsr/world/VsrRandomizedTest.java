@@ -16,7 +16,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Runs groups under random faults. Turn a failing seed into a scripted scenario before fixing it.
+ * Runs simulated VSR groups with random fault injection. If a seed fails, reproduce the failure as
+ * a scripted scenario before fixing the bug.
  */
 final class VsrRandomizedTest implements FlexibleQuorumContract {
   private static final Simulation SWARM =
@@ -73,10 +74,11 @@ final class VsrRandomizedTest implements FlexibleQuorumContract {
             "members.removed stops");
   }
 
-  // Regression seeds. 217: a primary started a superseded view, in which nothing can be committed.
-  // 195: the log matched a snapshot, but had a later conflict that was only on disk. 524: a vote
-  // was sent before its view was durable, and only a recovering replica knew of that view. 140091:
-  // an older superblock reappeared and described a log that had been replaced.
+  // Replays seeds that exposed bugs. With seed 217, a primary started a view that had already been
+  // superseded. With seed 195, the log matched a snapshot but had a later conflicting op that was
+  // not in memory. With seed 524, a vote was sent before its view was durable, and only a
+  // recovering replica knew of that view. With seed 140091, an old superblock reappeared and
+  // described a log that had been replaced.
   @ParameterizedTest
   @ValueSource(longs = {195, 217, 524, 140091})
   void seedsThatOnceFailed(long seed) {

@@ -21,8 +21,8 @@ public final class ActiveConfigurations {
   }
 
   /**
-   * Returns the configurations that may still decide a slot, latest first. There is only one,
-   * except during a membership change.
+   * Returns the configurations that apply to the undecided slots, newest first. There is more than
+   * one only during a membership change.
    */
   public List<Configuration> all() {
     return inForce().stream().map(view -> after(view.slot())).toList();
@@ -52,9 +52,9 @@ public final class ActiveConfigurations {
   }
 
   /**
-   * Returns the slot of the last joint configuration that is followed by a final configuration not
-   * yet known to be decided, or 0 if there is none. The returned slot is always decided, because a
-   * leader proposes the final configuration only after the joint one is decided.
+   * Returns the slot of the latest joint configuration if the final configuration has been appended
+   * after it but is not yet known to be decided. Returns 0 otherwise. The returned slot is always
+   * decided, because a leader proposes the final configuration only after the joint one is decided.
    */
   public long finalizedJointSlot() {
     List<GroupView> views = inForce();

@@ -17,10 +17,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * An acceptor's persistent state other than the log.
  *
+ * <p>The fields are encoded in this order:
+ *
  * <pre>
- * encoded: 1 byte format (1), 8 bytes ballot, 1 byte memory, 1 byte length and UTF-8 of the
- * proposer, 4 bytes count of renewals and 16 bytes for each, 4 bytes count of entries ahead and for
- * each 8 bytes ballot, 4 bytes length and its frame, 4 bytes CRC32C
+ * format                1 byte, always 1
+ * promised ballot       8 bytes
+ * data loss state       1 byte
+ * proposer              1-byte length, then the node ID in UTF-8
+ * accepted prefixes     4-byte count, then 16 bytes per prefix
+ * out-of-order entries  4-byte count, then per entry: 8-byte ballot, 4-byte length, entry frame
+ * checksum              4 bytes, CRC32C
  * </pre>
  *
  * @param promised the promised ballot; proposals in earlier ballots are rejected

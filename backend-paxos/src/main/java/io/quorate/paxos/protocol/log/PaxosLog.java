@@ -44,8 +44,9 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private final int aheadBytesMax;
 
   /**
-   * The log prefixes that were accepted again in a later ballot, as a map from the last slot of the
-   * prefix to that ballot. Longer prefixes have lower ballots.
+   * Records which entries were accepted again in a later ballot. Each key is the last slot of a log
+   * prefix, and its value is the ballot in which that prefix was accepted. Longer prefixes have
+   * lower ballots.
    */
   private final TreeMap<Long, Long> acceptedPrefixes = new TreeMap<>();
 
@@ -62,8 +63,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   private @Nullable LogHead decided;
 
   /**
-   * The position of an entry that was loaded from disk so that the next proposal can be chained to
-   * it.
+   * The position of an entry that was loaded from disk because the next proposal needs its hash.
    */
   private @Nullable LogHead loadedHead;
 
@@ -97,8 +97,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     if (found.compareTo(memory) > 0) {
       setDataLossState(found);
     }
-    // Ignore the stored accepted prefixes if writes were lost. They identify entries only by slot,
-    // and those slots may now hold different entries.
+    // If the disk has lost writes, ignore the stored record of the ballots in which entries were
+    // accepted. It identifies entries only by slot, and those slots may now hold different entries.
     // Rule: Ignore stored log metadata after lost writes.
     for (AcceptedPrefix each : memory.isWhole() ? hard.renewals() : List.<AcceptedPrefix>of()) {
       acceptedPrefixes.merge(Math.min(each.through(), last()), each.ballot(), Math::max);
@@ -114,7 +114,7 @@ public final class PaxosLog implements SnapshotInstaller.Log {
       hardStateChanged = true;
     }
     if (memory.isWhole() && state.committed() > commit()) {
-      // No writes were lost, so the stored commit marker is valid for this log.
+      // The disk has not lost any writes, so the stored commit slot can be trusted.
       commitTo(state.committed());
     }
   }
@@ -139,16 +139,16 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Returns what kind of data loss, if any, this replica is recovering from: lost entries or lost
-   * promises.
+   * Returns whether this replica is recovering from lost entries, is recovering from lost promises,
+   * or has lost no data.
    */
   public Memory memory() {
     return memory;
   }
 
   /**
-   * Sets what kind of data loss, if any, this replica is recovering from. The next flush persists
-   * it in the hard state.
+   * Sets the kind of data loss that this replica is recovering from. The next flush persists the
+   * value in the hard state.
    */
   public void setDataLossState(Memory now) {
     memory = now;
@@ -322,15 +322,16 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   /** Stores and commits a decided entry that directly follows the commit slot. */
   public void learn(Entry entry, Now now, Effects out) {
     if (entry.epoch() > promised) {
-      promise(entry.epoch(), null); // The entry proves that a leader was elected in that ballot.
+      // Advance to the entry's ballot, because the entry proves that a leader was elected in it.
+      promise(entry.epoch(), null);
     }
     accept(promised, entry, epochAt(commit()), now, out);
     commitTo(entry.slot());
   }
 
   /**
-   * Prepares to truncate the log from {@code slot} on, by flushing pending changes and shortening
-   * the accepted prefixes. The truncated entries must not be committed.
+   * Prepares to truncate the entries at and after {@code slot}, which must not be committed.
+   * Flushes pending changes, and removes those slots from {@link #acceptedPrefixes}.
    */
   private void startTruncation(long slot, Now now, Effects out) {
     Check.that(
@@ -339,7 +340,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
         slot,
         knownCommitted());
     if (entries.changed()) {
-      flush(now, out); // Flush first, because a truncation needs a write of its own.
+      // Flush pending changes first, because a truncation requires a separate write.
+      flush(now, out);
     }
     Map.Entry<Long, Long> over = acceptedPrefixes.ceilingEntry(slot);
     if (over != null) {
@@ -423,8 +425,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Records the position of an entry read from disk, so that {@link #propose} can chain the next
-   * entry to it.
+   * Records the position and hash of an entry that was read from disk, so that {@link #propose} can
+   * append the next entry after it.
    */
   public void recordLoadedEntry(Entry entry) {
     loadedHead = LogHead.of(entry);
@@ -511,8 +513,9 @@ public final class PaxosLog implements SnapshotInstaller.Log {
     Entry last = window().get(slot);
     decided = last == null ? decided : LogHead.of(last);
     entries.commitTo(slot);
-    // Drop the committed out-of-order entries, but keep the accepted prefixes. A crash may lose the
-    // new commit slot, and promises must then report the ballots of these slots again.
+    // Remove the committed slots from the out-of-order buffer. Keep acceptedPrefixes unchanged: if
+    // a crash loses the new commit slot, this acceptor must again report the ballots in which it
+    // accepted these slots.
     outOfOrderEntries.headMap(slot, true).clear();
   }
 
@@ -525,7 +528,8 @@ public final class PaxosLog implements SnapshotInstaller.Log {
   @Override
   public void resetToSnapshot(SnapshotRef received) {
     if (!entries.beginBehind(received)) {
-      acceptedPrefixes.clear(); // The entries in the accepted prefixes have been discarded.
+      // The entries that these prefixes refer to are no longer in the log.
+      acceptedPrefixes.clear();
     }
     baseSnapshot = received;
     outOfOrderEntries.headMap(received.slot(), true).clear();

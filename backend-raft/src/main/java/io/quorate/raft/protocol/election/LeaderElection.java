@@ -36,7 +36,10 @@ public final class LeaderElection {
    */
   private static final long UNHEALTHY_EXTRA_TIMEOUTS = 2;
 
-  /** Maximum number of times the election timeout doubles after unanswered campaigns. */
+  /**
+   * The maximum number of times that the election timeout is doubled when vote requests get no
+   * reply.
+   */
   private static final int BACK_OFF_MAX = 3;
 
   private final RaftConfig config;
@@ -117,7 +120,7 @@ public final class LeaderElection {
     follow(null, why, now, out);
   }
 
-  /** Becomes, or stays, a follower of the current term. */
+  /** Switches to the follower role without changing the term. */
   public void follow(@Nullable NodeId leader, String why, Now now, Effects out) {
     boolean wasLeader = state.phase() == RaftRole.LEADER;
     tally = null;
@@ -140,11 +143,14 @@ public final class LeaderElection {
    */
   public void onLeaderContact(NodeId from, long pauseNanos, Now now, Effects out) {
     Check.that(
-        state.phase() != RaftRole.LEADER, "%s and %s both lead the same term", from, state.self());
+        state.phase() != RaftRole.LEADER,
+        "found two leaders in the same term: %s and %s",
+        from,
+        state.self());
     NodeId known = state.leader();
     Check.that(
         known == null || known.equals(from),
-        "%s and %s both lead the same term",
+        "found two leaders in the same term: %s and %s",
         from,
         known == null ? from : known);
     if (known == null || state.phase() != RaftRole.FOLLOWER) {
@@ -251,7 +257,7 @@ public final class LeaderElection {
   private boolean mayCampaign(boolean diskStalled, Effects out) {
     String why = null;
     if (!state.logIntact()) {
-      why = "the log tail may have been lost";
+      why = "this replica may have lost its most recent log entries";
     } else if (log.membersUnread()) {
       // Rule: Repair damaged configuration entries before starting an election.
       why = "a configuration entry in the log is corrupt";
@@ -330,7 +336,7 @@ public final class LeaderElection {
     } else if (state.heardLeaderWithin(timeout.minNanos(now), now.monotonicNanos())) {
       refusal = "the current leader is still active";
     } else if (refusal == null && hasPriority) {
-      refusal = "the voter is also a pre-candidate and has the lower node ID";
+      refusal = "the voter is also a pre-candidate and takes priority because its node ID is lower";
     }
     boolean granted = refusal == null;
     if (!granted) {
@@ -351,14 +357,17 @@ public final class LeaderElection {
   /** Returns why the election restriction (§5.4.1) forbids this vote, or null if it is allowed. */
   private @Nullable String checkLogUpToDate(long lastSlot, long lastTerm) {
     if (!state.logIntact()) {
-      return "the voter may have lost its log tail";
+      return "the voter may have lost its most recent log entries";
     }
     if (log.isCoveredBy(lastSlot, lastTerm)) {
       return null;
     }
     return lastTerm < log.lastTerm()
-        ? "its log ends in term " + lastTerm + ", the voter's in term " + log.lastTerm()
-        : "its log ends at slot " + lastSlot + ", the voter's at slot " + log.last();
+        ? "its log ends in term "
+            + lastTerm
+            + ", but the voter's log ends in term "
+            + log.lastTerm()
+        : "its log ends at slot " + lastSlot + ", but the voter's log ends at slot " + log.last();
   }
 
   private boolean isLonger(PreVote request) {
@@ -411,13 +420,13 @@ public final class LeaderElection {
   public void onRequestVote(NodeId from, RequestVote request, Now now, Effects out) {
     Check.that(
         request.term() == log.term(),
-        "vote request for term %s handled in term %s",
+        "cannot handle a vote request for term %s because the current term is %s",
         request.term(),
         log.term());
     NodeId given = log.votedFor();
     String refusal = checkLogUpToDate(request.lastSlot(), request.lastTerm());
     if (given != null && !given.equals(from)) {
-      refusal = "already voted in this term for " + given;
+      refusal = "the voter has already voted for " + given + " in this term";
     } else if (state.leader() != null) {
       refusal = "this term already has a leader";
     } else if (leaseMayHold(request, now)) {
@@ -429,7 +438,7 @@ public final class LeaderElection {
       restartTimer(now);
       out.expectLeader(from);
     } else {
-      out.trace(new Trace.Noted("raft §5.2 no vote", from + " is rejected: " + refusal));
+      out.trace(new Trace.Noted("raft §5.2 no vote", from + " is denied a vote: " + refusal));
     }
     log.release(new Outgoing(from, new VoteReply(log.term(), granted, request.nonce())));
   }
@@ -450,12 +459,13 @@ public final class LeaderElection {
       // campaign in the same term twice.
       // Rule: Ignore votes requested before a restart.
       out.trace(
-          new Trace.Ignored(from, reply.name(), "reply to a request sent before the restart"));
+          new Trace.Ignored(
+              from, reply.name(), "the vote was requested before this replica restarted"));
       return false;
     }
     Check.that(
         votes.term() == log.term(),
-        "counting votes for term %s in term %s",
+        "cannot count votes for term %s because the current term is %s",
         votes.term(),
         log.term());
     votes.count(from, reply.granted());

@@ -35,8 +35,8 @@ final class VoteTally {
   }
 
   /**
-   * Counts a vote. A grant is final, but a rejection is not: the voter may lose contact with the
-   * leader and then grant its vote.
+   * Records a voter's response. A granted vote is final. A rejection can later be replaced by a
+   * granted vote, because the voter may lose contact with the leader in the meantime.
    */
   void count(NodeId voter, boolean grant) {
     denied.remove(voter);
@@ -57,7 +57,10 @@ final class VoteTally {
     return configuration.quorumHolds(granted::contains);
   }
 
-  /** Returns true if the voters that have not rejected the candidate are too few for a quorum. */
+  /**
+   * Returns true if so many voters have rejected the candidate that it can no longer reach a
+   * quorum.
+   */
   boolean lost() {
     return !configuration.quorumHolds(voter -> !denied.contains(voter));
   }

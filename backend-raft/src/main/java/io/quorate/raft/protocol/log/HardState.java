@@ -15,11 +15,14 @@ import org.jspecify.annotations.Nullable;
  * The persistent term and vote (Figure 2), and whether the replica has lost acknowledged entries or
  * votes.
  *
+ * <p>The fields are encoded in this order:
+ *
  * <pre>
- * encoded: 1 byte format, 8 bytes term, 1 byte length and UTF-8 of the vote, 4 bytes CRC32C
- * format 1: no data was lost
- * format 2: before the checksum 1 byte: 1 for {@link Memory#END_LOST}, 2 for {@link
- * Memory#PROMISES_LOST}
+ * format           1 byte: 1 if no data was lost, otherwise 2
+ * term             8 bytes
+ * vote             1-byte length, then the node ID in UTF-8
+ * data loss state  1 byte, only in format 2: 1 for END_LOST, 2 for PROMISES_LOST
+ * checksum         4 bytes, CRC32C
  * </pre>
  *
  * <p>Format 1 is written whenever possible. A release that supports only format 1 can then read the

@@ -104,25 +104,25 @@ public final class RaftLog implements SnapshotInstaller.Log {
   }
 
   /**
-   * Returns what kind of data loss, if any, this replica is recovering from: lost entries or lost
-   * votes.
+   * Returns whether this replica is recovering from lost entries, is recovering from lost votes, or
+   * has lost no data.
    */
   public Memory memory() {
     return memory;
   }
 
   /**
-   * Returns true if this replica may have forgotten a vote, and with it the promise to reject
-   * leaders of earlier terms. Rule: Exclude a replica from quorums while it recovers from disk
-   * loss.
+   * Returns true if this replica may have lost the record of a vote. It could then wrongly accept
+   * entries from the leader of an earlier term. Rule: Exclude a replica from quorums while it
+   * recovers from disk loss.
    */
   public boolean votesLost() {
     return memory == Memory.PROMISES_LOST;
   }
 
   /**
-   * Sets what kind of data loss, if any, this replica is recovering from. The next flush persists
-   * it in the hard state.
+   * Sets the kind of data loss that this replica is recovering from. The next flush persists the
+   * value in the hard state.
    */
   public void setDataLossState(Memory now) {
     memory = now;
@@ -149,7 +149,10 @@ public final class RaftLog implements SnapshotInstaller.Log {
     return entries.lastEpoch();
   }
 
-  /** Returns the slot before the first damaged entry that is not known to be committed. */
+  /**
+   * Returns the last slot before the first damaged entry, ignoring damaged entries that are known
+   * to be committed.
+   */
   public long lastIntactSlot() {
     return entries.soundThrough();
   }
@@ -236,7 +239,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   public void discardFrom(long slot, LogHead before) {
     Check.that(
         before.slot() == slot - 1,
-        "new log head %s does not directly precede slot %s",
+        "cannot truncate the log: the new last entry %s does not directly precede slot %s",
         before,
         slot);
     checkNotCommitted(slot);
@@ -247,7 +250,7 @@ public final class RaftLog implements SnapshotInstaller.Log {
   public void resetToSnapshot(SnapshotRef snapshot) {
     Check.that(
         snapshot.slot() > commit(),
-        "snapshot at slot %s is not ahead of commit slot %s",
+        "cannot install the snapshot at slot %s: the log is already committed up to slot %s",
         snapshot.slot(),
         commit());
     entries.beginBehind(snapshot);

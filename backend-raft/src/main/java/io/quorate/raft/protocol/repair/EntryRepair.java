@@ -37,8 +37,8 @@ public final class EntryRepair {
   private final RaftLog log;
   private final SoftState state;
   private final LogRepair repair;
-  // For each slot, the replicas that reported the entry as absent to the leader of the current
-  // term.
+  // For each damaged slot, the replicas that have reported in the current term that they do not
+  // have the entry. Used only on the leader.
   private final TreeMap<Long, TreeSet<NodeId>> nacks = new TreeMap<>();
   private long nackTerm;
   private long discardLoadId;
@@ -65,7 +65,10 @@ public final class EntryRepair {
     this.repair = repair;
   }
 
-  /** Returns true if entries are about to be discarded, which requires a leader to step down. */
+  /**
+   * Returns true if uncommitted damaged entries are about to be truncated. A leader must step down
+   * first, because it may not truncate its own log.
+   */
   public boolean mustDiscard() {
     return headAfterDiscard != null;
   }
@@ -89,7 +92,8 @@ public final class EntryRepair {
    */
   public void onReply(NodeId from, FetchReply reply, long unneeded, Now now, Effects out) {
     repair.onEntries(reply.entries(), now, out).forEach(entry -> nacks.remove(entry.slot()));
-    // A report that an entry is absent is valid only in the term in which it was made.
+    // Discard nacks from earlier terms. A peer's report that it lacks an entry is valid only for
+    // the term in which it was sent.
     if (nackTerm != log.term()) {
       nackTerm = log.term();
       nacks.clear();
@@ -145,8 +149,8 @@ public final class EntryRepair {
   }
 
   /**
-   * Handles the disk read of the entry that will be the last in the log once the damaged entry is
-   * truncated. Returns false if the disk read was not started by this object.
+   * Handles the disk read of the entry just before the damaged one, which becomes the last entry
+   * after truncation. Returns false if the read was started by another component.
    */
   public boolean onLoaded(long loadId, List<Entry> entries) {
     if (loadId != discardLoadId) {
@@ -188,7 +192,11 @@ public final class EntryRepair {
       out.trace(
           new Trace.Noted(
               "raft repair discard",
-              "slots " + discardFrom + ".." + log.last() + " were never committed"));
+              "discarding slots "
+                  + discardFrom
+                  + ".."
+                  + log.last()
+                  + ", which were never committed"));
       log.discardFrom(discardFrom, end);
     }
   }

@@ -92,8 +92,8 @@ public final class RepairRequestHandler {
   }
 
   /**
-   * Sends loaded entries to the peer that requested them. Returns false if the disk read was not
-   * started by this object.
+   * Sends loaded entries to the peer that requested them. Returns false if the disk read was
+   * started by another component.
    */
   public boolean onLoaded(long loadId, List<Entry> entries, Effects out) {
     for (NodeId requester : pendingLoads.keySet()) {

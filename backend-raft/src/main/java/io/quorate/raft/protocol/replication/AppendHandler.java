@@ -77,7 +77,8 @@ public final class AppendHandler {
 
   /**
    * Returns the heartbeat round to acknowledge, or 0 if this replica may have lost the record of
-   * its votes. Acknowledging a round asserts that this replica has not voted in a later term.
+   * its votes. The leader treats an acknowledged round as proof that this replica has not voted in
+   * a later term.
    */
   private long echo(AppendEntries message) {
     return log.votesLost() ? 0 : message.round();
@@ -157,7 +158,7 @@ public final class AppendHandler {
     // slot.
     Check.that(
         prev > log.commit(),
-        "the leader's log conflicts at slot %s, but the commit slot is %s",
+        "the leader's log conflicts with the committed entry at slot %s (the commit slot is %s)",
         prev,
         log.commit());
     long hint = log.lastSlotWithTermAtMost(prev, message.prevTerm());

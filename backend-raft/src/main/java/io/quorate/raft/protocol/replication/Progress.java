@@ -106,7 +106,10 @@ public final class Progress extends Follower {
     };
   }
 
-  /** Returns true if enough bytes are in flight to delay a heartbeat queued behind them. */
+  /**
+   * Returns true if so much data is in flight to this follower that a heartbeat would be delayed
+   * behind it.
+   */
   boolean isCongested() {
     return probing ? inFlight.isCongested(probeBytes) : inFlight.isCongested();
   }

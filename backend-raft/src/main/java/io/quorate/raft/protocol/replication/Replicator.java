@@ -89,7 +89,8 @@ public final class Replicator {
         return;
       }
       if (from < log.window().firstSlot()) {
-        if (log.faulty().at(from) == null) { // a damaged entry must be repaired first
+        // A damaged entry cannot be sent until it has been repaired.
+        if (log.faulty().at(from) == null) {
           startLoad(follower, out);
         }
         return;
@@ -219,7 +220,9 @@ public final class Replicator {
     if (stale) {
       out.trace(
           new Trace.Ignored(
-              follower.node(), reject.name(), "stale rejection of slot " + reject.prevSlot()));
+              follower.node(),
+              reject.name(),
+              "the rejection at slot " + reject.prevSlot() + " refers to an outdated request"));
       return;
     }
     // Move nextIndex back further if the leader's entry at the hinted slot has a later term than
@@ -246,15 +249,17 @@ public final class Replicator {
     long sound = log.faulty().firstFrom(follower.next()) - 1;
     long through = Math.min(log.window().firstSlot() - 1, Math.min(log.written(), sound));
     Check.that(
-        through >= follower.next(), "slot %s is neither in memory nor durable", follower.next());
+        through >= follower.next(),
+        "cannot replicate slot %s: the entry is neither in memory nor on disk",
+        follower.next());
     long id = loads.next();
     follower.loading(id);
     out.load(id, follower.next(), through, config.pipeline().appendBytesMax());
   }
 
   /**
-   * Sends loaded entries to a lagging follower. Returns false if the disk read was not started by
-   * this object.
+   * Sends loaded entries to a lagging follower. Returns false if the disk read was started by
+   * another component.
    */
   public boolean onLoaded(long loadId, List<Entry> entries, Now now, Effects out) {
     for (Progress follower : followers.all()) {
@@ -323,7 +328,9 @@ public final class Replicator {
     } else if (read == SnapshotTransfer.ChunkStatus.GONE) {
       SnapshotRef newest = log.snapshot();
       out.trace(
-          new Trace.Noted("raft §7 snapshot", snapshot + " was deleted; the newest is " + newest));
+          new Trace.Noted(
+              "raft §7 snapshot",
+              snapshot + " was deleted during the transfer; the newest snapshot is " + newest));
       if (newest != null && !newest.equals(snapshot)) {
         startSnapshot(follower, now, out);
       }

@@ -8,7 +8,7 @@ import java.util.List;
 /** A range of clock offsets in nanoseconds. Both bounds are inclusive. */
 record ClockInterval(long low, long high) {
   ClockInterval {
-    Check.that(low <= high, "invalid interval %s..%s", low, high);
+    Check.that(low <= high, "the interval's lower bound %s exceeds its upper bound %s", low, high);
   }
 
   boolean has(long value) {
@@ -20,7 +20,8 @@ record ClockInterval(long low, long high) {
   }
 
   /**
-   * The interval on which the most sources agree (Marzullo 1984), and the number of those sources.
+   * The interval on which the most clocks agree, and the number of clocks that agree on it
+   * (Marzullo's algorithm).
    */
   record Overlap(ClockInterval interval, int sources) {}
 
@@ -33,7 +34,8 @@ record ClockInterval(long low, long high) {
     ClockInterval best = sources.get(0);
     int most = 0;
     for (ClockInterval candidate : sources) {
-      // The best overlap always starts at the lower bound of some interval.
+      // Only lower bounds need to be checked, because the range shared by the most intervals always
+      // starts at one of them.
       int count = 0;
       long high = Long.MAX_VALUE;
       for (ClockInterval other : sources) {

@@ -25,7 +25,7 @@ public record Quorums(int members, int replication, int viewChange) {
       throw new IllegalArgumentException(
           "quorate.vsr.view-change-quorum must be more than half of the "
               + members
-              + " members and must not exceed their number, was "
+              + " members and at most the group size, was "
               + viewChange);
     }
     if (replication + viewChange <= members) {

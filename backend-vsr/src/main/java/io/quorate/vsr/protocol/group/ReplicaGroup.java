@@ -20,8 +20,8 @@ import java.util.function.ToLongFunction;
  */
 public final class ReplicaGroup {
   /**
-   * The number of view-numbers reserved for each set of voters. This range is assumed never to be
-   * exhausted.
+   * The number of view-numbers reserved for each set of voters. The protocol assumes that no set of
+   * voters goes through this many views.
    */
   private static final long VIEWS = 1_000_000;
 
@@ -112,11 +112,15 @@ public final class ReplicaGroup {
 
   /**
    * Returns the initial configuration, adjusted to use the range of view-numbers that contains
-   * {@code view}. The initial voters normally use the first range, but a group restored from a
-   * backup starts in a later range that its log does not record. The replica's own view identifies
-   * that range, because a replica enters only views of its own configuration. The result has a slot
-   * above 0, so that it counts as newer than the initial configuration of replicas that have not
-   * entered a view yet.
+   * {@code view}.
+   *
+   * <p>Each set of voters has its own range. The initial voters normally use the first range, but a
+   * group restored from a backup starts in a later range that its log does not record. The
+   * replica's own view identifies that range, because a replica enters only views of its own
+   * configuration.
+   *
+   * <p>The result has a slot above 0, so that it counts as newer than the initial configuration of
+   * replicas that have not entered a view yet.
    *
    * @return {@code members} itself if the voters have changed, or the view is in the first range
    */
@@ -129,8 +133,9 @@ public final class ReplicaGroup {
   }
 
   /**
-   * Returns the view in which the voters of {@code next} start. This is the first view in the next
-   * range of view-numbers whose primary is {@code primary}.
+   * Returns the first view of the configuration {@code next}. Each set of voters has its own range
+   * of view-numbers, and the result is the first view in the next range in which {@code primary} is
+   * the primary.
    */
   public static long firstViewOf(Configuration next, NodeId primary, long view) {
     long first = (view / VIEWS + 1) * VIEWS;
@@ -162,8 +167,8 @@ public final class ReplicaGroup {
   }
 
   /**
-   * Returns the highest value, such as an op-number or a heartbeat round, that a replication quorum
-   * of the voters has reached according to the given function.
+   * Returns the highest value that a replication quorum of the voters has reached. The given
+   * function returns each voter's value, such as its op-number or heartbeat round.
    */
   public long replicated(ToLongFunction<NodeId> value) {
     long[] values = new long[members.size()];

@@ -38,8 +38,7 @@ public final class IncarnationTable {
   }
 
   /**
-   * Records that this replica has lost its disk, and with it the record of the views that it took
-   * part in.
+   * Records that this replica has lost its disk and no longer knows which views it took part in.
    */
   void markDiskLost() {
     diskLost = true;
@@ -48,7 +47,7 @@ public final class IncarnationTable {
 
   /** Records that this replica has learned from a quorum which view to resume in. */
   public void markRecovered() {
-    Check.that(diskLost, "no disk loss recovery is in progress");
+    Check.that(diskLost, "cannot complete disk loss recovery because it is not in progress");
     diskLost = false;
     changed = true;
   }

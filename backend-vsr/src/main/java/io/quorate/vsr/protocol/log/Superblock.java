@@ -20,14 +20,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * A replica's persistent state other than the log.
  *
+ * <p>The fields are encoded in this order:
+ *
  * <pre>
- * encoded: 1 byte format (1), 1 byte flags (1: muted, 2: a target follows, 4: its hash is known,
- * 8: the disk was lost, 16: incarnations follow, 32: members follow),
- * 8 bytes configuration epoch, 8 bytes view, 8 bytes last normal view; target: 8 bytes base,
- * 8 bytes view of the base, 8 bytes op, 16 bytes hash, 4 bytes number of runs, and 16 bytes for
- * each: first op, view; incarnations: 4 bytes count, and for each 8 bytes number, 8
- * bytes nonce, 4 bytes length of the name, the name in ASCII; members: 4 bytes length, and
- * the encoded {@link GroupView}; at the end 4 bytes CRC32C
+ * format               1 byte, always 1
+ * flags                1 byte: 1 = muted, 2 = has target, 4 = target hash is known,
+ *                      8 = disk lost, 16 = has incarnations, 32 = has members
+ * configuration epoch  8 bytes
+ * view                 8 bytes
+ * last normal view     8 bytes
+ * target               8-byte base, 8-byte base view, 8-byte op, 16-byte hash, 4-byte run count,
+ *                      then per run: 8-byte first op, 8-byte view
+ * incarnations         4-byte count, then per incarnation: 8-byte number, 8-byte nonce,
+ *                      4-byte length, node ID in ASCII
+ * members              4-byte length, then the encoded {@link GroupView}
+ * checksum             4 bytes, CRC32C
  * </pre>
  *
  * @param lastNormalView latest view whose log this replica has installed

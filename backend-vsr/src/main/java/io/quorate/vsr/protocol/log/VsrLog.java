@@ -77,8 +77,8 @@ public final class VsrLog implements ReplicaLog {
     } else if ((!state.headCertain() || state.committed() > last()) && !recovering) {
       setRecovering(true);
     }
-    // Lost writes may have undone a truncation, in which case the commit marker and the target log
-    // summary do not describe the stored entries.
+    // If the disk has lost writes, truncated entries may have reappeared. The stored commit marker
+    // and the summary of missing ops would then not match the log, so ignore them.
     // Rule: Ignore stored log metadata after lost writes.
     if (recovering) {
       entries.ignoreCommitMarker();
@@ -90,8 +90,8 @@ public final class VsrLog implements ReplicaLog {
   private void restoreTarget(@Nullable LogSummary targetLog) {
     if (targetLog != null && targetLog.op() > last() && targetLog.base() <= last()) {
       // The replica may have crashed after storing a snapshot from a later view, but before
-      // installing that view's log. Ops in the target summary that conflict with the snapshot can
-      // be dropped, because they were never committed and this replica never acknowledged them.
+      // installing that view's log. Missing ops that conflict with the snapshot can be dropped,
+      // because they were never committed and this replica never acknowledged them.
       boolean fits = targetLog.viewAt(last()) == viewAt(last());
       Check.that(
           fits || isSnapshot(last()),
@@ -182,8 +182,8 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /**
-   * Returns a summary of the ops after {@link #last} that belong to the log of the last normal view
-   * but have not been fetched yet, or null if there are none.
+   * Returns a summary of the ops that this replica still has to fetch to complete the log of its
+   * last normal view, or null if there are none. These ops follow {@link #last}.
    */
   public @Nullable LogSummary target() {
     return target;
@@ -199,8 +199,8 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /**
-   * Returns the last op that may be acknowledged once the pending changes are durable. The result
-   * stops before any damaged op that is not known to be committed.
+   * Returns the last op that may be acknowledged once the pending changes are durable. A damaged op
+   * and the ops after it are excluded, unless the damaged op is known to be committed.
    */
   public long acknowledgeable() {
     return Math.min(last(), entries.soundThrough());
@@ -270,8 +270,8 @@ public final class VsrLog implements ReplicaLog {
   }
 
   /**
-   * Appends an entry to the end of the log. It must match the summary of missing ops, if there is
-   * one.
+   * Appends an entry to the end of the log. If ops are still being fetched, the entry must match
+   * the next op in {@link #target}.
    */
   public void append(Entry entry) {
     LogSummary targetLog = target;
@@ -306,7 +306,8 @@ public final class VsrLog implements ReplicaLog {
         agreed + 1);
     Check.that(
         agreed >= commit() && agreed <= last() && log.has(agreed),
-        "matching op %s is out of range (commit-number %s, last op %s)",
+        "cannot install the new view's log: the last matching op %s is out of range (commit-number"
+            + " %s, last op %s)",
         agreed,
         commit(),
         last());
@@ -327,7 +328,8 @@ public final class VsrLog implements ReplicaLog {
     } else if (isSnapshot(op) && newest != null) {
       entries.endAt(LogHead.behind(newest.base(), newest));
     } else {
-      Check.that(op == 0, "op %s is not in memory", op);
+      Check.that(
+          op == 0, "cannot truncate the log after op %s because that op is not in memory", op);
       entries.endAt(LogHead.behind(LogBase.EMPTY, null));
     }
   }
@@ -348,7 +350,10 @@ public final class VsrLog implements ReplicaLog {
   public void resetToSnapshot(SnapshotRef received, @Nullable LogSummary log) {
     long slot = received.slot();
     Check.that(
-        slot > commit(), "snapshot at op %s is not ahead of commit-number %s", slot, commit());
+        slot > commit(),
+        "cannot install the snapshot at op %s: the log is already committed up to op %s",
+        slot,
+        commit());
     Check.that(
         log == null || !log.has(slot) || log.viewAt(slot) == received.epoch(),
         "snapshot at op %s from view %s does not match the current view's log",
@@ -366,7 +371,10 @@ public final class VsrLog implements ReplicaLog {
     install(rest, Math.max(slot, rest.lastCommonOp(storedSummary().from(slot))), null);
   }
 
-  /** Returns true if this log contains the snapshot's last entry, so later entries extend it. */
+  /**
+   * Returns true if this log contains the snapshot's last entry, in which case the entries after
+   * the snapshot can be kept.
+   */
   public boolean continues(SnapshotRef received) {
     return entries.matches(received.slot(), received.epoch());
   }

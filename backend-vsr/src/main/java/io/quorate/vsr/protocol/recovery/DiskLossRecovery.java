@@ -53,7 +53,7 @@ public final class DiskLossRecovery {
     this.retryNanos = retryNanos;
   }
 
-  /** Returns when {@link #tick} is due. */
+  /** Returns the time at which {@link #tick} must next be called. */
   public long deadlineNanos() {
     return incarnations.diskLost() ? nextRequestNanos : Long.MAX_VALUE;
   }
@@ -124,7 +124,8 @@ public final class DiskLossRecovery {
   public boolean onResponse(NodeId from, RecoveryResponse response, Effects out) {
     if (!incarnations.diskLost() || response.nonce() != nonce) {
       out.trace(
-          new Trace.Ignored(from, response.name(), "no matching request since the last restart"));
+          new Trace.Ignored(
+              from, response.name(), "the response does not match a pending recovery request"));
       return false;
     }
     if (!response.granted()) {
@@ -157,20 +158,26 @@ public final class DiskLossRecovery {
     out.trace(
         new Trace.Noted(
             "vsr §4.3 recovery",
-            "incarnation " + number + " resumes in view " + log.view() + " or later"));
+            "a quorum accepted incarnation "
+                + number
+                + "; rejoining in view "
+                + log.view()
+                + " or later"));
     return true;
   }
 
   /**
-   * Discards replies from replicas that have since lost their own disks and so no longer remember
-   * granting the incarnation number.
+   * Discards replies from replicas that have lost their own disks since they replied. Those
+   * replicas no longer have a record of this recovery.
    */
   private void dropOutdated(Effects out) {
     TreeMap<NodeId, List<Incarnation>> reported = new TreeMap<>();
     responses.forEach((node, response) -> reported.put(node, response.incarnations()));
     for (NodeId node : Incarnation.outdated(reported)) {
       responses.remove(node);
-      out.trace(new Trace.Ignored(node, "RecoveryResponse", "the sender has since lost its disk"));
+      out.trace(
+          new Trace.Ignored(
+              node, "RecoveryResponse", "the sender lost its disk after it sent this message"));
     }
   }
 
@@ -189,7 +196,8 @@ public final class DiskLossRecovery {
 
   /** Describes what recovery is waiting for, for status reports. */
   public String reason() {
-    StringBuilder text = new StringBuilder("the disk was lost; excluded from quorums until ");
+    StringBuilder text =
+        new StringBuilder("the disk was lost; this replica is excluded from quorums until ");
     text.append(group.quorums().viewChange()).append(" of ");
     text.append(String.join(", ", group.otherVoters().stream().map(NodeId::value).toList()));
     text.append(" reply in normal operation, including the primary; replies so far: ");

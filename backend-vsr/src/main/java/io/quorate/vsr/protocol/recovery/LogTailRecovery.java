@@ -64,7 +64,9 @@ public final class LogTailRecovery {
     log.send(new Outgoing(primary, new RequestStartView(log.view(), nonce)), out);
   }
 
-  /** Returns true if a StartView with this nonce answers this replica's request. */
+  /**
+   * Returns true if a StartView with this nonce is the reply to this replica's recovery request.
+   */
   public boolean matchesNonce(long answered) {
     return answered == nonce && !log.incarnations().diskLost();
   }
@@ -80,7 +82,10 @@ public final class LogTailRecovery {
     }
   }
 
-  /** Returns true if recovery has installed the current view's log and can fetch its ops. */
+  /**
+   * Returns true if this recovering replica has installed the primary's log summary for the current
+   * view, and can therefore fetch the missing ops.
+   */
   public boolean hasInstalledLog() {
     return goalView == log.view();
   }

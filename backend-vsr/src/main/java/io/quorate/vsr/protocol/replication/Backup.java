@@ -67,7 +67,7 @@ public final class Backup {
   public void acknowledge(NodeId primary) {
     Check.that(
         log.lastNormalView() == log.view(),
-        "cannot acknowledge with the log of view %s in view %s",
+        "cannot acknowledge ops: the installed log is from view %s, but the current view is %s",
         log.lastNormalView(),
         log.view());
     if (!log.isRecovering()) {
@@ -82,8 +82,8 @@ public final class Backup {
     fetcher.expectThrough(message.op(), now);
     learnCommit(message.commit(), out);
     if (message.quorumAgeNanos() != Long.MAX_VALUE && message.commit() <= log.commit()) {
-      // Bounded-staleness reads need a lower bound on when this message was sent. Use the time at
-      // which this replica acknowledged the heartbeat round that the message echoes.
+      // Bounded-staleness reads need to know how old this heartbeat can be. It echoes an earlier
+      // heartbeat round, so it must have been sent after this replica acknowledged that round.
       long left = echoes.notBeforeNanos(log.view(), message.echoedRound());
       state.freshAt(left - message.quorumAgeNanos());
     }

@@ -66,7 +66,7 @@ public final class CheckpointCompactor {
 
   /**
    * Completes a compaction once the entry at the compaction point has been read from disk. Returns
-   * false if the disk read was not started by this object.
+   * false if the disk read was started by another component.
    */
   public boolean onLoaded(long id, List<Entry> entries) {
     return compactor.onLoaded(id, entries);

@@ -80,7 +80,7 @@ public final class OpFetcher {
     }
   }
 
-  /** Adapts the request timeout when a reply arrives. */
+  /** Adjusts the request timeout to the observed response time when a reply arrives. */
   public void onReply(Now now) {
     if (requestedNanos != Long.MIN_VALUE) {
       timeoutNanos = bounded(2 * (now.monotonicNanos() - requestedNanos));
@@ -99,7 +99,10 @@ public final class OpFetcher {
     }
   }
 
-  /** Schedules an immediate request, unless one is already in flight or scheduled. */
+  /**
+   * Schedules an immediate request for missing ops, unless a request is already in flight or
+   * scheduled.
+   */
   public void requestIfIdle(Now now) {
     if (nextRequestNanos == Long.MAX_VALUE) {
       requestNow(now);
@@ -111,7 +114,10 @@ public final class OpFetcher {
     return targetLog == null ? wanted : Math.max(wanted, targetLog.op());
   }
 
-  /** Returns when {@link #request} is due, or {@link Long#MAX_VALUE} if no ops are missing. */
+  /**
+   * Returns the time at which {@link #request} must next be called, or {@link Long#MAX_VALUE} if no
+   * ops are missing.
+   */
   public long deadlineNanos() {
     return nextRequestNanos;
   }
@@ -147,7 +153,8 @@ public final class OpFetcher {
     if (op <= log.last()) {
       Check.that(
           op < log.base().slot() || log.viewAt(op) == entry.epoch(),
-          "op %s of view %s was prepared again in view %s",
+          "conflicting entries for op %s: the stored entry is from view %s, but the received entry"
+              + " is from view %s",
           op,
           op < log.base().slot() ? 0 : log.viewAt(op),
           entry.epoch());

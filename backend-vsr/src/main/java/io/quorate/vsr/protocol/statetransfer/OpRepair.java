@@ -39,7 +39,10 @@ public final class OpRepair {
     this.retryNanos = retryNanos;
   }
 
-  /** Returns when {@link #tick} is due, or {@link Long#MAX_VALUE} if no ops are damaged. */
+  /**
+   * Returns the time at which {@link #tick} must next be called, or {@link Long#MAX_VALUE} if no
+   * ops are damaged.
+   */
   public long deadlineNanos() {
     return nextRequestNanos;
   }

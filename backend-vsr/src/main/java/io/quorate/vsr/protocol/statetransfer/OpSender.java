@@ -36,7 +36,10 @@ public final class OpSender {
     loading.clear();
   }
 
-  /** Returns true if {@code fromOp} has not been compacted. It may lie past the end of the log. */
+  /**
+   * Returns true if {@code fromOp} has not been compacted. This includes op-numbers beyond the end
+   * of the log.
+   */
   public boolean has(long fromOp) {
     return fromOp > log.base().slot();
   }
@@ -69,14 +72,14 @@ public final class OpSender {
 
   private void load(NodeId to, long fromOp, long throughOp, Effects out) {
     if (throughOp < fromOp || loading.containsKey(to)) {
-      return; // nothing to read, or a read for this peer is in progress
+      return; // There is nothing to read, or a disk read for this peer is already in progress.
     }
     long id = loads.next();
     loading.put(to, id);
     out.load(id, fromOp, throughOp, bytesMax);
   }
 
-  /** Sends ops read from disk. Returns false if the disk read was not started by this object. */
+  /** Sends ops read from disk. Returns false if the disk read was started by another component. */
   public boolean onLoaded(long id, List<Entry> entries, Effects out) {
     for (NodeId to : loading.keySet()) {
       if (loading.get(to) == id) {

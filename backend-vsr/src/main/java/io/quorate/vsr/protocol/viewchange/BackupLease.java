@@ -11,16 +11,19 @@ import io.quorate.vsr.message.VsrMessage.Prepare;
 import io.quorate.vsr.message.VsrMessage.StartView;
 
 /**
- * A backup's side of the primary's lease. After each message from the primary, the backup promises
- * not to help start another view for half the view-change timeout. While a quorum is bound by this
- * promise, the primary can serve reads locally. This class has no effect unless {@code lease-reads}
- * is enabled.
+ * Tracks the read lease that a backup has granted to the primary. After each message from the
+ * primary, the backup promises not to help start another view for half the view-change timeout.
+ * While a quorum is bound by this promise, the primary can serve reads locally. This class has no
+ * effect unless {@code lease-reads} is enabled.
  */
 final class BackupLease {
   private final long lengthNanos;
   private long untilNanos;
 
-  /** The latest view that this backup is waiting to enter when the lease expires, or 0 for none. */
+  /**
+   * The highest view that this backup has postponed entering until the primary's lease expires, or
+   * 0 if there is none.
+   */
   private long laterView;
 
   BackupLease(VsrConfig config) {
@@ -38,11 +41,11 @@ final class BackupLease {
   }
 
   /**
-   * Returns true if this backup must wait for the lease to expire before entering the message's
-   * view, because entering a view helps to start it. There is no need to wait if the primary itself
-   * has entered a later view. The same holds if the later view has already started, because a
-   * quorum has then waited for the lease to expire. Rule: Wait for lease expiry before entering a
-   * later view.
+   * Returns true if this backup must wait for the primary's lease to expire before entering the
+   * message's view. Entering the view earlier could help to elect a new primary while the lease is
+   * valid. There is no need to wait if the primary itself has entered a later view. The same holds
+   * if the later view has already started, because a quorum has then waited for the lease to
+   * expire. Rule: Wait for lease expiry before entering a later view.
    */
   boolean postpones(NodeId from, VsrMessage message, NodeId primary, Now now) {
     if (now.monotonicNanos() >= untilNanos
@@ -64,7 +67,10 @@ final class BackupLease {
     return laterView != 0;
   }
 
-  /** Returns the postponed view once the lease has expired, otherwise 0. */
+  /**
+   * Returns the view that this backup has been waiting to enter, or 0 if there is none or the
+   * primary's lease has not expired yet.
+   */
   long viewToEnter(Now now) {
     return now.monotonicNanos() >= untilNanos ? laterView : 0;
   }

@@ -46,7 +46,7 @@ final class DoViewChangeCollector {
     commit = 0;
   }
 
-  /** Releases the collected logs once the view has started. */
+  /** Frees the collected DoViewChange messages once the view has started. */
   void end() {
     logs.clear();
   }
@@ -80,7 +80,11 @@ final class DoViewChangeCollector {
             && !log.isRecovering()
             && (chosen || log.lastNormalView() < log.view());
     if (!gathering) {
-      out.trace(new Trace.Ignored(from, change.name(), "not collecting logs for this view"));
+      out.trace(
+          new Trace.Ignored(
+              from,
+              change.name(),
+              "this replica is not collecting DoViewChange messages for this view"));
       return false;
     }
     logs.put(from, change);
@@ -111,7 +115,9 @@ final class DoViewChangeCollector {
     logs.forEach((node, change) -> reported.put(node, change.incarnations()));
     for (NodeId node : Incarnation.outdated(reported)) {
       logs.remove(node);
-      out.trace(new Trace.Ignored(node, "DoViewChange", "the sender has since lost its disk"));
+      out.trace(
+          new Trace.Ignored(
+              node, "DoViewChange", "the sender lost its disk after it sent this message"));
     }
   }
 
@@ -134,7 +140,7 @@ final class DoViewChangeCollector {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 wait",
-                "no intact copy of op "
+                "waiting for more replicas: found no intact copy of op "
                     + undecided.op()
                     + " for view "
                     + log.view()
@@ -159,7 +165,11 @@ final class DoViewChangeCollector {
         out.trace(
             new Trace.Noted(
                 "vsr §4.2 forfeit",
-                "the log of view " + log.view() + " starts after op " + choice.log().base()));
+                "cannot become the primary of view "
+                    + log.view()
+                    + ": this replica needs ops that were compacted; the selected log starts after"
+                    + " op "
+                    + choice.log().base()));
         gaveUp = true;
         return false;
       }

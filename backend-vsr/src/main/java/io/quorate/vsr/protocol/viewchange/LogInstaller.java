@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces the local log with the log of a view, starting where they diverge. Both the new primary
- * and the backups use it.
+ * Installs the log that was selected in a view change, replacing the local log from the first op at
+ * which the two differ. Used by both the new primary and the backups.
  */
 final class LogInstaller {
   enum Outcome {
@@ -110,8 +110,8 @@ final class LogInstaller {
   }
 
   /**
-   * Receives an entry read from disk. Returns false if the disk read was not started by this
-   * object.
+   * Receives an entry read from disk. Returns false if the disk read was started by another
+   * component.
    */
   boolean onLoaded(long id, List<Entry> entries) {
     if (id != loadId) {

@@ -16,7 +16,7 @@ import java.util.List;
 public final class LogSelector {
   private LogSelector() {}
 
-  /** The result of the selection, given the messages received so far. */
+  /** The result of selecting a log from the DoViewChange messages received so far. */
   public sealed interface Result {}
 
   /**
@@ -28,9 +28,9 @@ public final class LogSelector {
   public record Selected(LogSummary log, long commit) implements Result {}
 
   /**
-   * The selection is blocked because no sender has an intact copy of this op, and too few senders
-   * have nacked it to prove that it was never committed. The view change waits rather than risk
-   * losing the op.
+   * Indicates that no log can be selected yet. None of the replicas that sent DoViewChange has an
+   * intact copy of {@code op}, but too few have reported it as absent to prove that it was never
+   * committed. The view change waits rather than risk losing the op.
    */
   public record Undecided(long op) implements Result {}
 
@@ -72,7 +72,8 @@ public final class LogSelector {
       if (nacks < quorums.nack()) {
         return new Undecided(op);
       }
-      // The nacks prove that this op was never committed, and so no later op was either.
+      // Enough replicas lack this op to prove that it was never committed. Ops commit in order, so
+      // all later ops can be truncated too.
       return new Selected(log.truncateAfter(op - 1), commit);
     }
     return new Selected(log, commit);
@@ -108,7 +109,7 @@ public final class LogSelector {
       long end = change.log().op();
       Check.that(
           end < longest.base() || longest.viewAt(end) == change.log().lastView(),
-          "two logs of one view differ at op %s: %s",
+          "two logs with the same last normal view differ at op %s: %s",
           end,
           candidates);
     }
@@ -116,8 +117,8 @@ public final class LogSelector {
   }
 
   /**
-   * Returns the first op for which nacks must be counted. Every earlier op is either known to be
-   * committed or stored intact on at least one replica.
+   * Returns the first op that may have to be truncated from the selected log. Every earlier op is
+   * either known to be committed or stored intact on at least one replica.
    */
   private static long firstInDoubt(List<DoViewChange> changes, LogSummary log, long commit) {
     long sure = Math.max(commit, log.base());

@@ -25,8 +25,9 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The view change protocol (VRR §4.2): votes for a new view, enters it, and installs its log. The
- * caller creates the primary's state once this replica may serve as primary.
+ * Implements the view change protocol (VRR §4.2), in which a replica votes for a new view, enters
+ * that view and installs its log. The caller creates the primary's state once this replica may
+ * serve as primary.
  *
  * <p>Voting does not change the voter's view. A replica advances only on a quorum of votes, or when
  * it receives a message from a later view. A replica that cannot receive messages therefore cannot
@@ -78,10 +79,10 @@ public final class ViewChange {
           recoveryStatus(),
           null,
           log.incarnations().diskLost()
-              ? "the disk was lost; excluded from quorums until enough peers report the current"
-                  + " view"
-              : "the log tail may have been lost; excluded from quorums until a primary sends its"
-                  + " log");
+              ? "the disk was lost; this replica is excluded from quorums until enough peers report"
+                  + " the current view"
+              : "the log tail may have been lost; this replica is excluded from quorums until a"
+                  + " primary sends its log");
       announce(out);
     } else if (log.lastNormalView() < log.view()) {
       state.become(ViewStatus.VIEW_CHANGE, null, "restarted during a view change");
@@ -109,7 +110,7 @@ public final class ViewChange {
     }
   }
 
-  /** Returns when {@link #onTick} is due. */
+  /** Returns the time at which {@link #onTick} must next be called. */
   public long deadlineNanos() {
     long due = Math.min(resendNanos, lease.deadlineNanos());
     return state.status() == ViewStatus.PRIMARY ? due : Math.min(due, timer.deadlineNanos());
@@ -316,8 +317,8 @@ public final class ViewChange {
   }
 
   /**
-   * Resumes log selection with an entry read from disk. Returns false if the disk read was not
-   * started by this object.
+   * Resumes log selection with an entry read from disk. Returns false if the disk read was started
+   * by another component.
    */
   public boolean onLoaded(long id, List<Entry> entries, Now now, Effects out) {
     if (!installer.onLoaded(id, entries)) {
@@ -361,7 +362,10 @@ public final class ViewChange {
 
   /** Completes the view change and makes this replica the primary. */
   public void lead(Now now, Effects out) {
-    Check.that(mayLead(), "not ready to become the primary of view %s", log.view());
+    Check.that(
+        mayLead(),
+        "cannot become the primary of view %s before its log is complete and durable",
+        log.view());
     resendNanos = Long.MAX_VALUE;
     withdraw();
     timer.resetBackoff();

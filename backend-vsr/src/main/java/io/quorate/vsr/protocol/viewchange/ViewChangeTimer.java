@@ -10,7 +10,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * The view-change timer, which detects a failed primary. The timeout is randomized on each reset
- * and doubles after each failed view.
+ * and doubles after each failed view change.
  */
 final class ViewChangeTimer {
   /** Maximum number of times the timeout doubles. */

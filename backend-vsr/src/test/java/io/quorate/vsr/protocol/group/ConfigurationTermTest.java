@@ -20,8 +20,8 @@ class ConfigurationTermTest {
   private static final Configuration INITIAL_VOTERS =
       Configuration.ofVoters(List.of(SELF, NodeId.of("b"), NodeId.of("c")));
 
-  // Large view-numbers must be accepted. An earlier release stored the one used here when it
-  // restored a two-day-old backup.
+  // Large view-numbers must be accepted. An earlier release produced the view-number in this test
+  // when it restored a group from a two-day-old backup.
   @Test
   void restoredGroupAcceptsViewsOfLaterTerm() {
     VsrLog log = new VsrLog(INITIAL_VOTERS, 1 << 20);

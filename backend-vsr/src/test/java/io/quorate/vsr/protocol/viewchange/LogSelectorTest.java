@@ -60,7 +60,7 @@ final class LogSelectorTest {
         .isEqualTo(new Selected(longer.log(), 1));
   }
 
-  @Test // The highest commit-number wins, regardless of its sender's last normal view.
+  @Test // The highest reported commit-number is used, regardless of its sender's last normal view.
   void commitIsTheHighestOfAll() {
     DoViewChange knows = change(1, 2, log(0, 1, 1));
     DoViewChange later = change(2, 0, log(0, 1, 1, 2));
@@ -105,7 +105,8 @@ final class LogSelectorTest {
         .hasMessageContaining("differ");
   }
 
-  @Test // Halting is safer than starting a view without a committed op.
+  // Log selection fails if a committed op is missing, because halting is safer than losing the op.
+  @Test
   void aLogWithoutWhatWasCommittedHalts() {
     DoViewChange knows = change(1, 3, log(0, 1, 1, 1));
     DoViewChange later = change(2, 0, log(0, 1, 2));
@@ -141,8 +142,8 @@ final class LogSelectorTest {
       histories(inOne, checked);
     }
     assertThat(checked[0]).isGreaterThan(10_000);
-    assertThat(checked[1]).isPositive(); // some selections were undecided
-    assertThat(checked[2]).isPositive(); // some selections truncated the log
+    assertThat(checked[1]).isPositive(); // In some histories, no log could be selected yet.
+    assertThat(checked[2]).isPositive(); // In some histories, the selected log was truncated.
   }
 
   /**
