@@ -8,8 +8,9 @@ import java.util.zip.GZIPOutputStream;
 
 /**
  * Compresses a file with gzip and deletes the original. The arguments are the source and the
- * target. The page decompresses the target itself, so its name must not end in .gz: some servers
- * send such files with a {@code Content-Encoding} header.
+ * target. The target's name must not end in .gz. Some servers send such files with a {@code
+ * Content-Encoding} header, and the browser would then decompress the file before the lab's own
+ * code does.
  */
 final class GzipFile {
   private GzipFile() {}

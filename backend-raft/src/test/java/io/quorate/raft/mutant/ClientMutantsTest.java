@@ -27,7 +27,7 @@ final class ClientMutantsTest implements MutantSuite {
         swarm(ClientMutants.skippedIsApplied(), 172, "was reported as applied"),
         swarm(ClientMutants.epochCommandRetried(), 4, ""),
         swarm(ClientMutants.eventsSilentlyLost(), 11, "the watch"),
-        swarm(ClientMutants.eventsNotSaved(), 51, "within the retention limit"));
+        swarm(ClientMutants.eventsNotSaved(), 51, "events behind (retention limit"));
   }
 
   private static MutantCase swarm(SourceMutant mutant, long firstSeed, String found) {

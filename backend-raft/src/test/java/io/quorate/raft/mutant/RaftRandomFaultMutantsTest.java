@@ -45,7 +45,7 @@ final class RaftRandomFaultMutantsTest implements MutantSuite {
         new MutantCase(
             MemberMutants.groupIdIgnored(),
             new Worlds(ForeignGroupSimulation.class, 1, 50),
-            "of another group"),
+            "which belongs to another group"),
         new MutantCase(
             RaftMutants.voteDuringLease(),
             new Worlds(ThreeNodeElectionStorm.class, 18, 150),

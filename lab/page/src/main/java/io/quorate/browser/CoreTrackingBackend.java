@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A backend wrapper that tracks each replica's current protocol core, so that the page can show its
+ * A backend wrapper that tracks each replica's current protocol core, so that the lab can show its
  * log.
  */
 final class CoreTrackingBackend extends ForwardingBackend {

@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The text that the page shows for each log entry, such as {@code x=1} or {@code no-op}. */
+/** The text that the lab shows for each log entry, such as {@code x=1} or {@code no-op}. */
 final class EntryLabels {
   private record Position(long epoch, long slot) {}
 

@@ -71,7 +71,7 @@ final class EventDescriptions {
       return "{at} can no longer commit entries, so it steps down.";
     }
     if (what.contains("is sealed at")) {
-      return "{at} has found a seal: its epoch has ended, and its entries after the seal are not"
+      return "{at} has found a seal, which marks the end of its epoch. Its later entries are not"
           + " committed.";
     }
     if (what.contains("Seal the log before becoming leader")) {
@@ -180,7 +180,7 @@ final class EventDescriptions {
       case "RepairQuery" ->
           "{at} has a corrupt log, and asks {peer} how far the log must be restored.";
       case "RepairGoal" ->
-          "{at} sends {peer} the index that the repaired log must reach before {peer} may vote.";
+          "{at} tells {peer} up to which index it must repair its log before it may vote again.";
       case "FetchEntries" -> "{at} has lost entries from its disk and requests them from {peer}.";
       case "FetchReply" -> "{at} sends {peer} the requested entries, omitting any that {at} lacks.";
       case "SnapshotWanted" ->
@@ -204,7 +204,8 @@ final class EventDescriptions {
       case "Prepare" -> "{at} sends {peer} the next entry of the log.";
       case "PrepareOk" -> "{at} acknowledges to {peer} the entries that it has synced to disk.";
       case "Commit" -> HEARTBEAT;
-      case "CommitOk" -> "{at} acknowledges the primary {peer} and reports its progress.";
+      case "CommitOk" ->
+          "{at} responds to the heartbeat of the primary, {peer}, and reports its progress.";
       case "GetState" -> "{at} lacks entries, and asks {peer} for them.";
       case "NewState" -> "{at} sends {peer} the missing entries.";
       case "StateChunk" ->
@@ -259,7 +260,8 @@ final class EventDescriptions {
   private static String s3(String name) {
     return switch (name) {
       case "Push" ->
-          "{at} forwards new entries to {peer}, which then need not read them from the bucket.";
+          "{at} forwards new entries to {peer}, so that {peer} does not have to read them from the"
+              + " bucket.";
       case "Heartbeat" -> HEARTBEAT;
       case "PushCredit" -> "{at} acknowledges the leader {peer} and reports its progress.";
       case "ReadIndex" -> READ_INDEX_REQUEST;

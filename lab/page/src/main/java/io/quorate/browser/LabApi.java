@@ -52,13 +52,16 @@ public final class LabApi {
     });
   }
 
-  /** Returns each question's correct options, based on the runs recorded for the current lesson. */
+  /**
+   * Returns the correct options for each question, based on the runs recorded for the current
+   * lesson.
+   */
   @JSExport
   public static String outcomes(String script) {
     return respond(() -> JsonWriter.write(Lesson.parse(script).outcomes(RUNS)));
   }
 
-  /** Checks a file that the user has written. See {@link LessonFileValidator}. */
+  /** Validates a lesson file supplied by the user. See {@link LessonFileValidator}. */
   @JSExport
   public static String validate(String script) {
     return respond(() -> {

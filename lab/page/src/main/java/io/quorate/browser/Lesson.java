@@ -12,8 +12,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scenario with questions in its comments, so that {@code ./quorate sim --scenario} runs the same
- * file:
+ * A simulator scenario with explanations and questions. These are written as comments, so that
+ * {@code ./quorate sim --scenario} can run the same file:
  *
  * <pre>
  * # title: Why a majority?
@@ -54,7 +54,9 @@ public record Lesson(
    */
   static final int CHARACTERS_MAX = 65_536;
 
-  /** Limits the duration of a scenario, because the page keeps all events in memory. */
+  /**
+   * The maximum duration of a scenario. It is limited because the lab keeps all events in memory.
+   */
   private static final long TIME_MAX_NANOS = 300_000_000_000L;
 
   /**
@@ -93,9 +95,9 @@ public record Lesson(
         throw new IllegalArgumentException(
             "\""
                 + step.text()
-                + "\" ends after the scenario; set \"time "
+                + "\" ends after the scenario does; increase the duration to at least \"time "
                 + ScriptDurations.text(step.untilNanos())
-                + "\" or more");
+                + "\"");
       }
     }
     return lesson;
@@ -140,7 +142,7 @@ public record Lesson(
     return all;
   }
 
-  /** Serializes this lesson for the page. */
+  /** Serializes this lesson as JSON for the web page. */
   String json() {
     List<Object> asked = new ArrayList<>();
     for (Question question : questions) {

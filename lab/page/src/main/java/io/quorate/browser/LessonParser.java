@@ -114,7 +114,10 @@ final class LessonParser {
         || !targets.stream()
             .allMatch(each -> each.matches("(n[1-9]|bucket)( entry [0-9]{1,9})?"))) {
       throw new IllegalArgumentException(
-          "cannot point at \"" + text + "\"; after a step, list targets such as: n1, n2 entry 3");
+          "cannot point at \""
+              + text
+              + "\"; \"point at\" must follow a step and list its targets, for example: n1, n2"
+              + " entry 3");
     }
     Step last = steps.removeLast();
     steps.add(new Step(last.untilNanos(), last.text(), last.question(), targets));

@@ -15,8 +15,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of a scenario and the replica states after each one, so that the page can jump to any
- * point in time.
+ * A recording of a scenario's events and of the replica states after each event. It lets the lab
+ * jump to any point in time.
  */
 public final class ScenarioRecording {
   /**
@@ -210,7 +210,10 @@ public final class ScenarioRecording {
         .orElse(null);
   }
 
-  /** Counts events of the given kind in the interval. Store requests count once, when sent. */
+  /**
+   * Counts events of the given kind in the interval. An object store request is counted only once,
+   * when it is sent.
+   */
   public long count(String kind, long fromNanos, long untilNanos) {
     return events.stream()
         .filter(each -> each.kind().equals(kind) && each.peer().isEmpty() == !kind.equals("send"))
@@ -233,7 +236,7 @@ public final class ScenarioRecording {
     return runs;
   }
 
-  /** Serializes this recording for the page. */
+  /** Serializes this recording as JSON for the web page. */
   String json() {
     Map<String, Integer> meanings = new LinkedHashMap<>();
     List<Object> rows = new ArrayList<>();

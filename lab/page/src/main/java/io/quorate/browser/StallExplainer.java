@@ -59,8 +59,8 @@ final class StallExplainer {
         emit(
             event.at(),
             what,
-            "Every message carries a term, view or ballot, which fences off senders that missed a"
-                + " leader change.");
+            "Every message carries a term, view or ballot, so that replicas can ignore senders that"
+                + " missed a leader change.");
       }
     } else if (event.at().equals("store") && what.contains(" create log/")) {
       explainWrite(event.peer(), what.split(" ", 4)[2], what);
@@ -85,7 +85,8 @@ final class StallExplainer {
       emit(
           writer,
           "its write is rejected: the key is sealed",
-          "Each key is written once, so the bucket itself fences off an old leader.");
+          "Each key can be written only once, so the bucket itself rejects the writes of an old"
+              + " leader.");
     }
   }
 

@@ -21,8 +21,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the page in Chromium, which must be on the PATH or named by {@code -Dchromium}. The browser
- * prefers reduced motion, so simulated time moves only when a test moves it.
+ * Tests the lab's web page in Chromium, which must be on the PATH or specified with {@code
+ * -Dchromium}. The browser is configured to prefer reduced motion, so simulated time advances only
+ * when a test advances it.
  */
 @Tag("full")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -84,8 +85,8 @@ class BrowserTest {
   }
 
   /**
-   * Completes the course twice: with the mouse in a desktop viewport and the light theme, and with
-   * the keyboard in a phone viewport and the dark theme.
+   * Runs through all lessons twice. One run uses the mouse, a desktop viewport and the light theme.
+   * The other uses the keyboard, a phone viewport and the dark theme.
    */
   @ParameterizedTest
   @ValueSource(booleans = {false, true})

@@ -25,7 +25,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** A real headless Chromium with one page, driven over its DevTools protocol. */
+/** Controls a headless Chromium browser with a single tab through the DevTools protocol. */
 final class ChromiumDriver implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
   // The timeout allows for WebAssembly compilation on the first page load.
@@ -180,7 +180,7 @@ final class ChromiumDriver implements AutoCloseable {
     return answer.path("result").path("value");
   }
 
-  /** Waits in the page until an expression is true. */
+  /** Waits until a JavaScript expression evaluates to true. */
   void await(String expression) throws Exception {
     evaluate(
         "new Promise(done => { const look = () => { let is = false; try { is = "

@@ -26,7 +26,7 @@ final class Course {
     return Lesson.parse(read(LESSONS.resolve(name + ".txt")));
   }
 
-  /** Returns a lesson file as an earlier release shipped it. */
+  /** Returns the contents of a lesson file from an earlier release. */
   static String released(String name) {
     return read(RESOURCES.resolve("released/" + name + ".txt"));
   }

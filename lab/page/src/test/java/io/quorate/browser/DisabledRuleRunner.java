@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs scenarios on the JVM with a rule disabled, using the classes from {@code RuleMutants}. */
 final class DisabledRuleRunner {
-  /** The disabled rule is global to the JVM, so tests that simulate must hold this lock. */
+  /**
+   * The name of the JUnit resource lock for tests that run simulations. It is needed because
+   * disabling a rule affects the whole JVM.
+   */
   static final String LOCK = "disabled rule";
 
   private static final Path ROOT = Path.of(System.getProperty("quorate.root"));
@@ -29,7 +32,10 @@ final class DisabledRuleRunner {
     return Files.readString(ROOT.resolve("samples/rules/" + rule.word() + ".txt"));
   }
 
-  /** Returns the trace hash of the rule's scenario without the rule, or null if the run passes. */
+  /**
+   * Runs the rule's scenario with the rule disabled. Returns the trace hash, or null if the run
+   * passes.
+   */
   static @Nullable String hash(Rule rule) {
     return text(RuleMutants.without(rule).hunt(TraceHashFunction.class, rule.ordinal(), 1));
   }
@@ -43,7 +49,7 @@ final class DisabledRuleRunner {
     @Override
     public @Nullable String apply(long number) {
       Rule rule = Rule.values()[(int) number];
-      Rule.leaveOut(rule); // the invariant checks also read this flag
+      Rule.leaveOut(rule); // The invariant checks also read this setting.
       try {
         SimResult result =
             Simulation.of(SeedRunner.backend(rule.protocols().get(0)))

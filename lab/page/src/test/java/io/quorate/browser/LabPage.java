@@ -14,7 +14,7 @@ import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Serves the built page on the loopback interface, and operates it in Chromium. */
+/** Serves the lab's web page on the loopback interface and controls it through Chromium. */
 final class LabPage {
   static final Path WEB = Path.of(System.getProperty("lab.web", "target/web"));
   private static final Path SHOTS = Path.of(System.getProperty("lab.shots", "target/screenshots"));
@@ -39,7 +39,7 @@ final class LabPage {
     awaitSimulation();
   }
 
-  /** Follows a link without loading the simulator again. */
+  /** Navigates to a URL fragment without reloading the page. */
   void follow(String fragment) throws Exception {
     chromium.evaluate(
         "document.body.dataset.state = ''; history.replaceState(null, '', '#none'); location.hash ="
@@ -123,7 +123,7 @@ final class LabPage {
     awaitSimulation();
   }
 
-  /** Moves to a simulated time, or as close to it as the page allows. */
+  /** Moves the timeline slider as close as possible to the given simulated time. */
   void seek(int millis) throws Exception {
     type("#slider", Integer.toString(millis));
   }

@@ -15,9 +15,9 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks that a lesson's answers follow from what the student sees. It finds 20 seeds that show the
- * same faults, leaders, terms and logs at each question, and requires the same answers from all of
- * them.
+ * Checks that the correct answers of a lesson do not depend on the random seed. It finds 20 seeds
+ * for which the student sees the same faults, leaders, terms and logs at each question, and
+ * verifies that all of them have the same answers.
  */
 final class SeedIndependence implements LongFunction<@Nullable String> {
   private static final int SEEDS = 20;

@@ -9,11 +9,11 @@ import java.util.ServiceLoader;
 
 /** Built-in backends, for tests that run a service on each of them. */
 public enum Backends {
-  /** Raft. */
+  /** The Raft backend. */
   RAFT,
-  /** Viewstamped Replication. */
+  /** The Viewstamped Replication backend. */
   VSR,
-  /** The log in an S3 bucket. */
+  /** The backend that stores the log in an S3 bucket. */
   S3;
 
   /**

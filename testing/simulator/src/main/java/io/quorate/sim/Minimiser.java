@@ -42,7 +42,10 @@ public final class Minimiser {
     this.timeMax = timeMax;
   }
 
-  /** Returns the smallest run found that fails like {@code failed}, with its full trace. */
+  /**
+   * Returns the smallest run found that has the same kind of failure as {@code failed}, including
+   * its full trace.
+   */
   public SimResult minimise(SimResult failed) {
     String kind = kind(failed);
     if (kind == null) {

@@ -7,8 +7,9 @@ import io.quorate.sim.fault.FaultInjector;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An optional part of a run. The lab compiles only reachable code, so an extension may use threads
- * as long as the lab never creates it.
+ * An optional feature of a simulation run, such as backend switching. An extension may use threads
+ * as long as the browser lab never creates it, because only reachable code is compiled for the
+ * browser.
  */
 interface RunExtension extends AutoCloseable {
   /** Attaches an extension to a cluster that has not started yet. */

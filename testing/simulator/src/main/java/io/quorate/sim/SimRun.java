@@ -89,7 +89,8 @@ final class SimRun {
       workload.start();
       injector.plan(plan.faults());
       world.runUntil(plan.timeNanos());
-      // Skip this phase after a failure, so that the failure is the last event in the trace.
+      // Skip the liveness check after a failure, so that the failure is the last event in the
+      // trace.
       if (world.failure() == null) {
         injector.stop();
         extension.stop();
@@ -99,7 +100,7 @@ final class SimRun {
         workload.checkAll();
       }
       if (world.failure() == null && workload.applied() == 0 && plan.workload().clients() > 0) {
-        world.fail("nothing was committed in the whole run");
+        world.fail("no command was committed during the entire run");
       }
     } catch (RuntimeException bug) {
       StackTraceElement[] stack = bug.getStackTrace();
@@ -150,7 +151,7 @@ final class SimRun {
     }
     SessionExpiryProbe dead = new SessionExpiryProbe(world, cluster, Duration.ofSeconds(1));
     if (!world.runUntil(dead::isExpired, world.now() + SESSION_EXPIRY_TIMEOUT_NANOS)) {
-      world.fail("consensus time is not advancing: the session of a dead client never expired");
+      world.fail("consensus time is not advancing: an abandoned client session never expired");
       return;
     }
     checkTimersFire();
@@ -212,19 +213,27 @@ final class SimRun {
         return node.id() + " is not running";
       }
       if (!leader.id().equals(status.leader())) {
-        return node.id() + " does not follow " + leader.id() + "; its leader is " + status.leader();
+        return node.id()
+            + " does not follow "
+            + leader.id()
+            + "; it reports the leader as "
+            + status.leader();
       }
       if (workload.stateIndex(node) != workload.stateIndex(leader)) {
         return node.id()
             + " is at index "
             + workload.stateIndex(node)
-            + ", "
+            + ", but the leader "
             + leader.id()
-            + " at "
+            + " is at index "
             + workload.stateIndex(leader);
       }
       if (workload.stateDigest(node) != workload.stateDigest(leader)) {
-        world.fail("states differ: " + node.id() + " and " + leader.id());
+        world.fail(
+            "states differ: "
+                + node.id()
+                + " does not have the same state digest as the leader "
+                + leader.id());
         return "states differ";
       }
     }

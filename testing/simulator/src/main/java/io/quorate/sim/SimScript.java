@@ -229,8 +229,8 @@ public final class SimScript {
     if (clients >= 0) {
       plan = plan.withWorkload(plan.workload().withClients(clients));
     }
-    // Always take "errands" and "advanced" from the script, even if the other options are random.
-    // Older scripts do not set them and must behave as before.
+    // Always read the "errands" and "advanced" settings from the script, even if the other options
+    // are random. Older scripts do not set them and must behave as before.
     plan = plan.withWorkload(plan.workload().withErrands(errands).withAdvanced(advanced));
     checkTargets(plan);
     for (int i = 0; i < faults.size(); i++) {

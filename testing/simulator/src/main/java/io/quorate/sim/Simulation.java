@@ -46,7 +46,7 @@ public final class Simulation {
    * @param command the shell command that reproduces the run, or null to derive it from the seed
    * @param nodes the group size, or 0 for a random size
    * @param workloadFactory the workload, or null for the register workload that tests the protocol
-   * @param extension adds backend switches to a run, or is null
+   * @param extension the extension that adds backend switches, or null for none
    */
   private record RunOptions(
       boolean capture,
@@ -274,7 +274,8 @@ public final class Simulation {
     }
     if (plan.quorum() != 0 && !ConfigurableBackend.hasFlexibleQuorums(backend)) {
       throw new IllegalArgumentException(
-          backend.name() + " has no flexible quorums. Remove \"quorum\", or use vsr or paxos.");
+          backend.name()
+              + " does not support flexible quorums. Remove \"quorum\", or use vsr or paxos.");
     }
     for (Fault fault : plan.faults()) {
       if (fault.isFor(backend.name())

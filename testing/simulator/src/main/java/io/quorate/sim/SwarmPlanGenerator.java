@@ -119,7 +119,8 @@ final class SwarmPlanGenerator {
     drawn = drawn.withAdvanced(root.child("advanced").chance(0.5));
     WorkloadOptions workload = slow ? withStoreTimeouts(drawn, cluster.store()) : drawn;
     List<Fault> schedule = new ArrayList<>();
-    // A switch needs a leader, which a group rarely has if many of the families are enabled.
+    // Enable fewer fault families in runs with backend switches. A switch needs a leader, and the
+    // group rarely has one if many families are enabled.
     double familyProbability =
         storageModel == StorageModel.SWITCHING ? 0.05 + 0.35 * root.child("density").unit() : 0.4;
     for (String family : families(storageModel)) {

@@ -200,13 +200,13 @@ final class SimScriptTest {
       value = {
         "at 20s crash leader | the fault at 20s is skipped, because the scenario ends at 2s",
         "time 3s | time is also set on line 1",
-        "at 1s crash n1 by 3 | crash takes no amount",
-        "at 1s restart n1 for 1s | restart takes no duration",
+        "at 1s crash n1 by 3 | crash does not take an amount",
+        "at 1s restart n1 for 1s | restart does not take a duration",
         "at 1s slow n1 for 1s | slow has no effect without an amount",
         "at 1s stall-disk n1 | stall-disk has no effect without a duration",
         "at 1s cut n1 n1 | cut has no effect, because both targets are n1",
         "at 1s partition n1+c1 | partition does not affect clients",
-        "at 1s remove leader | remove does not resolve",
+        "at 1s remove leader | remove does not support the target",
       })
   void warnsAboutLineWithoutEffect(String line, String expected) {
     assertThat(warnings("time 2s\n" + line))

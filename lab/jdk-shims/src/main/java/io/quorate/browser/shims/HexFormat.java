@@ -54,7 +54,8 @@ public final class HexFormat {
   /** Parses a hex string into bytes. */
   public byte[] parseHex(CharSequence text) {
     if (text.length() % 2 != 0) {
-      throw new IllegalArgumentException("odd number of digits: " + text.length());
+      throw new IllegalArgumentException(
+          "a hex string must have an even length, but its length is " + text.length());
     }
     byte[] bytes = new byte[text.length() / 2];
     for (int i = 0; i < bytes.length; i++) {
@@ -66,7 +67,8 @@ public final class HexFormat {
   /** Parses up to sixteen hex digits as a long. */
   public static long fromHexDigitsToLong(CharSequence text) {
     if (text.length() > 16) {
-      throw new IllegalArgumentException("more than 16 digits: " + text);
+      throw new IllegalArgumentException(
+          "the hex string is too long for a long value (more than 16 digits): " + text);
     }
     long value = 0;
     for (int i = 0; i < text.length(); i++) {

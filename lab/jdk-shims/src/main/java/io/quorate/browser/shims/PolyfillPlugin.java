@@ -57,7 +57,7 @@ public final class PolyfillPlugin implements TeaVMPlugin {
         if (!itself && called.getClassName().equals(OWNERS.get(called.getName()))) {
           List<ValueType> signature = new ArrayList<>(List.of(called.getSignature()));
           Variable object = call.getInstance();
-          if (object != null) { // pass the receiver as the first argument
+          if (object != null) { // Pass the receiver as the first argument.
             List<Variable> arguments = new ArrayList<>(call.getArguments());
             arguments.add(0, object);
             call.setArguments(arguments.toArray(new Variable[0]));

@@ -80,7 +80,8 @@ public final class ProtoReader {
   public ProtoReader message() throws InvalidProtocolBufferException {
     long length = varint();
     if (length < 0 || length > end - at) {
-      throw new InvalidProtocolBufferException("a field is longer than its message");
+      throw new InvalidProtocolBufferException(
+          "malformed message: the length of a field exceeds the remaining bytes");
     }
     int from = at;
     at += (int) length;

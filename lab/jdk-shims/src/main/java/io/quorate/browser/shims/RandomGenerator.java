@@ -3,8 +3,8 @@
 package io.quorate.browser.shims;
 
 /**
- * Derives random values from {@link #nextLong()} exactly as the JDK does. The algorithms are not
- * specified, and TeaVM's version produces different values from the same seed.
+ * Derives random values from {@link #nextLong()} exactly as the JDK does. This is needed because
+ * the algorithms are unspecified, and TeaVM's version produces different values from the same seed.
  */
 public interface RandomGenerator {
   /** Returns a random long. */

@@ -127,7 +127,10 @@ class JdkShimsTest {
     }
   }
 
-  /** Callbacks run newest first. Each one's dependent stages run next, oldest first. */
+  /**
+   * Callbacks run in reverse order of registration, but the dependent stages of each callback run
+   * in order of registration.
+   */
   @Test
   void callbackOrderMatchesJdk() {
     List<String> shim = new ArrayList<>();

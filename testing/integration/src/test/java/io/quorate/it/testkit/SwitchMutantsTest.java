@@ -54,7 +54,7 @@ class SwitchMutantsTest implements MutantSuite {
             SourceMutant.named("serve a read after the seal")
                 .replace(QueryExecutor.class, "if (applier.seal().isSealed())", "if (false)"),
             2,
-            "serves a read after the seal"),
+            "served a read after its log was sealed"),
         detected(
             SourceMutant.named("accept a second seal for the same generation")
                 .replace(
@@ -71,7 +71,7 @@ class SwitchMutantsTest implements MutantSuite {
                     "replica.role().role() == Role.LEADER && replica.appliedSlot() > seal.slot()",
                     "true"),
             1,
-            "retires the log"),
+            "retired the log"),
         detected(
             SourceMutant.named("delete the local log before the snapshot is durable")
                 .replace(
@@ -80,7 +80,7 @@ class SwitchMutantsTest implements MutantSuite {
                     "sealedAtNanos = nowNanos; if (snapshot == null) { environment.replaceLog(\"\","
                         + " log -> {}); }"),
             1,
-            "deletes the old log"),
+            "deleted the old log"),
         detected(
             SourceMutant.named("do not rewrite a damaged snapshot of the seal")
                 .replace(SnapshotManager.class, "|| isFinalSnapshotLost()", ""),
@@ -90,7 +90,7 @@ class SwitchMutantsTest implements MutantSuite {
             SourceMutant.named("keep outdated settings for a later log at the same location")
                 .replace(DRIVER, "&& !log.hasSameLocation(named)", ""),
             new MutantCase.Worlds(SwarmSeeds.class, 43, 400),
-            "which the seal does not name"));
+            "no committed seal specifies that backend"));
   }
 
   private static MutantCase detected(SourceMutant mutant, long firstSeed, String failure) {

@@ -108,7 +108,7 @@ final class UpgradeSimulationTest {
       }
     }
     assertThat(report(BuggyUpgrade::new))
-        .contains(DivergenceCause.CHANGED_RULE.text(), "the old code gives Total[cents=");
+        .contains(DivergenceCause.CHANGED_RULE.text(), "the old code produced Total[cents=");
   }
 
   @Test

@@ -13,7 +13,7 @@ public record Answer(@Nullable String value) {
   /** An answer without a value. */
   public static final Answer NONE = new Answer(null);
 
-  /** Returns the answer with this value. */
+  /** Returns an answer with the given value. */
   public static Answer of(@Nullable String value) {
     return value == null ? NONE : new Answer(value);
   }

@@ -18,7 +18,7 @@ public record Call(String function, String key, List<String> arguments) {
     arguments = List.copyOf(arguments);
   }
 
-  /** Returns a call with these arguments. */
+  /** Creates a call with the given arguments. */
   public static Call of(String function, String key, String... arguments) {
     return new Call(function, key, List.of(arguments));
   }

@@ -27,7 +27,8 @@ public final class ExactlyOnce {
       Long earlier = indexOf.putIfAbsent(effect.operation(), effect.index());
       if (earlier != null) {
         Operation operation = history.operation(effect.operation());
-        return violated(operation, "took effect twice, at " + earlier + " and " + effect.index());
+        return violated(
+            operation, "took effect twice, at indexes " + earlier + " and " + effect.index());
       }
     }
     int commands = 0;
@@ -50,7 +51,8 @@ public final class ExactlyOnce {
       }
       if (index != null && operation.index() != 0 && operation.index() != index) {
         return violated(
-            operation, "returned index " + operation.index() + ", but took effect at " + index);
+            operation,
+            "returned index " + operation.index() + ", but took effect at index " + index);
       }
     }
     return new Verdict.Passed(PROPERTY, commands, 0, effects.size());

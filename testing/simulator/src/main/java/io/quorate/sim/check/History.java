@@ -103,7 +103,10 @@ public final class History {
     return calls.size();
   }
 
-  /** Counts the operations with an outcome. Incomplete ones count as {@link Outcome#INFO}. */
+  /**
+   * Counts the operations with the given outcome. Incomplete operations count as {@link
+   * Outcome#INFO}.
+   */
   public synchronized int count(Outcome outcome) {
     int count = 0;
     for (int id = 0; id < calls.size(); id++) {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes history events as newline-delimited JSON, and parses only that format. */
+/** Reads and writes history events as newline-delimited JSON. It is not a general JSON parser. */
 final class HistoryJsonCodec {
   private final String line;
   private int at;
@@ -88,7 +88,7 @@ final class HistoryJsonCodec {
                 read == null ? null : consistency(String.valueOf(read)),
                 time);
         if (id != op) {
-          throw new IOException("operation " + op + " is out of order: " + line);
+          throw new IOException("operation " + op + " is out of order in history line: " + line);
         }
       }
       case "ok" -> {
@@ -99,7 +99,7 @@ final class HistoryJsonCodec {
       case "hint" -> history.hint(op, number(fields, "index", line));
       case "fail" -> history.fail(op, text(fields, "why", line), time);
       case "info" -> history.info(op, text(fields, "why", line), time);
-      default -> throw new IOException("type " + type + " is unknown: " + line);
+      default -> throw new IOException("unknown event type " + type + " in history line: " + line);
     }
   }
 
@@ -120,7 +120,7 @@ final class HistoryJsonCodec {
       case "lease" -> ReadConsistency.LEASE;
       case "bounded" -> ReadConsistency.bounded(Duration.ofNanos(number));
       case "local" -> ReadConsistency.local(number);
-      default -> throw new IOException("read consistency " + text + " is unknown");
+      default -> throw new IOException("unknown read consistency in history: " + text);
     };
   }
 
@@ -129,7 +129,7 @@ final class HistoryJsonCodec {
     if (fields.get(name) instanceof Long number) {
       return number;
     }
-    throw new IOException("missing numeric field " + name + " in " + line);
+    throw new IOException("missing numeric field " + name + " in history line: " + line);
   }
 
   private static String text(Map<String, @Nullable Object> fields, String name, String line)
@@ -137,7 +137,7 @@ final class HistoryJsonCodec {
     if (fields.get(name) instanceof String text) {
       return text;
     }
-    throw new IOException("missing string field " + name + " in " + line);
+    throw new IOException("missing string field " + name + " in history line: " + line);
   }
 
   private static void string(StringBuilder out, String text) {
@@ -188,7 +188,7 @@ final class HistoryJsonCodec {
     try {
       return Long.valueOf(token);
     } catch (NumberFormatException e) {
-      throw new IOException("unexpected " + token + " in " + line, e);
+      throw new IOException("unexpected token " + token + " in history line: " + line, e);
     }
   }
 
@@ -235,7 +235,7 @@ final class HistoryJsonCodec {
       };
     }
     if (at + 4 > line.length()) {
-      throw new IOException("incomplete escape sequence: " + line);
+      throw new IOException("incomplete escape sequence in history line: " + line);
     }
     char value = (char) Integer.parseInt(line.substring(at, at + 4), 16);
     at += 4;
@@ -254,7 +254,8 @@ final class HistoryJsonCodec {
 
   private void expect(char wanted) throws IOException {
     if (peek() != wanted) {
-      throw new IOException("expected " + wanted + " at column " + at + " of " + line);
+      throw new IOException(
+          "expected " + wanted + " at column " + at + " of history line: " + line);
     }
     at++;
   }

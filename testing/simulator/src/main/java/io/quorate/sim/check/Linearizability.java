@@ -114,16 +114,16 @@ public final class Linearizability {
               + limits
               + " for "
               + open.size()
-              + " keys of "
+              + " of "
               + keys.size()
-              + ": "
+              + " keys, including "
               + open.stream().limit(10).map(each -> keyOf(each.key)).toList();
       return new Verdict.Undecided(PROPERTY, text);
     }
     return new Verdict.Passed(PROPERTY, operations, keys.size(), steps);
   }
 
-  /** A key whose search has not ended yet. */
+  /** A key whose linearization search has not finished yet. */
   private record PendingSearch<S>(KeyHistory key, PreparedSearch<S> prepared) {}
 
   private static Verdict.@Nullable Violated contradiction(
@@ -195,9 +195,9 @@ public final class Linearizability {
   }
 
   /**
-   * Shrinks a failing key's history to its shortest failing prefix, then removes unneeded reads. At
-   * the deadline, or when all searches together reach the per-key step limit, reports the smallest
-   * failing history so far.
+   * Shrinks the history of a failing key to its shortest failing prefix, and then removes unneeded
+   * reads. If the time or step limit is reached first, reports the smallest failing history found
+   * so far.
    */
   private static <S> Verdict violated(
       KeyHistory key, Model<S> model, PreparedSearch<S> failed, Limits limits, long deadlineNanos) {

@@ -133,8 +133,8 @@ final class LinearizationSearch {
   }
 
   /**
-   * Links each operation to the previous identical one: in completion order, or in invocation order
-   * if they are indeterminate.
+   * Links each operation to the previous identical operation. Completed operations are linked in
+   * completion order, and indeterminate ones in invocation order.
    */
   private void linkIdenticalOperations(int[] events) {
     Arrays.fill(previousIdentical, NONE);
@@ -193,7 +193,10 @@ final class LinearizationSearch {
     return stepsDone;
   }
 
-  /** Returns the partial linearization that omits the fewest determinate operations. */
+  /**
+   * Returns the best partial linearization found, which is the one that omits the fewest operations
+   * with a known outcome.
+   */
   SearchProgress best() {
     return best;
   }

@@ -8,6 +8,9 @@ public enum Outcome {
   OK,
   /** The operation had no effect and never will. */
   FAIL,
-  /** The outcome is unknown. The operation may have taken effect, may do so later, or never. */
+  /**
+   * The outcome is unknown. The operation may have taken effect, may do so later, or may never take
+   * effect.
+   */
   INFO
 }

@@ -66,7 +66,12 @@ public final class SessionMonotonic {
         }
         if (operation.consistency() instanceof ReadConsistency.Local local
             && operation.index() < local.minIndex()) {
-          String text = operation + " saw index " + operation.index() + ", below " + local;
+          String text =
+              operation
+                  + " saw index "
+                  + operation.index()
+                  + ", which is below the minimum index of "
+                  + local;
           return new Verdict.Violated(PROPERTY, List.of(operation), PROPERTY + ": " + text);
         }
         boolean binds = tokens != Tokens.UNBINDING || !operation.mayBeStale();
@@ -86,9 +91,9 @@ public final class SessionMonotonic {
             + operation
             + " returned index "
             + operation.index()
-            + ", after "
+            + ", although "
             + floor
-            + " had returned "
+            + " had already returned index "
             + floor.index()
             + "\n\n"
             + ViolationDiagram.table(window, Long.MAX_VALUE, List.of(operation));

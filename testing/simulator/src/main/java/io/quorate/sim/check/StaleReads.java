@@ -84,7 +84,12 @@ public final class StaleReads {
       }
       long least = least(operation, consistency, observed, slackNanos);
       if (operation.index() < least) {
-        String text = " saw index " + operation.index() + ", but must see " + least + " or later";
+        String text =
+            " saw index "
+                + operation.index()
+                + ", but should have seen index "
+                + least
+                + " or later";
         return violated(operation, text);
       }
     }

@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The periods during which a key held each value, for values with a single writer (after Gibbons
- * and Korach).
+ * Computes the period during which a key held each value, using the method of Gibbons and Korach.
+ * Only values with a single writer are considered.
  *
  * <p>Every operation that writes or reads a value overlaps that value's period, and periods are
  * disjoint. If an operation of period A completes before one of period B is invoked, A precedes B.
@@ -236,7 +236,12 @@ final class ValueLifetimes {
     }
     String before =
         a == null ? "it is the initial value" : a + " completed before " + b + " was invoked";
-    String after = "; and after it, because " + c + " completed before " + d + " was invoked";
+    String after =
+        "; but it must also come after that value, because "
+            + c
+            + " completed before "
+            + d
+            + " was invoked";
     List<Operation> window =
         Stream.of(one.writer, two.writer, a, b, c, d)
             .filter(Objects::nonNull)

@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
  * key prefix and the seed of a random configuration.
  */
 final class BackendCatalog {
-  /** Two locations allow both a switch between locations and the reuse of a retired one. */
+  /**
+   * The key prefixes for logs in the object store. With two prefixes, a run can move the log to
+   * another prefix and later reuse the first one.
+   */
   private static final List<String> PREFIXES = List.of("a", "b");
 
   private final SimCluster cluster;

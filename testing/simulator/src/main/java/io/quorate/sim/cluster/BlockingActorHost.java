@@ -14,8 +14,9 @@ import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hosts actors that block in the middle of a turn. Each turn runs as a coroutine: it has its own
- * thread, but the simulation waits while that thread runs. Runs therefore remain deterministic.
+ * Runs actors that make blocking calls. Each iteration of an actor's loop (a turn) runs as a
+ * coroutine on its own thread. The simulation waits while that thread runs, so runs remain
+ * deterministic.
  */
 final class BlockingActorHost implements ActorHost {
   private final ActorHost host;
@@ -49,7 +50,7 @@ final class BlockingActorHost implements ActorHost {
     }
   }
 
-  /** Ends the threads of all suspended turns. */
+  /** Terminates the threads of all blocked actors. */
   void close() {
     closed = true;
     for (Coroutine coroutine : coroutines) {
@@ -65,7 +66,7 @@ final class BlockingActorHost implements ActorHost {
     private final Semaphore yielded = new Semaphore(0);
     private Runnable wake = () -> {};
 
-    /** The future that the suspended turn waits for, or null if no turn is suspended. */
+    /** The future that the actor is blocked on, or null if it is not blocked. */
     private @Nullable CompletableFuture<?> awaited;
 
     private @Nullable Throwable failure;
@@ -82,7 +83,8 @@ final class BlockingActorHost implements ActorHost {
       } else if (awaited.isDone() || now.monotonicNanos() >= dueNanos) {
         run(resumed::release);
         if (awaited == null) {
-          dueNanos = now.monotonicNanos(); // The actor may have been woken while it was blocked.
+          // Run again immediately, because the actor may have been woken while it was blocked.
+          dueNanos = now.monotonicNanos();
         }
       }
       if (failure instanceof Error error) {
@@ -94,7 +96,10 @@ final class BlockingActorHost implements ActorHost {
       return dueNanos;
     }
 
-    /** Passes control to the turn's thread, and waits until the turn ends or is suspended. */
+    /**
+     * Passes control to the actor's thread, and waits until the actor finishes its iteration or
+     * blocks.
+     */
     private void run(Runnable transfer) {
       running = this;
       transfer.run();

@@ -25,7 +25,7 @@ public record ConfigurableBackend<C>(
   /** Builds the protocol for one run. */
   public interface Factory<C> {
     /**
-     * Returns the protocol with the traits and invariants that fit its configuration.
+     * Creates a backend with the traits and invariants that apply to the given configuration.
      *
      * @param quorum number of replicas that commit an entry; 0 means a majority
      * @param clocks reads the monotonic clock of a replica, in nanoseconds

@@ -67,7 +67,13 @@ public final class DeploymentTracker {
     }
     if (from != active || to <= from || activations.ceilingKey(index) != null) {
       world.fail(
-          node + " applies " + activation + " at " + index + ", but others applied " + activations);
+          node
+              + " applied "
+              + activation
+              + " at index "
+              + index
+              + ", which conflicts with the earlier version activations "
+              + activations);
       return;
     }
     activations.put(index, activation);
@@ -131,7 +137,7 @@ public final class DeploymentTracker {
     ReplicaReport report = replica.report();
     String reason = report.protocol().details().get(ReplicaReport.SUSPENDED);
     if (reason != null) {
-      world.fail(report.node() + " is suspended although its code is correct: " + reason);
+      world.fail(report.node() + " was suspended unexpectedly: " + reason);
     }
   }
 }

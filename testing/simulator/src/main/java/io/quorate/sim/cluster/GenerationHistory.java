@@ -19,11 +19,12 @@ import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Derives the sequence of backends from the committed seals, independently of the replicas, and
- * checks the invariants that span generations.
+ * Tracks the backend switches of a run and checks the invariants that span them. A generation is
+ * the period between two switches, and ends with a seal command. The generations are derived from
+ * the committed log, independently of the replicas.
  */
 final class GenerationHistory {
-  /** A seal that took effect, and its command index. */
+  /** A seal command that ended a generation, and its index in the log. */
   private record SealPosition(Seal seal, long index) {}
 
   private final SimCluster cluster;
@@ -32,7 +33,7 @@ final class GenerationHistory {
   private final BackendSpec initial;
   private final List<SimGeneration> generations = new ArrayList<>();
 
-  /** Element n ended generation n. */
+  /** The committed seals. The element at index n is the seal that ended generation n. */
   private final List<SealPosition> seals = new ArrayList<>();
 
   GenerationHistory(SimCluster cluster, List<SimPlugin> plugins) {
@@ -66,7 +67,8 @@ final class GenerationHistory {
   }
 
   /**
-   * Returns true if a seal or a membership change has omitted the node since the given generation.
+   * Returns true if a backend switch or a membership change has removed the node from the group
+   * since the given generation.
    */
   boolean wasRemoved(NodeId node, int generation) {
     return latest().oracle().isRemoved(node)
@@ -113,32 +115,34 @@ final class GenerationHistory {
             + ", members "
             + seal.members(),
         index);
-    // Disks become disposable only when the log in the object store exists; see onApplied.
+    // After a switch to an object store, faults must not wipe the disks until the new log exists.
+    // Keep the old generation active until onApplied() sees an entry of the new one.
     cluster.activate(latest().usesObjectStore() ? old : latest());
   }
 
   /**
-   * Checks that a replica or an operator agrees with the seal about the backend of a generation.
+   * Checks that a replica or an operator uses the backend that was committed for the given
+   * generation.
    */
   void checkSuccessor(String observer, int generation, BackendSpec spec) {
     if (generation > seals.size() || (generation > 0 && !spec.equals(spec(generation)))) {
       world.fail(
           "two successors: "
               + observer
-              + " continues in generation "
-              + generation
-              + " with "
+              + " uses backend "
               + spec
-              + ", which the seal does not name");
+              + " in generation "
+              + generation
+              + ", but no committed seal specifies that backend");
     }
   }
 
-  /** Checks a command that reaches the state machine of a replica in the given generation. */
+  /** Checks that a replica does not apply a command after the seal that ended its generation. */
   void checkCommand(NodeId node, int generation, long index) {
     if (isSealed(generation) && index > seals.get(generation).index) {
       world.fail(
           node
-              + " applies command "
+              + " applied command "
               + index
               + " after the seal at index "
               + seals.get(generation).index);
@@ -146,7 +150,7 @@ final class GenerationHistory {
   }
 
   /**
-   * Checks an applied entry.
+   * Checks that an applied entry matches the committed log and does not follow a seal.
    *
    * @param pending the seal that the replica has accepted, or null if it is not sealed
    */
@@ -155,18 +159,30 @@ final class GenerationHistory {
     Seal expected = end != null && entry.slot() == end.slot() ? end : null;
     Entry chained = latest().oracle().entry(entry.slot());
     if (end != null && entry.slot() > end.slot()) {
-      world.fail(node + " applies " + entry + " after the seal at slot " + end.slot());
+      world.fail(node + " applied " + entry + " after the seal at slot " + end.slot());
     } else if (chained == null || !chained.hash().equals(entry.hash())) {
-      world.fail(node + " applies " + entry + ", but the group's history has " + chained);
+      world.fail(
+          node + " applied " + entry + ", but the committed entry at that slot is " + chained);
     } else if (!Objects.equals(expected, pending)) {
-      world.fail("two successors: " + node + " accepts " + pending + " instead of " + expected);
+      world.fail(
+          "two successors: "
+              + node
+              + " accepted the seal "
+              + pending
+              + ", but the expected seal is "
+              + expected);
     }
     Entry parent = latest().oracle().entry(entry.slot() - 1);
     if (parent != null
         && (!parent.hash().equals(entry.parentHash())
             || entry.epoch() < parent.epoch()
             || entry.firstIndex() != parent.lastIndex() + 1)) {
-      world.fail(node + " applies " + entry + ", which does not continue " + parent);
+      world.fail(
+          node
+              + " applied "
+              + entry
+              + ", whose parent hash, epoch or index is inconsistent with the previous entry "
+              + parent);
     }
     if (generation == latest().number()) {
       cluster.activate(latest());
@@ -194,8 +210,8 @@ final class GenerationHistory {
   }
 
   /**
-   * Checks that a replica deletes its log only if its own snapshot or the next backend has the
-   * content.
+   * Checks that a replica deletes its log only after the entries are stored in its own snapshot or
+   * in the next backend.
    */
   void checkLogDeletion(SimNode node) {
     SimDisk disk = node.disk();
@@ -210,7 +226,10 @@ final class GenerationHistory {
                 .anyMatch(slot -> slot >= seals.get(generation).seal.slot());
 
     if (!saved && !hasDurableSuccessor(generation)) {
-      world.fail(node.id() + " deletes the old log before its content is durable elsewhere");
+      world.fail(
+          node.id()
+              + " deleted the old log before its entries were durable in a snapshot or the new"
+              + " backend");
     }
   }
 
@@ -223,15 +242,15 @@ final class GenerationHistory {
     int generation = generationOf(epoch);
     if (!hasDurableSuccessor(generation)) {
       world.fail(
-          "a replica retires the log of generation "
+          "a replica retired the log of generation "
               + generation
-              + " before its content is durable elsewhere");
+              + " before the new backend had committed an entry");
     }
   }
 
   /**
-   * Returns true if the next backend has committed an entry, whose durability its own checks have
-   * verified.
+   * Returns true if the next backend has committed an entry. The checks for that backend have
+   * already verified that the entry is durable.
    */
   private boolean hasDurableSuccessor(int generation) {
     return isSealed(generation) && latest().oracle().lastSlot() > seals.get(generation).seal.slot();

@@ -12,7 +12,7 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports each command and query before passing it to the state machine.
+ * A state machine wrapper that notifies a listener before each command and query.
  *
  * @param onCommand receives the index of the command
  */

@@ -55,7 +55,7 @@ public final class PerNodeSettings {
    */
   @Nullable Refusal refusalOfWrite(String client, NodeId node) {
     return node.equals(readOnlyAt.get(client))
-        ? Refusal.of(RefusalCode.UNSUPPORTED, client + " may not write at " + node)
+        ? Refusal.of(RefusalCode.UNSUPPORTED, client + " does not have write access on " + node)
         : null;
   }
 

@@ -15,7 +15,7 @@ import java.util.function.LongConsumer;
 
 /** Lets the simulator switch to and from a backend that keeps its log in an object store. */
 public interface RemoteLogPlugin extends SimPlugin {
-  /** The object store and the virtual time of one simulated process. */
+  /** Gives a simulated process access to the object store and to virtual time. */
   interface BlockingContext {
     /** Opens a client for the simulated bucket. */
     ObjectStore openStore();

@@ -6,7 +6,7 @@ import io.quorate.core.port.ReplicaDoor;
 import io.quorate.core.runtime.replica.Replica;
 import org.jspecify.annotations.Nullable;
 
-/** One incarnation of a replica on a {@link SimNode}. */
+/** A replica process on a {@link SimNode}. Each restart creates a new instance. */
 interface ReplicaProcess {
   ReplicaDoor gateway();
 

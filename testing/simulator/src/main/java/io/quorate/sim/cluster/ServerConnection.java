@@ -11,8 +11,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The server side of a connection between a client and one incarnation of a replica. Tracks pending
- * calls and checks that each gets exactly one response.
+ * The server side of a connection between a client and a replica process. Tracks pending calls and
+ * checks that each gets exactly one response.
  */
 final class ServerConnection implements ReplySink {
 
@@ -22,7 +22,7 @@ final class ServerConnection implements ReplySink {
     void carry(long sizeBytes, World.Action arrival);
   }
 
-  /** A pending call, with the client's sink and tag. */
+  /** A pending request, with the callback and correlation tag for its response. */
   private record PendingRequest(ReplySink sink, long tag, long sinceNanos) {}
 
   private final World world;
@@ -80,7 +80,7 @@ final class ServerConnection implements ReplySink {
   private @Nullable PendingRequest close(long tag) {
     PendingRequest call = open.remove(tag);
     if (call == null) {
-      world.fail(name + " answers call " + tag + " twice");
+      world.fail(name + " sent two responses to request " + tag);
     }
     return call;
   }

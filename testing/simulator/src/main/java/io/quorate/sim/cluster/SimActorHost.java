@@ -178,7 +178,7 @@ final class SimActorHost implements ActorHost {
       return known;
     }
 
-    @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions are reported, not printed.
+    @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions are passed to the failure handler.
     private void turn() {
       Now now = beginTurn();
       iterationStart = null;
@@ -200,9 +200,9 @@ final class SimActorHost implements ActorHost {
       if (busyTurns > BUSY_TURNS_MAX) {
         world.fail(
             name
-                + " is busy-looping: it requested "
+                + " is busy-looping: it ran "
                 + busyTurns
-                + " consecutive turns without delay");
+                + " consecutive iterations without waiting");
       } else if (again || due <= now.monotonicNanos()) {
         request(world.now() + machine.delayNanos(name));
       } else if (due != Long.MAX_VALUE) {

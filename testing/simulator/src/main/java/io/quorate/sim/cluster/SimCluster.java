@@ -108,7 +108,7 @@ public final class SimCluster {
     return new SimClock(world, random.between(1, 1L << 40), offset + clockStepNanos, ppm);
   }
 
-  /** Sets the wall clocks of all machines forward, including those that join later. */
+  /** Advances the wall clocks of all machines, including those that join later. */
   public void stepClocks(long nanos) {
     clockStepNanos += nanos;
     nodes.values().forEach(node -> node.clock().step(nanos));
@@ -157,12 +157,18 @@ public final class SimCluster {
     return bucket;
   }
 
-  /** Sets the receiver of effects. Replicas that start later get handlers that call it. */
+  /**
+   * Sets the simulated external service that executes effects. It applies only to replicas that
+   * start after this call.
+   */
   public void useReceiver(Receiver outside) {
     receiver = outside;
   }
 
-  /** Returns the receiver of effects, or null if the run has no effects. */
+  /**
+   * Returns the simulated external service that executes effects, or null if the run has no
+   * effects.
+   */
   @Nullable Receiver receiver() {
     return receiver;
   }
@@ -172,12 +178,12 @@ public final class SimCluster {
     return generation.oracle();
   }
 
-  /** Returns the oracle of the backend generation that contains the epoch. */
+  /** Returns the oracle of the backend that was active in the given epoch. */
   public Oracle oracleOf(long epoch) {
     return oracle.forEpoch(epoch);
   }
 
-  /** Returns the number of backend switches that preceded {@link #backend}. */
+  /** Returns the number of backend switches that led to the current {@link #backend}. */
   public int switches() {
     return generation.number();
   }
@@ -364,7 +370,8 @@ public final class SimCluster {
         directory,
         clock,
         host,
-        clientOptions.withCallbacks(ClientOptions.DIRECT), // The simulator has no other threads.
+        // Run callbacks directly, because the simulator is single-threaded.
+        clientOptions.withCallbacks(ClientOptions.DIRECT),
         world.random("client/" + name));
   }
 
@@ -428,7 +435,7 @@ public final class SimCluster {
     return generation;
   }
 
-  /** Sets the generation that faults and membership changes apply to. */
+  /** Sets the backend generation that faults and membership changes apply to. */
   void activate(SimGeneration next) {
     generation = next;
   }

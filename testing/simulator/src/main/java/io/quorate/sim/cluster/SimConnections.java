@@ -61,7 +61,7 @@ final class SimConnections implements GatewayDirectory {
     closed = true;
   }
 
-  /** A call to a replica, given the sink and tag for the response. */
+  /** A call to a replica. The response is sent to the given sink with the given tag. */
   private interface RemoteCall {
     void make(ReplicaDoor handler, Gateway.ReplySink sink, long tag);
   }

@@ -8,7 +8,7 @@ import io.quorate.core.port.Gateway;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Routes a client's calls to the current group, which changes after each recovery. */
+/** Routes a client's calls to the current group, which is replaced after each disaster recovery. */
 final class SimGatewayDirectory implements GatewayDirectory {
   private final Supplier<SimCluster> current;
   private final String client;

@@ -8,7 +8,7 @@ import io.quorate.sim.oracle.ProtocolInvariant;
 import java.util.List;
 
 /**
- * A backend and its checks, from one backend switch to the next.
+ * The backend that is active between two backend switches, together with its invariants and oracle.
  *
  * @param number the number of switches that preceded it
  */

@@ -35,14 +35,14 @@ final class SwitchObserver implements ReplicaObserver {
     this.steps = steps;
   }
 
-  /** Returns a state machine that fails the run if it is used after the seal. */
+  /** Wraps a state machine so that the run fails if it is used after the log has been sealed. */
   StateMachine observe(StateMachine machine) {
     return new ObservedStateMachine(
         machine,
         index -> history.checkCommand(node.id(), node.generation(), index),
         () -> {
           if (pendingSeal.get() != null) {
-            world.fail(node.id() + " serves a read after the seal");
+            world.fail(node.id() + " served a read after its log was sealed");
           }
         });
   }
@@ -71,7 +71,8 @@ final class SwitchObserver implements ReplicaObserver {
   @Override
   public void onExcluded(String reason) {
     if (node.usesObjectStore() && history.isSealed(node.generation())) {
-      // The replica has found its log retired, and must now follow its peers.
+      // This exclusion is expected: a backend switch has retired the replica's log, so it must
+      // catch up from its peers.
       world.coverage().hit("switch.found a retired log");
       trace("is excluded from the quorum: " + reason);
     } else if (history.wasRemoved(node.id(), node.generation())) {

@@ -4,9 +4,9 @@ package io.quorate.sim.cluster;
 
 /** The steps of a backend switch at which faults can be injected. */
 public enum SwitchStep {
-  /** The operator has sent a seal to the leader. */
+  /** The operator has asked the leader to seal the log. */
   REQUESTED,
-  /** A replica has applied the seal and is about to write its snapshot. */
+  /** A replica has applied the seal command and is about to write its snapshot. */
   SEALED,
   /** A replica is about to check, create or retire a log in the object store. */
   STORE_OPENED,

@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the replicas of a {@link SimCluster} switchable, and reports their progress. */
+/** Adds support for backend switches to a {@link SimCluster}, and reports their progress. */
 public final class SwitchingCluster implements AutoCloseable {
   private final SimCluster cluster;
   private final GenerationHistory history;
@@ -26,7 +26,7 @@ public final class SwitchingCluster implements AutoCloseable {
    * Attaches to a cluster that has not started yet.
    *
    * @param plugins the available backends, one of which must be a {@link RemoteLogPlugin}
-   * @param steps called in the middle of a replica's turn when it reaches a step of a switch
+   * @param steps called synchronously when a replica reaches a step of a switch
    */
   public SwitchingCluster(
       SimCluster cluster, List<SimPlugin> plugins, BiConsumer<SimNode, SwitchStep> steps) {
@@ -54,7 +54,7 @@ public final class SwitchingCluster implements AutoCloseable {
     steps.accept(node, step);
   }
 
-  /** Checks that a seal whose request succeeded is the one that ended its log. */
+  /** Checks that a switch that was acknowledged to the operator matches the committed seal. */
   public void checkAcknowledged(Seal seal) {
     history.checkSuccessor("the operator", seal.generation(), seal.successor());
   }
@@ -79,11 +79,11 @@ public final class SwitchingCluster implements AutoCloseable {
         SwitchStatus status = status(node);
         if (status.generation() != latest.number() || status.phase() != SwitchStatus.Phase.ACTIVE) {
           return node.id()
-              + " is in generation "
+              + " has not completed the backend switch (current generation "
               + status.generation()
-              + " of "
+              + ", latest "
               + latest.number()
-              + ": "
+              + "): "
               + status.phase().description()
               + " "
               + status.problem();

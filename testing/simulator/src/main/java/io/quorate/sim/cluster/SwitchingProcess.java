@@ -68,7 +68,8 @@ final class SwitchingProcess
 
   void start() {
     if (node.disk().configuredGeneration() < 0) {
-      // A new machine may have an outdated configuration. A replaced disk gets the current one.
+      // A new machine is sometimes configured with the initial backend, which may be outdated. A
+      // machine whose disk was replaced is always configured with the current backend.
       boolean outdated = node.incarnation() == 1 && random.coin();
       node.disk().configure(outdated ? 0 : cluster.switches());
     }

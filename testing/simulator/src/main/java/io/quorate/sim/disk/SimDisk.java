@@ -182,12 +182,15 @@ public final class SimDisk {
     };
   }
 
-  /** Returns the generation whose backend the configuration file names, or -1 on an empty disk. */
+  /**
+   * Returns the generation of the backend in the machine's configuration file, or -1 if the disk is
+   * empty.
+   */
   public int configuredGeneration() {
     return configuredGeneration;
   }
 
-  /** Makes the configuration file name the backend of the given generation. */
+  /** Sets the backend in the machine's configuration file to that of the given generation. */
   public void configure(int generation) {
     configuredGeneration = generation;
   }
@@ -264,7 +267,7 @@ public final class SimDisk {
     return writes;
   }
 
-  // Faults.
+  // Fault injection.
 
   /**
    * Makes the next sync fail after persisting an unknown prefix of its writes. The other writes
@@ -407,7 +410,7 @@ public final class SimDisk {
   }
 
   /**
-   * Loses all writes to the log from its most recent truncation on, so that the truncated entries
+   * Discards the most recent log truncation and all later log writes, so that the truncated entries
    * reappear. The hard state, the commit marker and the snapshots are not rolled back, as in the
    * real stores, and the end of the log is reported as uncertain.
    *
@@ -481,7 +484,7 @@ public final class SimDisk {
     hardState = record.clone();
   }
 
-  /** Returns whether the disk has detected a loss of synced data, and of which kind. */
+  /** Returns the kind of data loss that the disk has detected, if any. */
   Memory memory() {
     return memory;
   }
@@ -571,7 +574,7 @@ public final class SimDisk {
   void readOrFail() {
     if (readFails) {
       readFails = false;
-      throw new StorageFault("simulated: a block read from the log fails its checksum");
+      throw new StorageFault("simulated: checksum mismatch while reading the log");
     }
   }
 
@@ -579,7 +582,10 @@ public final class SimDisk {
     return at(slot).frame();
   }
 
-  /** Returns the entry that the header copy identifies, or null if the copy is corrupt. */
+  /**
+   * Identifies an entry from the redundant copy of its header. Returns null if that copy is
+   * corrupt.
+   */
   @Nullable Entry header(long slot) {
     StoredEntry stored = at(slot);
     return stored.headerIntact() ? stored.entry() : null;
@@ -610,7 +616,7 @@ public final class SimDisk {
     for (Entry entry : write.repair()) {
       Check.that(
           entry.hash().equals(hashAt(entry.slot())) && entry.slot() > base.slot(),
-          "repair of slot %s does not match the original entry",
+          "the repaired entry at slot %s does not match the original entry",
           entry.slot());
       set(entry.slot(), StoredEntry.intact(entry));
     }
@@ -665,7 +671,7 @@ public final class SimDisk {
       ChainHash there = hashAt(newBase.slot());
       Check.that(
           newBase.hash().equals(there),
-          "new base %s does not match the log, which has hash %s",
+          "the new log base %s does not match the entry at that slot, whose hash is %s",
           newBase,
           "" + there);
       log.subList(0, (int) (newBase.slot() - base.slot())).clear();

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * like a write-ahead log.
  */
 public final class SimLogStore implements LogStore {
-  /** The message of the fault that a failed sync throws. */
+  /** The message of the exception that is thrown when a sync fails. */
   public static final String SYNC_FAILED = "simulated: sync failed";
 
   /** The minimum free space needed to append an entry. */
@@ -41,7 +41,7 @@ public final class SimLogStore implements LogStore {
   private final SimDisk.WriteObserver observer;
   private boolean recovered;
 
-  /** Opens the log for one incarnation of a replica. */
+  /** Opens the log for a newly started replica. */
   public SimLogStore(
       SimDisk disk, CrashSwitch crash, SimRandom random, SimDisk.WriteObserver observer) {
     this.disk = disk;
@@ -53,7 +53,7 @@ public final class SimLogStore implements LogStore {
   @Override
   public DurableState recover(@Nullable SnapshotRef snapshot, long tailBytesMax) {
     if (recovered) {
-      throw new InvariantViolation("recover was called twice");
+      throw new InvariantViolation("recover() was called twice");
     }
     recovered = true;
     synchronized (disk) {
@@ -210,11 +210,11 @@ public final class SimLogStore implements LogStore {
     }
   }
 
-  /** Identifies a corrupt entry from its header copy. */
+  /** Identifies a corrupt entry from the redundant copy of its header. */
   private Entry header(long slot) {
     Entry header = disk.header(slot);
     if (header == null) {
-      throw new StorageFault("slot " + slot + " is damaged, and so is the copy of its header");
+      throw new StorageFault("the entry at slot " + slot + " and its header copy are both damaged");
     }
     return header;
   }

@@ -24,7 +24,7 @@ public final class SimSnapshotStore implements SnapshotStore {
   private final SimDisk disk;
   private final CrashSwitch crash;
 
-  /** Opens the snapshot store for one incarnation of a replica. */
+  /** Opens the snapshot store for a newly started replica. */
   public SimSnapshotStore(SimDisk disk, CrashSwitch crash) {
     this.disk = disk;
     this.crash = crash;

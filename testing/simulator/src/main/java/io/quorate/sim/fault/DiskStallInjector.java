@@ -10,8 +10,8 @@ import java.util.Map;
 
 /**
  * Stalls a replica's disk until the replica has received a given number of messages. Replies that
- * need no sync are then sent before earlier messages that do, which reorders messages even on an
- * ordered connection.
+ * do not need a sync then overtake earlier messages that are waiting for one. This reorders
+ * messages even on an ordered connection.
  */
 final class DiskStallInjector {
   /**
@@ -35,7 +35,8 @@ final class DiskStallInjector {
    */
   void stall(SimNode node, int messages) {
     if (messagesLeft.put(node.id().value(), messages) == null) {
-      world.tell(TraceKind.FAULT, "world", null, "the storm stalls the disk of " + node.id(), 0);
+      world.tell(
+          TraceKind.FAULT, "world", null, "election storm stalls the disk of " + node.id(), 0);
       extend(node, world.now() + STALL_NANOS_MAX);
     }
   }

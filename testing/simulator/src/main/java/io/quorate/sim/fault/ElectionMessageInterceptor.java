@@ -62,7 +62,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private List<ReleaseCondition> longHoldEvents = List.of();
 
   /**
-   * Whether to hold only a message from an epoch later than the receiver's. Such messages change
+   * Whether to delay only messages whose epoch is higher than the receiver's. Such messages change
    * the receiver's state the most.
    */
   private boolean holdsLaterEpoch;
@@ -74,7 +74,7 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
   private boolean stopped;
 
   /**
-   * Creates an interceptor with random rates for one election storm.
+   * Creates an interceptor with random delay probabilities for one election storm.
    *
    * @param onLongHold called with true when a long hold starts, and with false when it ends
    */
@@ -226,7 +226,8 @@ final class ElectionMessageInterceptor implements SimNetwork.Interceptor, World.
       }
     } else if (event == ReleaseCondition.SENDER_RECOVERS) {
       restarts.restart(cluster.node(hold.from));
-      // End the faults, because the sender can recover only if the group has a leader.
+      // Heal the injected faults, because the restarted sender can recover only if the group has a
+      // leader.
       disruptions.end();
     }
   }

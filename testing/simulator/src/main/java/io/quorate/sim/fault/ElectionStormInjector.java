@@ -26,8 +26,8 @@ final class ElectionStormInjector implements World.Listener {
   private static final long MILLI = 1_000_000;
 
   /**
-   * The timeout for an awaited event, which may never occur if, for example, no quorum is
-   * reachable.
+   * The maximum time to wait for a protocol event. The event may never occur, for example if no
+   * quorum is reachable.
    */
   private static final long WAIT_NANOS_MAX = 800 * MILLI;
 
@@ -118,7 +118,7 @@ final class ElectionStormInjector implements World.Listener {
       disruptions.cutLinkFromLeader(leader, followers.remove(random.below(followers.size())));
     }
     if (followers.isEmpty()) {
-      // Delay a message only occasionally, because doing so usually blocks this election.
+      // Use a long message delay only occasionally, because it usually blocks the election.
       awaitElection(random.chance(0.2));
     } else {
       await(AwaitedEvent.ENTRIES, 1, 200 * MILLI, () -> cutNextLink(leader, followers));

@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Generates difficult leader changes: sequences of faults within about one election timeout.
+ * Generates sequences of faults that stress a leader change, all within about one election timeout.
  * Independent random faults would produce them only once in thousands of runs.
  */
 final class FailoverFaultGenerator {

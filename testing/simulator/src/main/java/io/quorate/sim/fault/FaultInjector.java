@@ -176,10 +176,11 @@ public final class FaultInjector {
           STORE_HOLD ->
           store(fault, bucket(fault));
       case WIPE -> {
-        // Throws if the backend has no object store, because wiping the disks would then lose data.
+        // Call bucket() only for validation. It throws if there is no object store, in which case
+        // wiping the disks would lose data.
         bucket(fault);
         if (cluster.bucket() == null) {
-          currentFault.addSkipReason("the current backend stores its log on the disks");
+          currentFault.addSkipReason("the current backend stores its log on local disks");
           return;
         }
         forEachTarget(
@@ -413,7 +414,7 @@ public final class FaultInjector {
   private void dropKind(Fault fault) {
     List<String> seen = cluster.network().kindsSeen();
     if (seen.isEmpty()) {
-      currentFault.addSkipReason("nothing was sent yet");
+      currentFault.addSkipReason("no messages have been sent yet");
       return;
     }
     // Random schedules are generated without knowing the protocol's message names. They use the

@@ -64,8 +64,8 @@ public enum FaultKind {
   ROT_SNAPSHOT("rot-snapshot", "disk-rot"),
   /**
    * Crashes a replica and drops its last {@code amount} synced entries. If the log has been
-   * truncated, drops the most recent truncation and all later writes instead. The disk also loses
-   * its next truncation, {@code amount} writes after it occurs.
+   * truncated, drops the most recent truncation and all later writes instead. The next truncation
+   * is also lost, after {@code amount} further writes.
    */
   LOSE_TAIL("lose-tail", "disk-tail"),
   /**
@@ -135,15 +135,15 @@ public enum FaultKind {
   STORE_DENY("store-deny", "store-deny"),
   /** Resets all connections of a running replica. They reconnect immediately. */
   RESET("reset", "reset"),
-  /** A new machine joins the group. */
+  /** Adds a new machine to the group. */
   ADD("add", "members"),
-  /** A replica leaves the group. */
+  /** Removes a replica from the group. */
   REMOVE("remove", "members"),
-  /** A new machine takes the place of a replica. */
+  /** Replaces a replica with a new machine. */
   REPLACE("replace", "members"),
   /** Makes a random membership change, which may involve a learner; {@code amount} is its seed. */
   CHANGE_MEMBERS("change-members", "members"),
-  /** A new machine joins the group as a permanent non-voting member. */
+  /** Adds a new machine to the group as a permanent non-voting member. */
   ADD_LEARNER("add-learner", "members"),
   /**
    * Drops the next message from one replica to another, or the n-th next message if {@code amount}
@@ -152,7 +152,7 @@ public enum FaultKind {
   DROP("drop", "message"),
   /** Delays one message, selected as for {@code DROP}. Later messages may overtake it. */
   DELAY("delay", "message"),
-  /** The store executes the next create request, but the response is lost. */
+  /** Drops the response to the next create request, after the object store has executed it. */
   STORE_LOSE_ANSWER("store-lose-answer", "message"),
   /** Makes the scripted client write the number given as the target. This is not a fault. */
   WRITE("write", "call"),
@@ -170,17 +170,17 @@ public enum FaultKind {
    * amount}.
    */
   OTHER_GROUP("other-group", "other-group"),
-  /** Stops a replica; it restarts with version {@code amount} of the state machine. */
+  /** Stops a replica and restarts it with version {@code amount} of the state machine. */
   DEPLOY("deploy", "upgrade"),
-  /** Not a fault: writes the value {@code amount} through one replica, without retries. */
+  /** Writes the value {@code amount} through one replica, without retries. This is not a fault. */
   WRITE_TO("write-to", "call"),
-  /** Not a fault: reads the last written value through one replica, without retries. */
+  /** Reads the last written value through one replica, without retries. This is not a fault. */
   READ_FROM("read-from", "call"),
   /** Resumes a paused process. */
   RESUME("resume", "heal"),
   /** Ends all faults on the link between two endpoints. */
   RECONNECT("reconnect", "heal"),
-  /** Ends a {@code STORE_CUT} of one replica. */
+  /** Reconnects a replica to the object store after a {@code STORE_CUT}. */
   STORE_RECONNECT("store-reconnect", "heal");
 
   private final String keyword;

@@ -47,18 +47,18 @@ public final class FaultValidator {
   public static @Nullable String warning(Fault fault) {
     FaultKind kind = fault.kind();
     if (fault.amount() != 0 && !kind.takesTime() && !kind.takesNumber()) {
-      return kind.word() + " takes no amount. Remove \"by\"";
+      return kind.word() + " does not take an amount. Remove \"by\"";
     }
     if (fault.forNanos() != 0 && !takesDuration(kind)) {
-      return kind.word() + " takes no duration. Remove \"for\"";
+      return kind.word() + " does not take a duration. Remove \"for\"";
     }
     if (fault.amount() == 0 && needsAmount(kind)) {
       return kind.word()
-          + " has no effect without an amount, such as: by "
+          + " has no effect without an amount. Add one, for example: by "
           + (kind.takesTime() ? "100ms" : "100");
     }
     if (fault.forNanos() == 0 && needsDuration(kind)) {
-      return kind.word() + " has no effect without a duration, such as: for 500ms";
+      return kind.word() + " has no effect without a duration. Add one, for example: for 500ms";
     }
     if (kind.places() == 2 && fault.place().equals(fault.other())) {
       return kind.word() + " has no effect, because both targets are " + fault.place();
@@ -67,7 +67,10 @@ public final class FaultValidator {
       return "partition does not affect clients. Use cut-client";
     }
     if (changesMembers(kind) && fault.place().matches("leader|follower")) {
-      return kind.word() + " does not resolve \"" + fault.place() + "\". Use a name such as n2";
+      return kind.word()
+          + " does not support the target \""
+          + fault.place()
+          + "\". Use a node name such as n2";
     }
     return null;
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * handshakes are simulated, because no messages follow a rejected handshake.
  */
 final class ForeignGroupInjector {
-  /** One data directory of the other group, and the replica that runs on it. */
+  /** A replica of the foreign group, together with its data directory. */
   private final class ForeignReplica implements SmallFile {
     private final NodeId name;
     private byte @Nullable [] content;
@@ -109,10 +109,17 @@ final class ForeignGroupInjector {
       String refusal = target.onInboundHandshake(caller.name, caller.replica.greeting(node.id()));
       world.coverage().hit("net.other group");
       if (refusal == null) {
-        world.fail(node.id() + " accepts " + caller.name + " of another group");
+        world.fail(
+            node.id()
+                + " accepted a connection from "
+                + caller.name
+                + ", which belongs to another group");
       } else if (!Arrays.equals(before, node.disk().members().read())) {
         world.fail(
-            node.id() + " persists handshake data from " + caller.name + " of another group");
+            node.id()
+                + " persisted handshake data from "
+                + caller.name
+                + ", which belongs to another group");
       }
     }
   }

@@ -45,7 +45,10 @@ final class HeldMessage {
     awaited.addAll(events);
   }
 
-  /** Returns true if the frame uses the same connection: the same link and sender process. */
+  /**
+   * Returns true if the frame must wait behind this message, because it uses the same link and
+   * comes from the same process.
+   */
   boolean blocks(NodeId sender, NodeId receiver, Frame frame) {
     return from.equals(sender)
         && to.equals(receiver)

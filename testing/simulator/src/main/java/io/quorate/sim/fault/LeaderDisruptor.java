@@ -14,7 +14,7 @@ import java.util.List;
 
 /**
  * Injects the faults that an {@link ElectionStormInjector} uses to cause elections. Each fault
- * lasts until the storm ends it.
+ * lasts until {@link #end} is called.
  */
 final class LeaderDisruptor {
   /** A type of fault that triggers an election. */
@@ -99,10 +99,10 @@ final class LeaderDisruptor {
     }
   }
 
-  /** Ends all disruptions. */
+  /** Heals all faults that this instance has injected. */
   void end() {
     if (!undo.isEmpty()) {
-      trace("ends its disruptions");
+      trace("heals the faults that it injected");
       undo.forEach(Runnable::run);
       undo.clear();
     }
@@ -140,6 +140,6 @@ final class LeaderDisruptor {
   }
 
   private void trace(String text) {
-    world.tell(TraceKind.FAULT, "world", null, "the storm " + text, 0);
+    world.tell(TraceKind.FAULT, "world", null, "election storm " + text, 0);
   }
 }

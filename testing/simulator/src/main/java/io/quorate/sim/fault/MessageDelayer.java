@@ -135,6 +135,6 @@ final class MessageDelayer implements World.Listener {
   }
 
   private void trace(String text) {
-    world.tell(TraceKind.FAULT, "world", null, "the storm " + text, 0);
+    world.tell(TraceKind.FAULT, "world", null, "election storm " + text, 0);
   }
 }

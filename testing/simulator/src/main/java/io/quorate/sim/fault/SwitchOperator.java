@@ -25,8 +25,8 @@ import java.util.UUID;
 import java.util.function.Consumer;
 
 /**
- * Simulates operators who switch the backend at random times. They check only the leader, so a
- * switch also starts while other members are down or still in an earlier generation.
+ * Simulates operators who switch the backend at random times. They check only the leader's status,
+ * so a switch may start while other members are down or have not completed the previous switch.
  */
 public final class SwitchOperator {
   private static final long MILLI = 1_000_000;
@@ -52,7 +52,7 @@ public final class SwitchOperator {
     world.after(random.exponential(meanGapNanos), this::attempt);
   }
 
-  /** Sends no further requests. */
+  /** Stops requesting switches. */
   public void stop() {
     stopped = true;
   }
@@ -71,7 +71,8 @@ public final class SwitchOperator {
       return;
     }
     Configuration members = cluster.bucket() == null ? status.members() : remainingMembers(status);
-    // The fault injector assumes that the group can lose one disk if it started with three voters.
+    // Skip the switch if too few voters remain. If the group started with three or more voters, the
+    // fault injector assumes that it can always lose one disk.
     if (members.voters().size() >= Math.min(3, cluster.members().size())) {
       members
           .members()
@@ -95,8 +96,8 @@ public final class SwitchOperator {
   }
 
   /**
-   * Checks {@code count} random successors, and then submits all of their seals so that they
-   * compete.
+   * Validates {@code count} random target backends, and then requests a switch to all of them at
+   * once, so that the requests race.
    */
   private void check(
       SimNode leader, SwitchStatus status, Configuration members, int count, List<Seal> checked) {
@@ -130,7 +131,8 @@ public final class SwitchOperator {
     Consumer<byte[]> onSuccess = response -> switching.checkAcknowledged(seal);
     send(leader, request, onSuccess);
     switching.onStep(leader, SwitchStep.REQUESTED);
-    // The retry may reach another leader or a later generation.
+    // Send the request again later, to test a retry that reaches another leader or arrives after
+    // the switch.
     world.after(
         random.logBetween(MILLI, 3_000 * MILLI),
         () -> send(Objects.requireNonNullElse(cluster.leader(), leader), request, onSuccess));

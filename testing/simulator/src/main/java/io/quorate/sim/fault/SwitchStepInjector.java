@@ -11,8 +11,8 @@ import io.quorate.sim.world.World;
 import java.util.List;
 
 /**
- * Injects faults at the steps of a backend switch, which are too short for random faults to hit
- * often.
+ * Injects faults at the steps of a backend switch, because randomly timed faults would rarely hit
+ * these short steps.
  */
 public final class SwitchStepInjector {
   private static final long MILLI = 1_000_000;
@@ -44,7 +44,10 @@ public final class SwitchStepInjector {
     probability = random.logBetween(3, 30) / 100.0;
   }
 
-  /** Randomly injects a fault into the node that has reached a step, or into its peers. */
+  /**
+   * Randomly injects a fault into the node that has reached a step of a backend switch, or into its
+   * peers.
+   */
   public void onStep(SimNode node, SwitchStep step) {
     if (!random.chance(probability)) {
       return;
@@ -66,7 +69,7 @@ public final class SwitchStepInjector {
     if (kind == FaultKind.CRASH && random.coin()) {
       target = String.join("+", cluster.machines().stream().map(NodeId::value).toList());
     }
-    // The node is in the middle of a turn, so these faults must wait for a later event.
+    // Schedule the fault for later, because the node is still handling the current event.
     long atNanos = world.now() + random.logBetween(1_000, 30 * MILLI);
     injector.plan(
         List.of(new Fault(kind, atNanos, target, "-", 0, random.logBetween(10, 3_000) * MILLI)));

@@ -101,9 +101,9 @@ final class DivergenceAnalyzer {
         captured.close();
         return finding;
       }
-      // Replay on the restored copy before the model. If the two differ only because the clock
-      // advanced, the copy will also differ from later replays, which identifies the clock as the
-      // cause.
+      // Replay on the restored copy first, and then on the reference state machine. If they differ
+      // only because the clock advanced, the copy also differs from later replays. This identifies
+      // the clock as the cause.
       ReplayOutcome ofCopy = ReplayOutcome.replay(copy, applied);
       ReplayOutcome ofModel = ReplayOutcome.replay(model, applied);
       if (!Arrays.equals(before, StateSerializer.toBytes(captured))) {

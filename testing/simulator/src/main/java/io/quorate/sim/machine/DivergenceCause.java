@@ -9,22 +9,27 @@ package io.quorate.sim.machine;
  */
 public enum DivergenceCause {
   /** Replays match at the same wall-clock time, but differ at different times. */
-  CLOCK("it reads a clock; use context.time() instead"),
+  CLOCK("the code reads the system clock; use context.time() instead"),
   /** Replays differ even at the same wall-clock time. */
   RANDOMNESS(
-      "it depends on random numbers, a high-resolution clock such as Instant.now(), object identity"
-          + " or a static field; use context.random() and context.time(), and keep all state in"
-          + " instance fields"),
+      "the code depends on random numbers, a high-resolution clock such as Instant.now(), object"
+          + " identity or a static field; use context.random() and context.time(), and keep all"
+          + " state in instance fields"),
   /** Replays produce the same bytes in a different order. */
-  ORDER("it depends on the order of a HashMap or HashSet; use a TreeMap or a LinkedHashMap"),
+  ORDER(
+      "the code depends on the iteration order of a HashMap or HashSet; use a TreeMap or a"
+          + " LinkedHashMap"),
   /** Enum constants have different hash codes in each JVM. */
   ORDER_OF_ENUMS(
-      "it depends on the order of a HashMap or HashSet whose keys hash differently in each JVM"
-          + " (such as enum constants), or on a static field; use an EnumMap or a TreeMap"),
+      "the code depends on the iteration order of a HashMap or HashSet whose keys hash differently"
+          + " in each JVM (such as enum constants), or on a static field; use an EnumMap or a"
+          + " TreeMap"),
   /** A copy restored from a snapshot behaves differently. */
-  SNAPSHOT("a field is missing in the snapshot, or restore() does not read it"),
+  SNAPSHOT("a field is missing from the snapshot, or restore() does not read it"),
   /** A restored copy behaves differently if it was not empty before the restore. */
-  INCOMPLETE_RESTORE("restore() leaves some of the old state in place; clear it first"),
+  INCOMPLETE_RESTORE(
+      "restore() leaves some of the old state in place; clear the state before reading the"
+          + " snapshot"),
   /** Later commands modify a captured snapshot. */
   LIVE_VIEW(
       "a later command modified the state that capture() returned; copy the state in capture()"),
@@ -33,9 +38,11 @@ public enum DivergenceCause {
   /** A result changes after it was returned. */
   RESULT("apply() returned an array that it changed later; return a copy"),
   /** The behavior changes with the JVM's default time zone. */
-  TIME_ZONE("it depends on the default time zone; pass a fixed zone, such as ZoneOffset.UTC"),
+  TIME_ZONE("the code depends on the default time zone; pass a fixed zone, such as ZoneOffset.UTC"),
   /** The behavior changes with the JVM's default locale. */
-  LOCALE("it depends on the default locale; pass Locale.ROOT when you format or change case"),
+  LOCALE(
+      "the code depends on the default locale; pass Locale.ROOT when you format values or convert"
+          + " case"),
   /**
    * The new state machine accepts a command while the old version is active, but the old state
    * machine cannot apply it.
@@ -54,11 +61,11 @@ public enum DivergenceCause {
           + " in requiredVersion()"),
   /** The new state machine cannot read a snapshot written by the old one. */
   OLD_SNAPSHOT(
-      "the new code cannot read a snapshot of the old code; make restore() select the"
+      "the new code cannot read a snapshot written by the old code; make restore() select the"
           + " format based on its version parameter"),
   /** The old state machine cannot read a snapshot written by the new one. */
   NEW_SNAPSHOT(
-      "the old code cannot read a snapshot of the new code, which prevents a rollback;"
+      "the old code cannot read a snapshot written by the new code, which prevents a rollback;"
           + " until upgrade() is called, write the old format and return the old version from"
           + " snapshotVersion()"),
   /** A command requires a higher version than the new state machine declares. */

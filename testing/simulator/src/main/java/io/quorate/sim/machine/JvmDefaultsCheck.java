@@ -31,7 +31,7 @@ final class JvmDefaultsCheck {
   private static final List<String> ZONES =
       List.of("Pacific/Kiritimati", "Pacific/Pago_Pago", "Asia/Kathmandu");
 
-  /** A locale with a decimal comma and its own case rules for the letter i. */
+  /** The Turkish locale, which uses a decimal comma and has special case rules for the letter i. */
   private static final Locale TURKISH = Locale.forLanguageTag("tr-TR");
 
   /**

@@ -40,7 +40,7 @@ public record MachineTestConfig<M extends StateMachine, C, Q>(
     boolean audit,
     @Nullable UpgradeSpec upgrade) {
 
-  /** Creates a setup with no commands, queries, invariants or receivers. */
+  /** Creates a configuration with no commands, queries, invariants or receivers. */
   public MachineTestConfig(
       Supplier<? extends M> factory,
       Function<C, byte[]> encode,

@@ -42,7 +42,7 @@ final class NondeterminismClassifier {
   /**
    * Returns the reason why identical copies diverge, or null if they do not.
    *
-   * @param earlier the outcome of an earlier replay on such a copy
+   * @param earlier the outcome of an earlier replay on an identical copy
    */
   @Nullable DivergenceCause cause(
       Supplier<StateMachine> copies, AppliedCommand applied, ReplayOutcome earlier) {

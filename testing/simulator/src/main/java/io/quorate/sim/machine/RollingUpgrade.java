@@ -55,7 +55,7 @@ final class RollingUpgrade {
     this.random = world.random("rollout");
   }
 
-  /** Schedules the restarts during the first two thirds of the fault phase. */
+  /** Schedules the restarts during the first two thirds of the fault injection phase. */
   void start(SimCluster cluster) {
     // Do not compare snapshots byte for byte. They contain exception messages, which may change
     // between versions, and the new code may serialize the same state differently.
@@ -76,8 +76,8 @@ final class RollingUpgrade {
   }
 
   /**
-   * Returns a command of the new version with 50% probability once the deployment has started, and
-   * null otherwise.
+   * Returns a command for the new version with 50% probability. Returns null otherwise, or if the
+   * deployment has not started.
    */
   byte @Nullable [] newCommand(SimRandom drawn, int client) {
     byte[] command = begun && drawn.chance(0.5) ? upgrade.drawCommand(drawn, client) : null;
@@ -95,7 +95,7 @@ final class RollingUpgrade {
     whenFinished.add(action);
   }
 
-  /** Returns the first incompatibility between the versions, or null if the run shows none. */
+  /** Returns the first incompatibility between the versions, or null if none was found. */
   @Nullable StateMachineDefect check() {
     return new UpgradeCheck(upgrade, log).run(newCommands);
   }

@@ -167,7 +167,10 @@ final class StateMachineClient<C, Q> {
         "c" + number + " received a receipt for " + setup.formatters().command().apply(command);
     if (applied == null || !Arrays.equals(applied.command(), command)) {
       world.fail(
-          what + " with index " + receipt.index() + ", but the command was not applied there");
+          what
+              + " with index "
+              + receipt.index()
+              + ", but the command was not applied at that index");
     } else if (receipt.index() <= floor) {
       world.fail(
           what

@@ -130,8 +130,8 @@ public final class StateMachineWorkload<M extends StateMachine, C, Q> implements
   public void checkAll() {
     if (!log.hasCommands() && log.rejection() != null) {
       world.fail(
-          "the leader rejected every command; check the clients' commands and"
-              + " requiredVersion(). The first was "
+          "the leader rejected every command; check the clients' commands and requiredVersion()."
+              + " First rejected command: "
               + log.rejection());
       return;
     }

@@ -21,7 +21,7 @@ final class StateSerializer {
     return toBytes(capture(machine));
   }
 
-  /** Captures the present state, to be passed to {@link #toBytes} later. */
+  /** Captures the current state, to be passed to {@link #toBytes} later. */
   static SnapshotSource capture(StateMachine machine) {
     int version = machine.snapshotVersion();
     SnapshotSource source = machine.capture();
@@ -45,7 +45,8 @@ final class StateSerializer {
     try (SnapshotSource source = captured) {
       source.writeTo(out);
     } catch (IOException e) {
-      throw new IllegalStateException("the state cannot be written: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "failed to write a snapshot of the state machine: " + e.getMessage(), e);
     }
     return out.toByteArray();
   }
@@ -56,7 +57,8 @@ final class StateSerializer {
       DataInputStream in = new DataInputStream(new ByteArrayInputStream(state));
       machine.restore(in, in.readInt());
     } catch (IOException e) {
-      throw new IllegalStateException("the state cannot be restored: " + e, e);
+      throw new IllegalStateException(
+          "failed to restore the state machine from a snapshot: " + e, e);
     }
   }
 

@@ -48,7 +48,7 @@ public final class TestContext implements ApplyContext {
     return machine.apply(command, this);
   }
 
-  /** Sets the active version, which is 1 at first, without migrating a state machine. */
+  /** Sets the active version without migrating a state machine. The initial version is 1. */
   public TestContext version(int active) {
     if (active < 1) {
       throw new IllegalArgumentException("version must be at least 1, was " + active);
@@ -59,7 +59,8 @@ public final class TestContext implements ApplyContext {
 
   /**
    * Activates the state machine's {@link StateMachine#version() version} and calls its {@link
-   * StateMachine#upgrade upgrade} method, as a group does. Does nothing if it is active already.
+   * StateMachine#upgrade upgrade} method, as a real group would. Does nothing if that version is
+   * already active.
    */
   public void upgrade(StateMachine machine) {
     int fromVersion = version;

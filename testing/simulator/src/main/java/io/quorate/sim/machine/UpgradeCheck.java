@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Replays the commands of the old version on the old and the new code side by side. This identifies
- * the incompatibility that failed a run, and finds incompatibilities that the run's timing did not
- * expose.
+ * the incompatibility that caused a run to fail, and also finds incompatibilities that the run's
+ * timing did not expose.
  */
 final class UpgradeCheck {
   /**
@@ -140,9 +140,9 @@ final class UpgradeCheck {
         text
             + ": the "
             + difference
-            + " differs; the old code gives "
+            + " differs; the old code produced "
             + ofOld.text(log.formatters())
-            + ", the new code "
+            + ", but the new code produced "
             + ofNew.text(log.formatters()));
   }
 

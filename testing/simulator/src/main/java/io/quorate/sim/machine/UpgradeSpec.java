@@ -46,8 +46,8 @@ public final class UpgradeSpec {
           + oldSample.name()
           + "\" in the old code and \""
           + newSample.name()
-          + "\" in the new code, so each refuses the other's snapshots; override name() in the new"
-          + " code to return \""
+          + "\" in the new code, so the two versions reject each other's snapshots; override name()"
+          + " in the new code to return \""
           + oldSample.name()
           + "\"";
     }

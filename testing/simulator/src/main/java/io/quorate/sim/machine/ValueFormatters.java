@@ -54,7 +54,7 @@ public record ValueFormatters(
         return '"' + text + '"' + end;
       }
     } catch (CharacterCodingException e) {
-      // Not text: fall back to hexadecimal.
+      // The bytes are not valid text, so fall back to hexadecimal.
     }
     return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, BYTES_MAX)) + end;
   }

@@ -22,7 +22,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** A minimal log store that satisfies the contract. It keeps frames and headers in two maps. */
+/**
+ * A minimal in-memory {@link LogStore}. It keeps the encoded entries and their headers in two maps.
+ */
 public final class MemoryLogStore implements LogStore {
   private final Disk disk;
 
@@ -97,7 +99,8 @@ public final class MemoryLogStore implements LogStore {
     /** Flips a bit in the hard state and returns true. */
     public synchronized boolean corruptHardState() {
       if (hardState == null) {
-        throw new IllegalStateException("no hard state");
+        throw new IllegalStateException(
+            "cannot corrupt the hard state because none has been written");
       }
       hardState = hardState.clone();
       hardState[0] ^= 0x10;
@@ -145,7 +148,7 @@ public final class MemoryLogStore implements LogStore {
     synchronized (disk) {
       byte[] hardState = disk.hardState;
       if (hardState != null && Checksums.crc32c(hardState) != disk.hardStateSum) {
-        throw new StorageFault("checksum of the hard state does not match");
+        throw new StorageFault("the hard state is corrupt: checksum mismatch");
       }
       EpochRuns epochs = new EpochRuns(disk.base);
       List<Entry> whole = new ArrayList<>();

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A minimal snapshot store that satisfies the contract. It keeps snapshots in a map. */
+/** A minimal in-memory {@link SnapshotStore}. */
 public final class MemorySnapshotStore implements SnapshotStore {
   private final Disk disk;
 
@@ -74,7 +74,7 @@ public final class MemorySnapshotStore implements SnapshotStore {
     try {
       content.writeTo(out);
     } catch (IOException e) {
-      throw new StorageFault("the content of " + draft + " could not be written", e);
+      throw new StorageFault("failed to write snapshot " + draft, e);
     }
     byte[] bytes = out.toByteArray();
     SnapshotRef complete = draft.completed(bytes.length, Checksums.sha256().digest(bytes));

@@ -49,7 +49,7 @@ public final class Link {
     this.profile = profile;
   }
 
-  /** Drops all messages until {@link #mend}. */
+  /** Drops all messages until {@link #mend} is called. */
   public void cut() {
     cuts++;
   }
@@ -80,7 +80,7 @@ public final class Link {
     extraLossRate = Math.max(0, extraLossRate + rate);
   }
 
-  /** Drops messages of one type until {@link #passKind}. */
+  /** Drops messages of one type until {@link #passKind} is called. */
   public void dropKind(String name) {
     droppedKinds.merge(name, 1, Integer::sum);
   }

@@ -52,13 +52,14 @@ public final class SimTransport implements Transport {
   private long closedAtNanos;
 
   /**
-   * The transport of each peer at its last handshake, until the connection is reported as broken.
+   * The transport that each peer used in its last handshake. An entry is removed when the
+   * connection is reported as broken.
    */
   private final Map<NodeId, SimTransport> lastMet = new TreeMap<>();
 
   private String agreement = "";
 
-  /** Creates the transport for one incarnation of a replica. */
+  /** Creates the transport for a newly started replica. */
   public SimTransport(
       World world,
       SimNetwork network,
@@ -83,7 +84,8 @@ public final class SimTransport implements Transport {
   }
 
   /**
-   * Accepts only peers with the same agreement, which identifies the backend and its generation.
+   * Sets the string that identifies this replica's backend and generation. Connections from peers
+   * with a different string are rejected.
    */
   public void requireAgreement(String required) {
     agreement = required;
@@ -135,8 +137,9 @@ public final class SimTransport implements Transport {
     List<String> names = new ArrayList<>(messages.size());
     List<Object> shown = new ArrayList<>(messages.size());
     for (ProtocolMessage message : messages) {
-      if (!(message
-          instanceof BalanceMessage)) { // Invariants expect only their backend's messages.
+      // Skip leader balancing messages, because invariants expect only the messages of their
+      // own protocol.
+      if (!(message instanceof BalanceMessage)) {
         watcher.onLeave(to, message);
       }
       wire.add(codec.encode(message));
@@ -169,7 +172,10 @@ public final class SimTransport implements Transport {
         message = codec.decode(frame.messages().get(i));
       } catch (MalformedMessage e) {
         world.fail(
-            "the codec cannot decode its own " + frame.names().get(i) + ": " + e.getMessage());
+            "the codec failed to decode a "
+                + frame.names().get(i)
+                + " message that it had encoded: "
+                + e.getMessage());
         return;
       }
       if (!(message instanceof VerifyMessage)) {
@@ -188,7 +194,8 @@ public final class SimTransport implements Transport {
   public boolean connect(NodeId peer, @Nullable SimTransport other) {
     Listener own = listener;
     if (other != null && !agreement.equals(other.agreement)) {
-      // The peer notices that its connection to this replica's previous backend is closed.
+      // The replicas run different backends. If they were connected before the switch, notify the
+      // peer that the connection is closed.
       if (other.lastMet.remove(self) != null) {
         other.breakConnection(self);
       }

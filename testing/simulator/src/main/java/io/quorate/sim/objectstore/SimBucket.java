@@ -54,7 +54,7 @@ public final class SimBucket {
     watcher.attach(world, this);
   }
 
-  /** Opens a client for one incarnation of a replica. */
+  /** Opens a client for a newly started replica. */
   public SimObjectStore open(NodeId node, int incarnation, CrashSwitch power) {
     return open(node, incarnation, power, random.child(node + "/" + incarnation));
   }
@@ -315,7 +315,7 @@ public final class SimBucket {
     }
   }
 
-  @SuppressWarnings("CatchAndPrintStackTrace") // Exceptions fail the run.
+  @SuppressWarnings("CatchAndPrintStackTrace") // An exception is reported as a failure of the run.
   private void guarded(Runnable check) {
     try {
       check.run();

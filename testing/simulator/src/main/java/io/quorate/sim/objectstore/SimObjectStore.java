@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * The object store client of one incarnation of a replica. Sending, execution and response are
- * separate events. A request is executed at most once, possibly long after its sender timed out or
- * crashed. A crashed incarnation receives no responses.
+ * The object store client of one replica process. Sending, execution and response are separate
+ * events. A request is executed at most once, possibly long after its sender timed out or crashed.
+ * A crashed process receives no responses.
  */
 public final class SimObjectStore implements ObjectStore {
   private static final long MILLI = 1_000_000;

@@ -10,7 +10,7 @@ import io.quorate.core.protocol.ObjectRequest;
 import io.quorate.core.protocol.ObjectResult;
 import java.util.Arrays;
 
-/** An in-flight request from one incarnation of a replica. */
+/** An in-flight request from a replica to the object store. */
 public final class SimRequest {
 
   private final long id;
@@ -43,7 +43,7 @@ public final class SimRequest {
     return node;
   }
 
-  /** Returns the sender's incarnation, counting from 1. */
+  /** Returns the sender's incarnation number, which starts at 1 and increases with each restart. */
   public int incarnation() {
     return incarnation;
   }
@@ -84,11 +84,11 @@ public final class SimRequest {
   }
 
   void execute() {
-    Check.that(!executed, "request %s is executed twice", id);
+    Check.that(!executed, "request %s was executed twice", id);
     executed = true;
     Check.that(
         fingerprint == Arrays.hashCode(bytes()),
-        "the bytes of request %s were changed after it was sent",
+        "the body of request %s was modified after it was sent",
         id);
   }
 

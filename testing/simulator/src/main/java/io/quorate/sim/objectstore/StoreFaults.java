@@ -48,7 +48,7 @@ public final class StoreFaults {
     return "p." + Math.floorMod(key.hashCode() * 0x9e3779b9 >>> 7, PARTITIONS);
   }
 
-  /** Makes the store unreachable until a matching {@link #outageEnds}. */
+  /** Makes the store unreachable until a matching call to {@link #outageEnds}. */
   public void outageBegins() {
     outages++;
   }
@@ -58,12 +58,12 @@ public final class StoreFaults {
     outages = Math.max(0, outages - 1);
   }
 
-  /** Makes the store full until a matching {@link #empty}. */
+  /** Makes the store full until a matching call to {@link #empty}. */
   public void fill() {
     fullFaults++;
   }
 
-  /** Undoes one call of {@code fill}. */
+  /** Undoes one call to {@code fill}. */
   public void empty() {
     fullFaults = Math.max(0, fullFaults - 1);
   }
@@ -72,7 +72,7 @@ public final class StoreFaults {
     return fullFaults > 0;
   }
 
-  /** Disconnects a replica from the store until a matching {@link #mend}. */
+  /** Disconnects a replica from the store until a matching call to {@link #mend}. */
   public void cut(NodeId node) {
     cut.merge(node, 1, Integer::sum);
   }
@@ -90,7 +90,7 @@ public final class StoreFaults {
     slow.add(new LatencyRule(keys, delayNanos));
   }
 
-  /** Undoes one call of {@link #slow}. */
+  /** Undoes one call to {@link #slow}. */
   public void fast(String keys, long delayNanos) {
     slow.remove(new LatencyRule(keys, delayNanos));
   }
@@ -100,7 +100,7 @@ public final class StoreFaults {
     denied.add(keys);
   }
 
-  /** Undoes one call of {@link #deny}. */
+  /** Undoes one call to {@link #deny}. */
   public void admit(String keys) {
     denied.remove(keys);
   }
@@ -109,22 +109,22 @@ public final class StoreFaults {
     return denied.stream().anyMatch(key::contains);
   }
 
-  /** Adds to the fraction of requests that return 500, whether or not they are executed. */
+  /** Increases the fraction of requests that return 500, whether or not they are executed. */
   public void err(double rate) {
     errorRate = Math.max(0, errorRate + rate);
   }
 
-  /** Adds to the fraction of requests that are lost or lose their response. */
+  /** Increases the fraction of requests for which the request or the response is lost. */
   public void lose(double rate) {
     lostRate = Math.max(0, lostRate + rate);
   }
 
-  /** Adds to the fraction of writes that are executed after their sender timed out. */
+  /** Increases the fraction of writes that are executed after their sender timed out. */
   public void delayBeyondTimeout(double rate) {
     lateRate = Math.max(0, lateRate + rate);
   }
 
-  /** Adds to the fraction of concurrent writes to a key that return 409. */
+  /** Increases the fraction of concurrent writes to a key that return 409. */
   public void conflict(double rate) {
     conflictRate = Math.max(0, conflictRate + rate);
   }

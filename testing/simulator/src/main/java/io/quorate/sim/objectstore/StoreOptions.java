@@ -22,11 +22,11 @@ public record StoreOptions(
     int listPageMax,
     boolean hidesAbsence) {
 
-  /** A healthy store with 6 to 20 ms per request. */
+  /** A healthy store with a latency of 6 to 20 ms per request. */
   public static final StoreOptions CALM =
       new StoreOptions(6_000_000, 2_000_000, 0, 0, 0, 1_000, false);
 
-  /** A store in another region that never fails. */
+  /** A healthy store in a remote region. */
   public static final StoreOptions DISTANT =
       new StoreOptions(20_000_000, 200_000, 0, 0, 0, 1_000, false);
 

@@ -26,8 +26,8 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Observes each step of the core of one incarnation of a replica. Checks local invariants, and
- * reports to the {@link Oracle} for global ones.
+ * Observes each step of a replica's protocol core. It checks the invariants of that replica, and
+ * reports to the {@link Oracle}, which checks the global invariants.
  */
 public final class CoreObserver {
   private static final int STATUS_EVERY = 32;
@@ -50,7 +50,7 @@ public final class CoreObserver {
   private @Nullable Configuration configured;
   private @Nullable ReplicaStatus lastStatus;
 
-  /** Creates an observer for one incarnation of {@code node}. */
+  /** Creates an observer for a newly started replica. */
   public CoreObserver(World world, Oracle oracle, NodeId node, List<ProtocolInvariant> invariants) {
     this.world = world;
     this.oracle = oracle;
@@ -123,7 +123,8 @@ public final class CoreObserver {
               node + " applied slot " + done.slot() + " beyond its commit slot " + committed);
         }
         if (done.slot() < applied) {
-          world.fail(node + " applied slot " + done.slot() + " after " + applied);
+          world.fail(
+              node + " applied slot " + done.slot() + " out of order, after slot " + applied);
         }
         applied = Math.max(applied, done.slot());
         proposed.headMap(applied, true).clear();
@@ -179,11 +180,12 @@ public final class CoreObserver {
     // truncate the log, append new entries and commit them.
     long kept = committedBefore;
     LogBase base = write.base();
-    boolean replaced = base != null && base.slot() >= kept; // A snapshot replaces the log.
+    // Committed entries may be truncated if a snapshot replaces them.
+    boolean replaced = base != null && base.slot() >= kept;
     if (write.truncateFrom() > 0 && write.truncateFrom() <= kept && !replaced) {
       world.fail(
           node
-              + " truncates from slot "
+              + " truncated its log from slot "
               + write.truncateFrom()
               + ", but has committed through slot "
               + kept);
@@ -242,7 +244,8 @@ public final class CoreObserver {
    */
   void stepped(ReplicaCore core) {
     if (oracle.traits().sharedStore() && !oracle.forEpoch(Long.MAX_VALUE).equals(oracle)) {
-      // A replica with an empty disk joins the log in the bucket, whatever its generation is.
+      // Look up the oracle by epoch, because a replica with an empty disk joins whichever
+      // generation of the log is in the bucket.
       oracle = oracle.forEpoch(core.status().epoch());
     }
     for (RoleChange change : roles) {
@@ -257,7 +260,8 @@ public final class CoreObserver {
         invariants.forEach(invariant -> invariant.onCommitted(node, entry));
       }
     }
-    if (configured != null) { // This step's commits used the previous configuration.
+    // Report the new configuration last, because the commits above used the previous one.
+    if (configured != null) {
       oracle.onConfigured(node, configured);
       configured = null;
     }
@@ -278,10 +282,20 @@ public final class CoreObserver {
       world.fail(node + " has a commit or durable slot beyond the end of its log: " + status);
     }
     if (before != null && status.epoch() < before.epoch()) {
-      world.fail(node + " reports a lower epoch than before: " + status + " after " + before);
+      world.fail(
+          node
+              + " reports a lower epoch than before: "
+              + status
+              + "; the previous status was "
+              + before);
     }
     if (before != null && status.commitSlot() < before.commitSlot()) {
-      world.fail(node + " reports a lower commit slot than before: " + status + " after " + before);
+      world.fail(
+          node
+              + " reports a lower commit slot than before: "
+              + status
+              + "; the previous status was "
+              + before);
     }
   }
 }

@@ -5,7 +5,10 @@ package io.quorate.sim.oracle;
 import io.quorate.core.port.Backend;
 import io.quorate.core.port.MessageCodec;
 
-/** A wrapper that decorates the cores of a backend. It does not forward the recovery methods. */
+/**
+ * A wrapper that decorates the protocol cores of a backend. It does not forward the recovery
+ * methods.
+ */
 public abstract class ForwardingBackend implements Backend {
   protected final Backend backend;
 

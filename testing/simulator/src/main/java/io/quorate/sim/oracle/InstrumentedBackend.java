@@ -17,7 +17,7 @@ public final class InstrumentedBackend extends ForwardingBackend {
   private final Consumer<ReplicaCore> made;
 
   /**
-   * Creates a backend that observes the cores of one incarnation of one replica.
+   * Creates a backend that observes the protocol core of one replica process.
    *
    * @param made receives the core when it is created
    */

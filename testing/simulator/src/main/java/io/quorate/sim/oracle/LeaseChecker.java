@@ -29,7 +29,7 @@ public final class LeaseChecker {
   private @Nullable NodeId holder;
 
   /**
-   * Creates the check for one run.
+   * Creates the checker for one run.
    *
    * @param clocks reads the monotonic clock of a replica, in nanoseconds
    */
@@ -92,7 +92,7 @@ public final class LeaseChecker {
               + leader
               + " in epoch "
               + epoch
-              + " may hold for another "
+              + " may be valid for another "
               + leftNanos / 1_000
               + " us");
     }

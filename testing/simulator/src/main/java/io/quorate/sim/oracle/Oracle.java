@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class Oracle {
   /**
    * The number of slots between comparisons of the replicas' timers and effects. It is large enough
-   * to make their cost negligible.
+   * to make the cost of the comparisons negligible.
    */
   private static final int OUTBOX_EVERY_SLOTS = 8;
 
@@ -73,7 +73,7 @@ public final class Oracle {
     void onSealCommitted(Entry entry, long index, byte[] payload);
   }
 
-  /** The oracle of the next generation, and the position at which that generation starts. */
+  /** The oracle of the next backend, and the index and epoch at which that backend takes over. */
   private record Successor(Oracle oracle, long afterIndex, long fromEpoch) {}
 
   /**
@@ -101,7 +101,7 @@ public final class Oracle {
     committedIndex = lastIndex;
   }
 
-  /** Sets the listener for seal commands in this and all later generations. */
+  /** Sets the listener for seal commands. It remains registered across backend switches. */
   public void onSeal(SealListener listener) {
     sealListener = listener;
   }
@@ -125,26 +125,32 @@ public final class Oracle {
     return next;
   }
 
-  /** Returns the oracle of this or a later generation that contains the command index. */
+  /**
+   * Returns the oracle responsible for the given command index, which is either this oracle or that
+   * of a later backend.
+   */
   public Oracle forIndex(long index) {
     return successor != null && index > successor.afterIndex
         ? successor.oracle.forIndex(index)
         : this;
   }
 
-  /** Returns the oracle of this or a later generation that contains the epoch. */
+  /**
+   * Returns the oracle responsible for the given epoch, which is either this oracle or that of a
+   * later backend.
+   */
   public Oracle forEpoch(long epoch) {
     return successor != null && epoch >= successor.fromEpoch
         ? successor.oracle.forEpoch(epoch)
         : this;
   }
 
-  /** Returns true if {@link Traits#shownIsKnown} holds in this and all later generations. */
+  /** Returns true if {@link Traits#shownIsKnown} holds for this backend and all later ones. */
   public boolean isShownAlwaysKnown() {
     return traits.shownIsKnown() && (successor == null || successor.oracle.isShownAlwaysKnown());
   }
 
-  /** Sets the invariants that format trace lines in the protocol's terminology. */
+  /** Sets the protocol invariants whose {@code describe} methods are used to format trace lines. */
   public void tellBy(List<? extends ProtocolInvariant> protocol) {
     describers = protocol;
   }
@@ -241,7 +247,7 @@ public final class Oracle {
     Entry known = entry(slot);
     if (entry == null) {
       if (known == null || disk.base().slot() < slot) {
-        world.fail(node + " commits slot " + slot + ", which it does not hold");
+        world.fail(node + " committed slot " + slot + ", but does not hold an entry at that slot");
       }
       return;
     }
@@ -262,9 +268,9 @@ public final class Oracle {
     if (slot != committed.size() + 1) {
       world.fail(
           node
-              + " commits slot "
+              + " committed slot "
               + slot
-              + ", but no replica committed slot "
+              + " before any replica had committed slot "
               + (committed.size() + 1));
       return;
     }
@@ -350,11 +356,11 @@ public final class Oracle {
           node
               + " commits "
               + entry
-              + ", which the leader of epoch "
-              + leaders.lastKey()
-              + ", "
+              + ", but "
               + leader
-              + ", does not hold");
+              + ", the leader of epoch "
+              + leaders.lastKey()
+              + ", does not hold that entry");
     }
   }
 
@@ -417,7 +423,7 @@ public final class Oracle {
     boolean conflict = false;
     for (Entry entry : discarded) {
       if (base != null && entry.slot() <= base.slot()) {
-        continue; // The same write replaces the entry with a snapshot.
+        continue; // The entry is not lost, because the same write replaces it with a snapshot.
       }
       conflict = true;
       Entry known = entry(entry.slot());
@@ -443,7 +449,9 @@ public final class Oracle {
 
   /** Checks that a snapshot, taken or received, matches a prefix of the committed log. */
   void onSnapshot(NodeId node, SnapshotRef snapshot) {
-    if (successor != null) { // A snapshot must not include the old log's entries after the seal.
+    // Check against the next backend's log, because a snapshot must not include entries that the
+    // old backend committed after the seal.
+    if (successor != null) {
       successor.oracle.onSnapshot(node, snapshot);
       return;
     }
@@ -459,18 +467,19 @@ public final class Oracle {
               + snapshot.slot()
               + ": "
               + node
-              + " has a different snapshot of state, sessions, timers and effects");
+              + " has a snapshot that does not match an earlier snapshot of the same slot");
     }
   }
 
   /**
-   * Checks a state machine's digest after it applied, or was restored to, command {@code index}.
+   * Checks the digest of a state machine that has reached {@code index}, either by applying a
+   * command or by restoring a snapshot.
    */
   public void onState(NodeId node, long index, long digest) {
     if (index > committedIndex) {
       world.fail(
           node
-              + " applies command "
+              + " applied command "
               + index
               + ", but only "
               + committedIndex

@@ -40,7 +40,7 @@ public interface ProtocolInvariant {
     return null;
   }
 
-  /** Called when a replica commits an entry that conflicts with no earlier commit. */
+  /** Called when a replica commits an entry that does not conflict with an earlier commit. */
   default void onCommitted(NodeId node, Entry entry) {}
 
   /** Called when a replica reports that an entry it proposed will never commit. */

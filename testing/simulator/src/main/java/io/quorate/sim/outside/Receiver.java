@@ -39,9 +39,11 @@ public final class Receiver {
 
   private static final long PROMPT_NANOS = 1_000_000;
 
-  /** Observes the start of every attempt. */
+  /** A listener that is notified of every attempt to execute an effect. */
   public interface Watcher {
-    /** Called when a replica starts an attempt, before it is processed. */
+    /**
+     * Called when a replica attempts to execute an effect, before the receiver processes the call.
+     */
     void onAttempt(NodeId from, String type, byte[] payload, Attempt attempt);
   }
 

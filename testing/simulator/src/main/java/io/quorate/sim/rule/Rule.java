@@ -105,7 +105,10 @@ public enum Rule {
     return instead;
   }
 
-  /** Explains a failure without this rule in one sentence, with a pointer to the documentation. */
+  /**
+   * Returns a sentence that explains why a run fails without this rule, including a reference to
+   * the documentation.
+   */
   public String whyItBroke() {
     return "Without the rule \""
         + heading

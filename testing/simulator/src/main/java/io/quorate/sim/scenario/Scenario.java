@@ -160,7 +160,7 @@ public final class Scenario {
     return bucket;
   }
 
-  /** Returns the receiver of effects. Effects must be enabled. */
+  /** Returns the simulated external service that executes effects. Effects must be enabled. */
   public Receiver receiver() {
     return errands().receiver();
   }
@@ -209,7 +209,7 @@ public final class Scenario {
                 world, n, cluster.client("c" + n, KvClient.PATIENT), workload.ledger(), session));
   }
 
-  // Actions.
+  // Methods that inject or heal faults.
 
   /** Executes a script line immediately. Omit its {@code at TIME} prefix. */
   public void happens(String what) {
@@ -226,7 +226,7 @@ public final class Scenario {
     node.crashWithin(effects);
   }
 
-  /** Starts a replica on its old disk. */
+  /** Restarts a replica with its existing disk. */
   public void restart(SimNode node) {
     node.start();
   }
@@ -270,7 +270,7 @@ public final class Scenario {
     cluster.heal();
   }
 
-  // Assertions.
+  // Methods that run the simulation and check the results.
 
   /** Runs the simulation for the given time. */
   public void run(Duration time) {
@@ -350,7 +350,10 @@ public final class Scenario {
   public void check() {
     heal();
     if (workload.effectChecker() != null) {
-      until(() -> errands().waiting() == null, BOUND, "every effect is done or a dead letter");
+      until(
+          () -> errands().waiting() == null,
+          BOUND,
+          "every effect has completed or become a dead letter");
     }
     untilEqual();
     workload.ledger().checkAll();

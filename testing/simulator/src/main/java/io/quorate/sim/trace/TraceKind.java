@@ -14,7 +14,7 @@ public enum TraceKind {
   PERSIST("disk"),
   /** A replica learnt that a slot is committed. */
   COMMIT("commit"),
-  /** Role, epoch or leader of a replica changed. */
+  /** A replica's role, epoch or leader changed. */
   ROLE("role"),
   /** A snapshot was taken, sent, received or installed. */
   SNAPSHOT("snap"),
@@ -26,9 +26,9 @@ public enum TraceKind {
   CALL("call"),
   /** A client received a response. */
   REPLY("reply"),
-  /** A protocol core emitted a note. */
+  /** A protocol core emitted a diagnostic message. */
   NOTE("note"),
-  /** An invariant does not hold. */
+  /** An invariant was violated. */
   VIOLATION("VIOLATION"),
   /** A request to the object store was sent, executed or answered. */
   STORE("store"),

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * every response.
  */
 public final class KvClient {
-  /** Options with a timeout that outlasts the faults of a scenario. */
+  /** Client options with a timeout that is longer than the faults in a scenario. */
   public static final ClientOptions PATIENT =
       new ClientOptions(
           Duration.ofSeconds(60),

@@ -97,7 +97,8 @@ public final class KvWorkload implements SimWorkload {
 
   /**
    * Chooses the event retention settings. Events are durable in half of the runs that have a watch
-   * client. The retention limit is low, so that the client reaches it and snapshots stay small.
+   * client. The retention limit is low, so that the client sometimes exceeds it. This also keeps
+   * snapshots small.
    */
   private EventRetention chooseEventRetention() {
     SimRandom choice = world.random("events");

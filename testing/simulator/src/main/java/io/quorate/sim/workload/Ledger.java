@@ -201,13 +201,15 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     if (effect == null || effect.id() != operation.id) {
       world.fail(
           operation.client
-              + " received "
+              + " received a response for "
               + operation
               + ", but the log has a different command at that index: "
               + effect);
     } else if (!effect.answer().equals(answer)) {
       world.fail(
-          operation + " returned the wrong result; according to the log it is " + effect.answer());
+          operation
+              + " returned the wrong result; the result expected from the log is "
+              + effect.answer());
     } else if (operation.index <= operation.knownIndex && command != null && command.once()) {
       world.fail(
           operation
@@ -244,7 +246,12 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         };
     if (answer.index() < least) {
       world.fail(
-          "stale read: " + operation + " saw index " + answer.index() + ", must see " + least);
+          "stale read: "
+              + operation
+              + " saw index "
+              + answer.index()
+              + ", but should have seen at least index "
+              + least);
     }
   }
 
@@ -253,7 +260,8 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
       NodeId node, long index, KvCommand command, KvAnswer answer, long digest, boolean repeated) {
     oracle.forIndex(index).onState(node, index, digest);
     if (repeated) {
-      world.fail("applied twice: operation " + command.id() + " again at index " + index);
+      world.fail(
+          "applied twice: operation " + command.id() + " was applied again at index " + index);
     }
     if (effects.putIfAbsent(index, new AppliedOperation(command.id(), answer)) != null) {
       return;
@@ -263,7 +271,13 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
     if (command.once()) {
       Long other = indexOfOnce.putIfAbsent(command.id(), index);
       if (other != null) {
-        world.fail("operation " + command.id() + " took effect at " + other + " and " + index);
+        world.fail(
+            "operation "
+                + command.id()
+                + " took effect twice, at indexes "
+                + other
+                + " and "
+                + index);
       }
     } else {
       firstIndexOfPlain.putIfAbsent(command.id(), index);
@@ -280,7 +294,12 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
   public void onEpoch(long index, KvCommand command, long epoch) {
     if (command.op() == Op.PUT && command.b() != 0 && command.b() != epoch) {
       world.fail(
-          "the command at index " + index + " is for epoch " + command.b() + ", not " + epoch);
+          "the command at index "
+              + index
+              + " is valid only in epoch "
+              + command.b()
+              + ", but was applied in epoch "
+              + epoch);
     }
   }
 
@@ -383,7 +402,11 @@ public final class Ledger implements SimKvStateMachine.ApplyListener {
         Operation before = lastOrdered.put(operation.session, operation);
         Long indexBefore = before == null ? null : indexOfOnce.get(before.id);
         if (indexBefore != null && indexBefore > index) {
-          world.fail(before + " took effect after " + operation + " of the same ordered session");
+          world.fail(
+              before
+                  + " took effect after "
+                  + operation
+                  + ", although it was submitted first in the same ordered session");
         }
       }
     }

@@ -9,7 +9,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The events that the commands in the log published. Watches are checked against them. */
+/**
+ * Tracks the events published by committed commands, so that the output of watches can be verified.
+ */
 final class PublishedEvents {
   private final TreeMap<Long, KvCommand> publishers = new TreeMap<>();
 
@@ -36,7 +38,7 @@ final class PublishedEvents {
     }
   }
 
-  /** Returns the index of the last command with events, or 0 if there is none. */
+  /** Returns the index of the last command that published events, or 0 if there is none. */
   long lastIndex() {
     return publishers.isEmpty() ? 0 : publishers.lastKey();
   }
@@ -67,7 +69,7 @@ final class PublishedEvents {
    */
   @Nullable String mismatch(long index, int ordinal, Event seen) {
     Event expected = firstFrom(index, ordinal);
-    String got = "got event " + seen.index() + "." + seen.ordinal();
+    String got = "received event " + seen.index() + "." + seen.ordinal();
     if (expected == null) {
       return got + ", but the log has no further event";
     }

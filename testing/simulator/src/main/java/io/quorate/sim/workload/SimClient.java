@@ -164,7 +164,7 @@ final class SimClient {
     session = null;
     if (ended != null && random.chance(0.7)) {
       ended.close();
-    } // A session that is not closed is abandoned, which tests session expiry.
+    } // Otherwise, abandon the session without closing it, to test session expiry.
   }
 
   private long nextId() {

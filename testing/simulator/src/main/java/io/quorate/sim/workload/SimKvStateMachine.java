@@ -73,7 +73,7 @@ public final class SimKvStateMachine implements StateMachine {
   private long lastIndex;
   private long digest;
 
-  /** Creates the empty state for code that supports the versions up to {@code codeVersion}. */
+  /** Creates an empty state machine that supports all versions up to {@code codeVersion}. */
   SimKvStateMachine(NodeId node, ApplyListener watcher, int codeVersion) {
     this.codeVersion = codeVersion;
     this.node = node;

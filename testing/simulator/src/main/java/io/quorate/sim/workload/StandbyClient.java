@@ -18,9 +18,8 @@ final class StandbyClient {
   private static final long MILLI = 1_000_000;
 
   /**
-   * Client options with short retry delays. If earlier commands of the session are missing, the
-   * standby client then skips them quickly, while the original client is still waiting for their
-   * results.
+   * Client options with short retry delays. They make the standby client quickly skip any missing
+   * earlier commands of the session, while the original client is still waiting for their results.
    */
   private static final ClientOptions OPTIONS =
       new ClientOptions(

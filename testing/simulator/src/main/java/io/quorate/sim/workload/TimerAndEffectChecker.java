@@ -75,7 +75,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     cluster.oracle().onSettlement(this::onSettled);
   }
 
-  /** Returns the receiver of effects. */
+  /** Returns the simulated external service that executes effects. */
   public Receiver receiver() {
     return receiver;
   }
@@ -149,14 +149,14 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
   public void onAttempt(NodeId from, String type, byte[] payload, Attempt attempt) {
     TrackedEffect tracked = effects.get(KvCommand.decode(Receiver.content(payload)).id());
     String what =
-        from + " attempts " + (tracked == null ? type : tracked) + " in epoch " + attempt.epoch();
+        from + " attempted " + (tracked == null ? type : tracked) + " in epoch " + attempt.epoch();
     if (tracked == null) {
-      world.fail(what + ", which no command emitted");
+      world.fail(what + ", but no command emitted that effect");
       return;
     }
     Oracle oracle = cluster.oracleOf(attempt.epoch());
     if (!from.equals(oracle.leaders().get(attempt.epoch()))) {
-      world.fail(what + ", which it does not lead");
+      world.fail(what + ", but is not the leader of that epoch");
     }
     long before = oracle.lastSlotBefore(attempt.epoch());
     ReplicaReport report = cluster.node(from).report();
@@ -168,7 +168,7 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
               + ", which was committed before it became leader");
     }
     if (!tracked.pending && tracked.settledIn <= attempt.epoch()) {
-      world.fail(what + ", but epoch " + tracked.settledIn + " already settled it");
+      world.fail(what + ", but the outcome was already recorded in epoch " + tracked.settledIn);
     }
     if (attempt.number() > tracked.failures + 1) {
       world.fail(
@@ -181,7 +181,11 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     }
     TreeSet<Origin> line = pendingByKey.get(tracked.effect.key());
     if (tracked.pending && line != null && !line.first().equals(tracked.origin)) {
-      world.fail(what + " before effect " + line.first() + " of the same key");
+      world.fail(
+          what
+              + ", but the earlier effect "
+              + line.first()
+              + " with the same ordering key is still pending");
     }
     checkKey(what, tracked, attempt.key());
   }
@@ -246,16 +250,14 @@ public final class TimerAndEffectChecker implements Receiver.Watcher {
     }
   }
 
-  /**
-   * Describes an effect that is neither done nor a dead letter, or returns null if there is none.
-   */
+  /** Describes an effect that is still pending, or returns null if there is none. */
   public @Nullable String waiting() {
     if (waiting == 0) {
       return null;
     }
     return byOrigin.values().stream()
         .filter(tracked -> tracked.pending)
-        .map(tracked -> tracked + " is neither done nor a dead letter")
+        .map(tracked -> tracked + " has neither completed nor become a dead letter")
         .findFirst()
         .orElse(null);
   }

@@ -27,7 +27,10 @@ final class WatchClient {
    */
   private static final double REOPEN_RATE = 0.01;
 
-  /** The maximum number of indexes that a reopened watch goes back to reread durable events. */
+  /**
+   * The maximum number of log indexes by which a reopened watch is rewound, so that it reads
+   * durable events again.
+   */
   private static final int REWIND_MAX = 50;
 
   private final World world;
@@ -80,7 +83,11 @@ final class WatchClient {
     } catch (EventsGone gone) {
       world.coverage().hit("watch.gone");
       if (gone.firstIndex() <= index) {
-        world.fail("the watch lost the events from " + index + ", but " + gone.getMessage());
+        world.fail(
+            "the watch failed with EventsGone although the events from index "
+                + index
+                + " are still retained: "
+                + gone.getMessage());
       }
       checkBeyondRetention(gone);
       index = gone.firstIndex();
@@ -98,11 +105,11 @@ final class WatchClient {
     int behind = events.countFrom(index, ordinal);
     if (retention.durable() && behind <= retention.countMax()) {
       world.fail(
-          "the watch is "
+          "the watch failed with EventsGone although it is only "
               + behind
-              + " events behind, within the retention limit of "
+              + " events behind (retention limit: "
               + retention.countMax()
-              + ", but "
+              + "): "
               + gone.getMessage());
     }
   }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class is not thread-safe. The first failure ends the run.
  */
 public final class World {
-  /** The action of an event. */
+  /** The code to run when an event is due. */
   public interface Action {
     /** Runs at the event's time. */
     void run();
@@ -119,7 +119,7 @@ public final class World {
     return at(now + delayNanos, action);
   }
 
-  /** Adds a line to the trace at the present time. */
+  /** Adds a line to the trace at the current time. */
   public void tell(TraceKind kind, String at, @Nullable String peer, Object what, long digest) {
     trace.add(now, kind, at, peer, what, digest);
     Listener one = listener;
@@ -184,7 +184,7 @@ public final class World {
     return false;
   }
 
-  /** Runs all events up to and including a time, and sets the clock to it. */
+  /** Runs all events that are due by the given time, and then advances the clock to that time. */
   public void runUntil(long nanos) {
     runUntil(() -> false, nanos);
   }

@@ -26,7 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** Checks which differences between replicas the runtime detects, whatever the protocol. */
+/**
+ * Tests which kinds of divergence between replicas the runtime detects, independently of the
+ * protocol.
+ */
 final class DivergenceTest {
   // Each command uses one log entry, so this many commands trigger two digest checks.
   private static final int COMMANDS = 600;
@@ -113,7 +116,7 @@ final class DivergenceTest {
     return world;
   }
 
-  /** Returns a machine that counts command 300 twice on n2. */
+  /** Returns a state machine that counts command 300 twice on n2. */
   private static StateMachine count(NodeId node, StateVisibility visibility, int versionOfN2) {
     boolean differs = node.value().equals("n2");
     return new CounterMachine(differs ? 300 : 0, visibility, differs ? versionOfN2 : 1);

@@ -34,7 +34,7 @@ final class ExactlyOnceTest {
   @Test
   void detectsDuplicateApplication() {
     var twice = List.of(new Effect(0, 4), new Effect(2, 5), new Effect(2, 9));
-    assertViolated(ExactlyOnce.check(history(), twice), "twice, at 5 and 9");
+    assertViolated(ExactlyOnce.check(history(), twice), "twice, at indexes 5 and 9");
   }
 
   @Test

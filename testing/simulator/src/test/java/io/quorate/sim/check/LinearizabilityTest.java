@@ -318,7 +318,9 @@ final class LinearizabilityTest {
 
     assertThat(verdict.text())
         .contains("value old199 must come before new")
-        .contains("and after it, because #200 client 1: put x new = - completed before #202")
+        .contains(
+            "also come after that value, because #200 client 1: put x new = - completed before"
+                + " #202")
         .contains("` old199");
     assertThat(((Verdict.Violated) verdict).window()).hasSizeLessThan(6);
   }

@@ -41,7 +41,8 @@ final class StaleReadsTest {
 
   @Test
   void localReadMustReachRequestedIndex() {
-    assertViolated(begin().read(2, ReadConsistency.local(7), "x").ok(2, "1", 6), "must see 7");
+    assertViolated(
+        begin().read(2, ReadConsistency.local(7), "x").ok(2, "1", 6), "should have seen index 7");
   }
 
   @Test
@@ -52,7 +53,8 @@ final class StaleReadsTest {
 
   @Test
   void detectsReadBeyondStalenessBound() {
-    assertViolated(begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5), "must see 7");
+    assertViolated(
+        begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5), "should have seen index 7");
     Verdict withSlack =
         StaleReads.check(
             begin().advance(10_000).read(2, BOUNDED, "x").ok(2, "1", 5).build(),
@@ -68,7 +70,7 @@ final class StaleReadsTest {
         new ReadConsistency[] {ReadConsistency.LINEARIZABLE, ReadConsistency.LEASE}) {
       assertPassed(begin().read(2, fresh, "x").ok(2, "2", 7));
       assertPassed(begin().read(2, fresh, "x").ok(2, "2", 9));
-      assertViolated(begin().read(2, fresh, "x").ok(2, "1", 6), "must see 7");
+      assertViolated(begin().read(2, fresh, "x").ok(2, "1", 6), "should have seen index 7");
     }
   }
 
@@ -107,7 +109,7 @@ final class StaleReadsTest {
     assertPassed(h);
   }
 
-  @Test // on an object store without a read barrier, followers can be ahead of the leader
+  @Test // On an object store without a read barrier, followers can be ahead of the leader.
   void linearizableReadMayLagBehindLocalReadsIfAllowed() {
     History history =
         new HistoryBuilder()

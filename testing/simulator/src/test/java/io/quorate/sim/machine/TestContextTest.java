@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 final class TestContextTest {
 
   /**
-   * Schedules TEXT twice, a minute apart, for the command "remind TEXT". Any other command is
-   * recorded, emitted as an effect and published as an event.
+   * A state machine that handles the command "remind TEXT" by scheduling TEXT twice, one minute
+   * apart. Any other command is recorded, emitted as an effect and published as an event.
    */
   private static final class ReminderMachine implements StateMachine {
     private final List<String> notes = new ArrayList<>();

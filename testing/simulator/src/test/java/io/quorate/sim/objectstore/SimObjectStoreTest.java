@@ -242,7 +242,7 @@ final class SimObjectStoreTest {
     send(new Create("slot", frozen));
     frozen[0] = 'x';
     world.runUntil(world.now() + SECOND);
-    assertThat(world.failure()).contains("were changed after it was sent");
+    assertThat(world.failure()).contains("was modified after it was sent");
   }
 
   @Test

@@ -54,7 +54,7 @@ final class LedgerTest {
 
     ledger.checkAll();
 
-    assertThat(world.failure()).contains("freshness of reads").contains("must see 7");
+    assertThat(world.failure()).contains("freshness of reads").contains("should have seen index 7");
   }
 
   @Test
@@ -64,7 +64,7 @@ final class LedgerTest {
 
     ledger.checkAll();
 
-    assertThat(world.failure()).contains("freshness of reads").contains("must see 4");
+    assertThat(world.failure()).contains("freshness of reads").contains("should have seen index 4");
   }
 
   @Test
